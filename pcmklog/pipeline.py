@@ -17,14 +17,14 @@ from pcmklog.bundle import open_bundle
 from pcmklog.clock import display
 from pcmklog.database import renewed, saved
 from pcmklog.database.saved import Use
-from pcmklog.findings import baseline, causes, further_lines, single_lines, tables
+from pcmklog.findings import baseline, causes, tables
 from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
+from pcmklog.findings.engine import RULE, detect_findings
 from pcmklog.findings.incidents import Incident, known_incidents, renumbered
 from pcmklog.findings.kept import kept
-from pcmklog.findings.snapshots import findings as from_status
 from pcmklog.findings.window import Window, narrowed
 from pcmklog.identity import clusters, facts, names, nodes, parts, releases
-from pcmklog.model import Bundle, Finding, Given, Note, PcmklogError, interrupted
+from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.privacy.known import mark
 from pcmklog.privacy.shown import Shown
 from pcmklog.privacy.standins import StandIns
@@ -33,7 +33,7 @@ from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.ingest import Progress, read
 from pcmklog.reading.proofread import proofread
 from pcmklog.report.content import assemble
-from pcmklog.rule import Rule, bounded, chosen, rules
+from pcmklog.rule import Rule, chosen, rules
 from pcmklog.store import Store
 from pcmklog.words import IN_UTC, in_utc, set_display_zone
 
@@ -42,7 +42,6 @@ if TYPE_CHECKING:
 
 Report = dict[str, Any]
 NOTHING = Given()
-RULE = "rule "  # what notes about rules have in place of a path
 OTHER = "was saved by another release of pcmklog: it is analysed again"
 DERIVED = 10  # steps between reading and rules
 Step = Callable[[], None]
@@ -304,14 +303,4 @@ def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
 
 def find(store: Store, checks: Sequence[Rule], step: Step = unseen) -> list[Finding]:
     """What the rules find.  A rule that fails costs its own findings and a note in the report, not the report."""
-    found: list[Finding] = []
-    for check in checks:
-        step()
-        try:
-            found.extend(bounded([*check.findings(store)]))
-        except Exception as error:
-            if interrupted(error):
-                raise
-            store.add_notes([Note("", f"{RULE}{check.code}", f"It failed: {type(error).__name__}: {error}".strip())])
-    found += from_status(store, checks, found)
-    return [*further_lines.added(store, [*found, *single_lines.findings(store, checks, found)])]
+    return detect_findings(store, checks, step)

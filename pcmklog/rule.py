@@ -159,8 +159,8 @@ def rule(code: str, name: str, severity: str, reads: Sequence[str] = ()) -> Call
 def rules(folders: Sequence[Path] = ()) -> list[Rule]:
     """All rules in the order of their codes: those of the package `pcmklog.rules`, and those in a user's folders."""
     package = importlib.import_module("pcmklog.rules")
-    for module in pkgutil.iter_modules(package.__path__):
-        importlib.import_module(f"{package.__name__}.{module.name}")
+    for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+        importlib.import_module(module.name)
     # What the user gave for another analysis in this process is no rule of this one.
     for code in [code for code, known in _registered.items() if known.find.__module__.startswith(USERS)]:
         del _registered[code]

@@ -9,7 +9,7 @@ from pcmklog import analyze
 from pcmklog.identity.releases import narrow, words
 from pcmklog.reading.catalog import Catalog
 from pcmklog.report import facts, render
-from pcmklog.rules.ver315_release_newer_than_known import KNOWN
+from pcmklog.rules.versions.ver315_release_newer_than_known import KNOWN
 from pcmklog.store import Store
 from pcmklog.words import OPEN, ranges, version_key
 

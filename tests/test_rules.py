@@ -19,7 +19,7 @@ ROOT = Path(__file__).parent.parent
 SAMPLES = ROOT / "sample_logs"
 RULES = {rule.code: rule for rule in rules()}
 KINDS = Catalog.load().kinds | {"log.unexplained", "agent.complained"}
-SOURCES = sorted((ROOT / "pcmklog/rules").glob("*.py"))
+SOURCES = sorted((ROOT / "pcmklog/rules").rglob("*.py"))
 FAULTY = sorted(f"{path.parent.name}/{path.name}" for path in SAMPLES.glob("*/bad*"))
 INNOCENT = sorted(
     f"{path.parent.name}/{path.name}" for pattern in ("good", "innocent") for path in SAMPLES.glob(f"*/{pattern}*")
@@ -135,7 +135,7 @@ def test_every_kind_in_a_source_is_in_the_catalogue(path):
 
 def test_module_and_code_go_together(rule):
     name = f"{rule.code.lower()}_{rule.name.replace('-', '_')}"
-    assert rule.find.__module__ == f"pcmklog.rules.{name}"
+    assert rule.find.__module__.rpartition(".")[2] == name
     assert rule.severity in SEVERITIES
 
 

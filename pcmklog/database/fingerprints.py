@@ -18,10 +18,10 @@ AFTERWARDS = frozenset(
     [
         "__main__.py", "analyze.py", "cli", "compare.py", "database/fingerprints.py", "database/renewed.py",
         "database/saved.py", "database/views", "findings", "notebook.py", "pipeline.py", "privacy", "query", "report",
-        "methods.py", "process.py", "rule.py", "rules", "timeline",
+        "advice", "methods.py", "process.py", "rule.py", "rules", "timeline",
     ]
 )  # fmt: skip
-JUDGING = frozenset(["findings", "rule.py", "rules"])
+JUDGING = frozenset(["advice", "findings", "rule.py", "rules"])
 # What comes between reading and the tables.
 DERIVING = frozenset(
     [

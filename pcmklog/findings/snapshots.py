@@ -16,8 +16,8 @@ from pcmklog.model import Finding
 from pcmklog.rule import Rule
 from pcmklog.rules._operations import PLACES, often, remedy
 from pcmklog.rules._snapshots import Stated, stated
-from pcmklog.rules.mem414_member_not_active import LOGGED
-from pcmklog.rules.rsc810_resource_not_running import by_snapshot, down
+from pcmklog.rules.membership.mem414_member_not_active import LOGGED
+from pcmklog.rules.resources.rsc810_resource_not_running import by_snapshot, down
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.fence_agents import is_device
 from pcmklog.state.mounts import is_busy

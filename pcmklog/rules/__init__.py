@@ -1,1 +1,1 @@
-"""The rules, one module each, named after the code and the fault; found by walking this package."""
+"""The rules, in a folder for each family and a module for each code; found by walking this package."""

@@ -1,0 +1,1 @@
+"""Rules about the logs themselves (LOG)."""

@@ -1,0 +1,1 @@
+"""Rules about membership and messaging (MEM)."""

@@ -1,0 +1,1 @@
+"""Rules about versions and stacks (VER)."""
