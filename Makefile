@@ -58,10 +58,10 @@ golden: .venv/.installed  ## write the golden reports of the samples anew; the d
 	    --around 07:00:05 --within 7s --min-severity warning > reports/corosync3-killed-and-fenced.timeline.txt
 
 gallery: .venv/.dev  ## make the pictures of the README anew from a golden report; needs chromium
-	$(BIN)/python -m tests.gallery
+	$(BIN)/python -m tools.gallery
 
 docs: .venv/.dev  ## write the pages that are made from the rules: docs/rules.md, docs/faults.md
-	$(BIN)/python -m tests.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
+	$(BIN)/python -m tools.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
 
 clean:  ## remove what the other targets made
 	rm -rf .venv $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis

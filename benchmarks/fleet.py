@@ -27,7 +27,7 @@ from distributed import Client
 from benchmarks.measure import PYTHON, run
 from pcmklog.fleet.archive import Archive, rows
 from pcmklog.fleet.page import figures
-from tests.restamp import Clock, rewritten
+from tests.support.restamp import Clock, rewritten
 
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
 NODE = re.compile(rb"\b(pcmk-|node|rh7-|el6-)([a-z0-9])\b")

@@ -23,7 +23,7 @@ from pcmklog.reading.ingest import read
 from pcmklog.rule import rules
 from pcmklog.store import Store
 
-SAMPLES = Path(__file__).parent.parent / "sample_logs"
+SAMPLES = Path(__file__).parent.parent / "sample_logs" / "rules"
 SILENCE = 1800.0  # seconds between two tellings, which are one episode for no rule
 BEGIN = 70  # letters of a statement that tell it
 

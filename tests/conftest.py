@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 
 from pcmklog.words import IN_UTC, set_display_zone
-from tests.corpus import ROOT, corpus_folder
+from tests.support.paths import ROOT, corpus_folder
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
 
 # The figures of the labelled bundles can only be compared where those are.
-collect_ignore = [] if corpus_folder() else ["test_corpus.py"]
+collect_ignore = [] if corpus_folder() else ["corpus/test_corpus.py"]
 
 
 def pytest_collection_finish() -> None:

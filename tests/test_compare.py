@@ -8,8 +8,8 @@ from pcmklog.analyze import analyze, compare
 from pcmklog.compare import Side, render
 from pcmklog.compare import compare as compare_sides
 from pcmklog.model import PcmklogError
-from tests.corpus import ROOT
-from tests.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
+from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
+from tests.support.paths import ROOT
 
 BUNDLES = ROOT / "sample_logs" / "bundles"
 HEALTHY, FAILED = BUNDLES / "corosync3-healthy.tar.gz", BUNDLES / "corosync3-exec-failed.tar.bz2"

@@ -1,0 +1,50 @@
+"""Where reports are written: the summary is never lost, and no report of another bundle is."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from tests.support.paths import ROOT
+
+STOPPED, REFUSED = (ROOT / f"sample_logs/rules/{code}/bad" for code in ("ORD101", "ORD102"))
+
+
+@pytest.fixture
+def here(run, tmp_path):
+    """Run a command in an empty folder."""
+    return lambda *words: run(*words, cwd=tmp_path, env=os.environ | {"PYTHONPATH": str(ROOT)})
+
+
+def test_the_summary_is_printed_even_where_no_report_can_be_written(here, tmp_path):
+    (tmp_path / "reports").write_text("mine")
+    done = here("analyze", STOPPED)
+    assert done.returncode == 2
+    assert "Corosync on node2 was stopped at 06:55:26" in done.stdout
+    assert done.stderr == (
+        "pcmklog: error: No report can be written to reports: reports is not a folder. "
+        "Name another folder with --output.\n"
+    )
+    assert (tmp_path / "reports").read_text() == "mine"
+
+
+def test_a_folder_that_was_named_is_tried_before_the_work_is_done(here, tmp_path):
+    (tmp_path / "file").write_text("mine")
+    done = here("analyze", "no-such-bundle", "--output", "file/out")
+    assert (done.returncode, done.stdout) == (2, "")
+    assert "file is not a folder" in done.stderr
+
+
+@pytest.mark.parametrize("fmt", ["html", "json"])
+def test_the_report_of_another_bundle_with_the_same_name_is_kept(here, tmp_path, fmt):
+    words = ("--format", fmt, "--output", "out")
+    assert here("analyze", STOPPED, *words).returncode == 1
+    first = (tmp_path / f"out/bad.{fmt}").read_bytes()
+    other = here("analyze", REFUSED, *words)
+    assert f"Report: out/bad-2.{fmt}" in other.stdout
+    assert "another bundle" in other.stdout
+    assert (tmp_path / f"out/bad.{fmt}").read_bytes() == first
+    again = here("analyze", STOPPED, *words)
+    assert f"Report: out/bad.{fmt}" in again.stdout
+    assert sorted(path.name for path in (tmp_path / "out").iterdir()) == [f"bad-2.{fmt}", f"bad.{fmt}"]

@@ -1,0 +1,72 @@
+"""`--display-tz`: one zone for every time that people read or type, UTC for what programs read."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.model import Given
+from pcmklog.report import render
+from tests.support.logs import COROSYNC_START, bundle, corosync, text
+
+FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
+PARTITION = "sample_logs/bundles/corosync3-partition.tar.bz2"
+TIME = re.compile(r"\b(\d\d):\d\d:\d\d\b")
+
+
+def without_words(report):
+    """What programs read: times, ids, codes and proofs."""
+    keys = ("id", "key", "code", "node", "at", "until", "caused_by", "evidence", "local")
+    return [{key: finding[key] for key in keys} for finding in report["findings"]]
+
+
+def test_words_are_in_the_zone_and_data_in_utc(root):
+    utc, tokyo = (analyze([root / PARTITION], display_tz=zone) for zone in (None, "Asia/Tokyo"))
+    assert (utc["display_timezone"], tokyo["display_timezone"]) == ("UTC", "Asia/Tokyo")
+    assert without_words(utc) == without_words(tokyo)
+    for said in ("title", "explanation"):
+        for one, other in zip(utc["findings"], tokyo["findings"], strict=True):
+            hours = [[int(hour) for hour in TIME.findall(finding[said])] for finding in (one, other)]
+            assert [(hour + 9) % 24 for hour in hours[0]] == hours[1]
+    breaches = [[b["text"] for check in report["invariants"] for b in check["breaches"]] for report in (utc, tokyo)]
+    assert "07:05:08" in breaches[0][0]
+    assert "16:05:08" in breaches[1][0]
+    # A report is shown in its own zone, whatever was analysed since.
+    analyze([root / PARTITION])
+    shown = render(tokyo, "text")
+    assert "16:06:08 Asia/Tokyo" in shown.splitlines()[0]
+    assert "16:04:32" in render(tokyo, "md")
+
+
+def test_a_kept_database_is_told_in_any_zone(root, tmp_path):
+    kept = tmp_path / "kept.duckdb"
+    made = analyze([root / PARTITION], database=kept, display_tz="+05:30")
+    assert made["display_timezone"] == "UTC+05:30"
+    again = analyze([kept])
+    assert "07:05:08" in next(b["text"] for check in again["invariants"] for b in check["breaches"])
+
+
+@pytest.mark.parametrize(("zone", "shown"), [("node", "10am"), ("utc", "08:00"), ("+01:00", "9:00")])
+def test_the_zone_of_the_nodes_can_be_asked_for(run, tmp_path, zone, shown):
+    path = bundle(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
+    done = run("timeline", path, "--tz", "+02:00", "--display-tz", zone, "--format", "json", "--around", shown)
+    assert (done.returncode, done.stderr) == (0, "")
+    assert "T08:00:00" in json.loads(done.stdout)["entries"][0]["at"]
+
+
+def test_what_is_no_zone_is_one_line_and_exit_2(run, root):
+    done = run("analyze", root / FENCED, "--display-tz", "Berlin", "--output", "-")
+    assert (done.returncode, done.stdout) == (2, "")
+    assert done.stderr.count("\n") == 1
+    assert "Europe/Berlin" in done.stderr
+
+
+def test_times_without_any_zone_are_not_called_utc(tmp_path):
+    line = "Nov  2 10:00:00 node1 corosync[1]:   [TOTEM ] A processor failed, forming new configuration.\n"
+    (tmp_path / "messages").write_text(line)
+    report = analyze([tmp_path])
+    assert "10:00:00 node time" in render(report, "text").splitlines()[0]
+    assert "10:00:00 UTC" in render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text").splitlines()[0]

@@ -1,0 +1,73 @@
+"""The report does not depend on how the database works: in memory or by statements, planned or as they stand,
+asked all or only what can have an answer."""
+
+import re
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.database import store
+from pcmklog.pipeline import examine
+from pcmklog.report import encoded
+from pcmklog.report.content import event_log
+from tests.support.paths import SAMPLES
+
+
+@pytest.mark.parametrize(
+    "sample",
+    [
+        "rules/VER304/bad",
+        "rules/MEM404/bad",
+        "rules/ORD114/bad",
+        "bundles/plugin-v0-with-v1.tar.bz2",
+        "bundles/corosync3-partition.tar.bz2",
+    ],
+)
+def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
+    as_few = analyze([SAMPLES / sample], jobs=1)
+    monkeypatch.setattr(store, "FEW_TO_PLAN", 0)
+    monkeypatch.setattr(store, "FEW_EVENTS", 0)
+    monkeypatch.setattr(store, "needs", lambda _query: [])
+    assert analyze([SAMPLES / sample], jobs=1) == as_few
+
+
+def test_the_json_report_needs_nothing_that_only_the_page_shows():
+    sample = SAMPLES / "rules/FRK204" / "bad"
+    assert encoded(analyze([sample], jobs=1, page=False), "json") == encoded(analyze([sample], jobs=1), "json")
+
+
+def has_order(query):
+    query, inner = re.sub(r"--.*|'[^'\n]*'", "", query), True
+    while inner:
+        query, inner = re.subn(r"\([^()]*\)", "", query)
+    return "order by" in query
+
+
+@pytest.mark.parametrize(
+    "sample", ["rules/CFG702/bad", "rules/CFG703/bad", "rules/CLK902/bad", "rules/RSC805/bad", "formats/prefixed"]
+)
+def test_rows_for_which_no_order_was_asked_may_come_in_any(monkeypatch, sample):
+    usual, rows = analyze([SAMPLES / sample], jobs=1), store.Store.rows
+    monkeypatch.setattr(
+        store.Store, "rows", lambda self, query, *values: rows(self, query, *values)[:: 1 if has_order(query) else -1]
+    )
+    assert analyze([SAMPLES / sample], jobs=1) == usual
+
+
+@pytest.mark.parametrize(("limit", "value"), [("MOST_EVENTS", 400), ("MOST_BYTES", 40_000)])
+def test_a_page_that_cannot_hold_all_events_keeps_the_proofs(monkeypatch, limit, value):
+    done = examine([SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz"], jobs=1)
+    whole = event_log.events(done.store, done.findings)
+    monkeypatch.setattr(event_log, limit, value)
+    part = event_log.events(done.store, done.findings)
+    assert part["left_out"] > whole["left_out"] == 0
+    assert {*part["proofs"].values()} == {*whole["proofs"].values()}
+
+
+def test_a_list_of_members_counts_although_the_log_ends_with_it(tmp_path):
+    (tmp_path / "log").write_text("""\
+Nov  2 10:00:05 elm corosync[7]: [TOTEM ] A new membership (1.9) was formed. Members joined: 2
+Nov  2 10:00:05 elm corosync[7]: [QUORUM] Members[2]: 1 2
+Nov  2 10:09:00 oak corosync[7]: [MAIN  ] Completed service synchronization, ready to provide service.
+""")
+    assert [len(ring["members"]) for ring in analyze([tmp_path / "log"], jobs=1)["memberships"]] == [2]

@@ -1,0 +1,101 @@
+"""Findings that belong together are one incident; the gravest stands first, and numbers follow the order of telling."""
+
+from typing import NamedTuple
+
+from pcmklog.findings import causes
+from pcmklog.findings.incidents import incidents, renumbered
+from pcmklog.findings.verdict import account, services
+from pcmklog.words import first_step, laid_out, listing
+from tests.support.findings import NOON, finding
+
+
+class Outage(NamedTuple):
+    resource: str
+    role: str
+    cause: str
+    began: float
+    ended: float | None
+    seconds: float | None
+    source: str
+    target: str | None
+
+
+def found(*findings, outages=(), returns=None):
+    linked = causes.link(causes.number(findings))
+    return renumbered(linked, incidents(linked, outages, returns))
+
+
+def codes(findings, incident):
+    by_id = {one.id: one.code for one in findings}
+    return [by_id[name] for name in incident.findings]
+
+
+def test_a_cause_and_what_followed_are_one_incident_and_headed_by_the_gravest():
+    findings, known = found(finding("FRK203"), finding("ORD101", 0.2), finding("FEN601", 5.0), finding("SYS956", 1.0))
+    assert [codes(findings, incident) for incident in known] == [["FRK203", "ORD101", "FEN601"]]
+    by_id = {one.id: one.code for one in findings}
+    assert (by_id[known[0].headline], by_id[known[0].root]) == ("FEN601", "FRK203")
+
+
+def test_numbers_follow_the_telling_with_the_gravest_incident_first():
+    findings, known = found(
+        finding("RSC803", severity="error"), finding("FRK203", 7000.0, "node2"), finding("FEN601", 7005.0, "node2")
+    )
+    assert [incident.severity for incident in known] == ["critical", "error"]
+    assert {one.code: one.id for one in findings} == {"FRK203": "f1", "FEN601": "f2", "RSC803": "f3"}
+    assert [one.code for one in findings] == ["RSC803", "FRK203", "FEN601"]  # the list stays in order of time
+
+
+def test_the_latest_of_equals_stands_first():
+    _, known = found(finding("FEN601"), finding("FEN601", 9000.0))
+    assert [incident.began for incident in known] == [NOON + 9000, NOON]
+
+
+def test_a_setting_that_causes_trouble_twice_makes_two_incidents():
+    _, known = found(finding("FEN603", 0.0), finding("ORD109", 5.0), finding("ORD109", 90000.0))
+    assert len(known) == 2
+
+
+def test_a_remark_about_configuration_is_no_incident_and_heads_none():
+    findings, known = found(finding("CFG707", severity="warning"), finding("RSC803", 3.0))
+    assert [codes(findings, incident) for incident in known] == [["RSC803"]]
+    assert {one.code: one.id for one in findings} == {"RSC803": "f1", "CFG707": "f2"}
+
+
+def test_a_service_that_went_down_belongs_to_the_incident():
+    down = Outage("vip", "started", "node lost", NOON + 1, NOON + 21, 20.0, "node1", "node2")
+    findings, (incident,) = found(finding("FEN601"), outages=[down], returns={"node1": NOON + 60})
+    told = [*account(incident, {one.id: one for one in findings})]
+    assert told[1:] == [
+        "vip was unavailable for 20 s, from 12:00:01 to 12:00:21; since then it runs on node2.",
+        "node1 was back at 12:01:00.",
+    ]
+
+
+def test_a_service_whose_start_is_not_logged_is_not_said_to_be_down_for_ever():
+    row = Outage("db", "promoted", "failed", NOON, None, None, "node1", None)
+    assert [*services([row])] == ["db was not promoted anywhere since 12:00:00; no later start in this log."]
+
+
+def test_advice_keeps_its_steps_and_commands():
+    page = """1. Compare
+   the keys of all nodes:
+   `sha256sum /etc/corosync/authkey`
+   They must be equal.
+2. Copy the right one."""
+    assert laid_out(page).splitlines() == [
+        "1. Compare the keys of all nodes:",
+        "   `sha256sum /etc/corosync/authkey`",
+        "   They must be equal.",
+        "2. Copy the right one.",
+    ]
+    assert first_step(laid_out(page)).startswith("Compare the keys of all nodes:\n`sha256sum")
+    assert laid_out("Stop Pacemaker,\nthen `corosync`.") == "Stop Pacemaker, then `corosync`."
+
+
+def test_names_are_listed_in_natural_order_and_a_long_list_is_cut():
+    nodes = [f"node{number}" for number in range(1, 33)]
+    assert listing(sorted(nodes[:11])) == f"{', '.join(nodes[:10])} and node11"
+    assert listing(sorted(nodes)) == f"{', '.join(nodes[:10])} and 22 more"
+    said = ["node10 was lost at 07:00", "node2 came back at 07:01"]
+    assert listing(said) == " and ".join(said)

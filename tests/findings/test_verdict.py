@@ -1,0 +1,116 @@
+"""The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
+
+from pcmklog.findings import causes
+from pcmklog.findings.impact import impacts
+from pcmklog.findings.verdict import verdict
+from tests.support.findings import NOON, SEVERITY, finding
+
+
+def judged(*findings, told=None):
+    return verdict(causes.link(causes.number(findings)), told)
+
+
+def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
+    found = judged(finding("SYS956", severity="info"))
+    assert (found.root_causes, found.summary) == ((), "No faults found.")
+    told = {"invariants": [{"status": "holds"}, {"status": "not checkable"}]}
+    assert judged(told=told).summary == (
+        "No faults found. 1 of 2 consistency checks across all nodes (membership, DC, fencing, quorum, resources) were "
+        "possible, and all passed."
+    )
+
+
+def test_what_a_command_answered_is_told_where_there_are_no_logs():
+    remark = finding("MEM414", severity="info", title="node1 was offline, according to pcs.")
+    assert verdict(causes.link(causes.number((remark,))), logs=False).summary == remark.title
+
+
+def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():
+    found = judged(
+        finding("FRK203", title="corosync on node1 crashed at 12:00:00."),
+        finding("ORD101", 0.5, title="Pacemaker on node1 lost Corosync at 12:00:00."),
+        finding("FEN601", at=5.0, until=NOON + 8.0, title="node1 was fenced at 12:00:08."),
+    )
+    assert found.sentences[:2] == (
+        "2026-11-22: node1 was fenced at 12:00:08.",
+        "It began with this: corosync on node1 crashed at 12:00:00.",
+    )
+    assert found.root_causes == ("f1",)
+
+
+def test_what_befell_several_nodes_at_once_is_one_sentence():
+    split = finding("MEM402", title="Network partition at 12:00:00.")
+    lost = [finding("QRM501", node=node, title=f"{node} lost quorum at 12:00:00.") for node in ("node2", "node10")]
+    found = judged(split, *lost)
+    assert found.sentences[0] == "2026-11-22: node2 and node10 lost quorum at 12:00:00."
+    assert " ".join(found.sentences).count("lost quorum") == 1
+
+
+def test_a_fault_without_a_time_has_no_day():
+    assert judged(finding("CFG704", at=None, node=None, title="The files differ.")).summary == "The files differ."
+
+
+def test_consequences_are_told_in_order_of_time():
+    found = judged(
+        finding("ORD101"),
+        finding("FEN601", at=5.0, until=NOON + 8.0),
+        finding("MEM407", at=4.0),
+        finding("FRK204", at=0.5),
+    )
+    said = found.summary.split("This also happened: ")[1]
+    assert said.index("exited with an error at 12:00:00") < said.index("node1 dropped out of the cluster at 12:00:04")
+
+
+def test_the_same_consequence_on_several_nodes_is_told_once():
+    found = judged(
+        finding("MEM402", node=None, nodes=("node1", "node2")), finding("SYS953"), finding("SYS953", 0.1, "node2")
+    )
+    assert "node1 and node2" in found.summary.split("This also happened: ")[1]
+
+
+def test_another_incident_is_told_separately():
+    found = judged(finding("ORD101"), finding("SYS953", at=9000.0, node="node3", title="The disk is full: 0 bytes."))
+    assert "Separately: The disk is full." in found.summary
+
+
+def test_the_next_step_is_the_advice_until_it_says_enough():
+    short = judged(
+        finding(
+            "ORD101",
+            advice="Find the limit. Raise it in the unit file of the daemon that could not fork. Then restart.",
+        )
+    )
+    assert short.next_step == "Find the limit. Raise it in the unit file of the daemon that could not fork."
+    long = "Stop Pacemaker first, then Corosync, in this order on all nodes of the cluster"
+    assert judged(finding("ORD101", advice=f"{long}. Then start it.")).next_step == f"{long}."
+
+
+def test_it_says_what_it_does_not_know():
+    told = {
+        "questions": [
+            {"title": "node2 was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "unknown"}]},
+            {"title": "node3 was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "yes"}]},
+        ]
+    }
+    found = judged(finding("ORD101"), finding("LOG001", at=None, title="There are no logs of node2."), told=told)
+    assert found.unknown == ("There are no logs of node2", "whether fencing succeeded (node2 was lost)")
+    assert found.summary.endswith("Not known: There are no logs of node2; whether fencing succeeded (node2 was lost).")
+
+
+def test_every_fault_that_is_worded_exists():
+    assert set(impacts()) <= set(SEVERITY)
+
+
+def test_the_first_numbered_step_is_the_next_one_with_its_command():
+    advice = "1. Compare the keys:\n   `sha256sum /etc/corosync/authkey`\n2. Copy the right one."
+    found = judged(finding("CFG705", advice=advice))
+    assert found.next_step == "Compare the keys:\n`sha256sum /etc/corosync/authkey`"
+
+
+def test_an_open_question_is_asked_once_for_several_cases():
+    rows = [
+        {"title": f"node{n} was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "unknown"}]}
+        for n in "234"
+    ]
+    found = judged(finding("ORD101"), told={"questions": rows})
+    assert found.unknown == ("whether fencing succeeded (node2 was lost; node3 was lost; and 1 more)",)

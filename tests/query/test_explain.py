@@ -1,0 +1,55 @@
+"""`pcmklog explain` says what a line reports, where it comes from, and who reads it."""
+
+import re
+
+import pytest
+
+from tests.support.paths import ROOT
+
+BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
+
+DETAIL = (
+    "Nov 22 07:00:00.240 n1 pacemaker-based [80] (pcmk_cpg_dispatch) \terror: Connection to the CPG API failed: x (2)"
+)
+SYSLOG = (
+    "Nov 22 10:00:00 n1 crmd[88]:   notice: tengine_stonith_notify: Peer n2 was terminated (reboot) by n1 for n1: "
+    "OK (ref=1234) by client crmd.88"
+)
+
+
+@pytest.mark.parametrize(
+    ("line", "said"),
+    [
+        (DETAIL, ["pacemaker.messaging_lost", "lib/cluster/cpg.c", "pcmk_cpg_dispatch", "pacemaker 1.1.10-", "ORD101"]),
+        (SYSLOG, ["fencing.succeeded", "crmd/te_utils.c", "function  tengine_stonith_notify", "FEN601"]),
+        (
+            "Forked child 2143 for process cib",
+            ["pcmkd_subdaemons.c", "function  start_child", "1.0.0-1.0.13", "FRK205"],
+        ),
+    ],
+    ids=["detail log", "syslog", "message alone"],
+)
+def test_a_line_is_explained(run, line, said):
+    done = run("explain", line)
+    assert (done.returncode, done.stderr) == (0, "")
+    assert [word for word in said if word not in done.stdout] == []
+
+
+def test_lines_can_be_piped_in_and_stay_text(run):
+    done = run("explain", input=f"{SYSLOG}\n\nhello \x1b[2Jworld\n")
+    assert done.stdout.count("reports") == 1
+    assert "hello \\x1b[2Jworld\n  not recognised" in done.stdout
+    assert run("explain", "hello").returncode == 2
+
+
+def test_lines_say_on_request_where_they_come_from(run):
+    told = run("lines", BUNDLE, "--around", "f1", "--within", "1s", "--source", "--quiet").stdout.splitlines()
+    plain = run("lines", BUNDLE, "--around", "f1", "--within", "1s", "--quiet").stdout.splitlines()
+    assert [line for line in told if not line.startswith("    ")] == plain
+    lost = next(n for n, line in enumerate(told) if "Connection to the CPG API failed" in line)
+    assert re.fullmatch(r"    pacemaker lib/cluster/cpg.c, pcmk_cpg_dispatch\b.*, releases 1.1.10-", told[lost + 1])
+
+
+def test_the_page_says_of_each_proof_where_it_comes_from(run):
+    page = run("analyze", BUNDLE, "--output", "-", "--format", "html").stdout
+    assert 'title="Logged by pacemaker 2.1.3 daemons/fenced/fenced_remote.c, finalize_op()"' in page

@@ -1,0 +1,137 @@
+"""`pcmklog transition` tells what the scheduler planned, why, and what came of it."""
+
+import json
+
+import pytest
+
+from pcmklog.analyze import examine
+from pcmklog.model import PcmklogError
+from pcmklog.query import differences, transitions_text
+from pcmklog.query.scores import Score, read
+from tests.support.paths import ROOT
+
+SIMULATED = """Using the original execution date of: 2026-11-22 07:05:37Z
+
+p2	(ocf:pacemaker:Dummy):	 Started pcmk-2
+
+pcmk__group_assign: p2 allocation score on pcmk-1: 0
+pcmk__group_assign: p2 allocation score on pcmk-2: 0
+pcmk__primitive_assign: p2 allocation score on pcmk-1: 0
+pcmk__primitive_assign: p2 allocation score on pcmk-2: -INFINITY
+
+Move       p2      ( pcmk-2 -> pcmk-1 )
+"""
+
+
+@pytest.fixture(scope="module")
+def case():
+    return examine([ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"])
+
+
+@pytest.fixture(scope="module")
+def split():
+    return examine([ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2"])
+
+
+def asked(case, wanted):
+    return differences.asked(case.store, case.findings, wanted)
+
+
+def test_a_transition_has_its_reasons_actions_and_results(case):
+    (found,) = asked(case, "2")
+    assert (found.node, found.result) == ("pcmk-2", "complete")
+    assert [step.text for step in found.actions] == [
+        "fence pcmk-3",
+        "move p2 pcmk-3 -> pcmk-1: ok at 07:00:11",
+        "move vip pcmk-3 -> pcmk-1: ok at 07:00:11",
+    ]
+    assert any("peer is no longer part of the cluster" in step.text for step in found.why)
+    assert "vip_start_0 on pcmk-1: ok" in {step.text for step in found.operations}
+
+
+def test_what_people_changed_is_a_reason(case):
+    first = asked(case, "1")[0]
+    assert any("resource f-pdu added" in step.text and "changed by" in step.text for step in first.why)
+
+
+def test_around_a_finding_are_the_plan_before_and_the_plan_after(case):
+    fenced = next(finding for finding in case.findings if finding.code == "MEM407")
+    assert [plan.number for plan in asked(case, f"around {fenced.id}")] == ["1", "2"]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "said"), [("99", "There is no transition 99; there are 0, 1"), ("around x", "not a time")]
+)
+def test_what_is_not_there_is_one_sentence(case, wanted, said):
+    with pytest.raises(PcmklogError, match=said):
+        asked(case, wanted)
+
+
+@pytest.mark.parametrize("name", ["pe-warn-0", "pe-warn-0.bz2", "pcmk-2/var/lib/pacemaker/pengine/pe-warn-0.bz2"])
+def test_a_transition_has_the_name_of_its_input(case, name):
+    (found,) = asked(case, "2")
+    assert found.name == "2 (pe-warn-0)"
+    assert asked(case, name) == [found]
+
+
+def test_the_last_one_has_a_name(case):
+    assert asked(case, "last") == asked(case, "")[-1:]
+
+
+def test_of_two_transitions_it_is_told_what_changed(case):
+    (found,) = asked(case, "2 0")
+    assert (found.number, found.earlier.partition(" ")[0]) == ("2", "0")
+    told = [step.text for step in found.since]
+    assert any("resource f-pdu added" in text and "changed by cibadmin" in text for text in told)
+    assert "start vip on pcmk-3: ok at 06:59:52" in told
+    assert "members: pcmk-1, pcmk-2, pcmk-3 -> pcmk-1, pcmk-2" in told
+    assert json.loads(transitions_text.as_json([found]))[0]["compared_with"] == found.earlier
+
+
+def test_a_resource_has_the_reasons_for_each_of_its_moves(case):
+    started, moved = asked(case, "vip")
+    assert [step.text for step in (*started.actions, *moved.actions)] == [
+        "start vip on pcmk-3: ok at 06:59:52",
+        "move vip pcmk-3 -> pcmk-1: ok at 07:00:11",
+    ]
+    assert not any("p2" in step.text and "unrunnable" in step.text for step in moved.why)
+    told = transitions_text.as_asked([started, moved], "vip", 100, "case.tar")
+    assert "because: Node failure" in told
+    with pytest.raises(PcmklogError, match=r"Nothing was planned for vipp, but for .*vip"):
+        asked(case, "vipp")
+
+
+def test_a_plan_has_no_results_of_a_later_one(split):
+    alone = next(plan for plan in asked(split, "0") if plan.node == "pcmk-3")
+    assert {step.text.partition(": ")[2] for step in alone.actions} == {"no result in these logs"}
+
+
+def test_they_are_written_as_a_list_in_full_and_as_json(case):
+    every = asked(case, "")
+    assert len(transitions_text.as_list(every, 80).splitlines()) == len(every) + 2
+    assert "Planned\n" in transitions_text.as_text(every, 80)
+    assert json.loads(transitions_text.as_json(every))[-1]["planned"]
+
+
+def test_the_last_score_of_a_resource_counts():
+    assert read(SIMULATED) == (Score("p2", "pcmk-1", "0"), Score("p2", "pcmk-2", "-INFINITY"))
+
+
+def test_a_plan_that_is_made_again_has_the_same_reasons(split):
+    assert any("Shutdown pcmk-1" in step.text for step in asked(split, "last")[0].why)
+
+
+def test_old_releases_say_why_in_other_words():
+    old = examine([ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2"])
+    why = {step.text for plan in asked(old, "") for step in plan.why}
+    assert "Peer Cancelled" in why
+    assert not any("Triggered transition abort" in text for text in why)
+
+
+def test_the_command_takes_a_number_or_a_time(run):
+    bundle = ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2"
+    assert run("transition", bundle, "5", "--format", "xml").stdout.lstrip().startswith("<cib ")
+    assert "Input: web-report/pcmk-1/pengine/pe-input-1.bz2" in run("transition", bundle, "1").stdout
+    assert f"pcmklog lines {bundle} --since" in run("transition", bundle, "last").stdout.replace(" \\\n     ", "")
+    assert "Since transition 1 (pe-input-1)" in run("transition", bundle, "1", "pe-input-5").stdout
+    assert run("transition", bundle, "around", "nonsense").stderr.count("\n") == 1

@@ -1,0 +1,126 @@
+"""What the customer is asked to send: each thing once, and one command for all of it."""
+
+import re
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.report import facts
+from pcmklog.report.commands import where
+from pcmklog.report.content.missing_files import lacks, request
+from pcmklog.state.answers import report_of
+from tests.support.logs import COROSYNC_START, corosync, loaded, text
+
+AT = 1793613600.0  # 2026-11-02 10:00:00 UTC
+
+
+def open_questions(*commands):
+    answers = [
+        {"question": f"Question {n}?", "verdict": "unknown", "text": "Not in this log.", "collect": command}
+        for n, command in enumerate(commands, 1)
+    ]
+    return [{"title": "node2 was lost at 10:00:00", "answers": answers}]
+
+
+def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
+    store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
+    asked = open_questions(report_of("<DC>", AT), report_of("<other nodes>", AT), report_of("node2", AT))
+    (row,) = lacks(store, [], asked)
+    assert row["what"] == "the logs of all nodes from 2026-11-02 09:50:00 to 10:05:00"
+    assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"
+    command = request([row["collect"]], ["node1", "node2"])
+    assert command == 'TZ=UTC crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 10:05:00" --nodes "node1 node2"'
+    assert where(command) == "Run this on one of the nodes and send the result:"
+
+
+def test_a_name_from_a_log_runs_nothing_in_a_command():
+    assert report_of("node1 $(reboot) `reboot`", None) == 'TZ=UTC crm_report --nodes "node1"'
+    assert report_of('a";reboot;"', None) == 'TZ=UTC crm_report --nodes "<nodes>"'
+
+
+def collected(tmp_path, **logs):
+    """What a report asks for whose nodes logged a loss of node3, each as its own clock showed it."""
+    for name, stamp in logs.items():
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "messages").write_text(
+            f"{stamp} {name} corosync[100]:   [TOTEM ] A new membership (192.0.2.1:20) was formed. Members left: 3\n"
+            f"{stamp} {name} corosync[100]:   [TOTEM ] Failed to receive the leave message. failed: 3\n"
+            f"{stamp} {name} pacemaker-controld[200]:  notice: Node node3 state is now lost\n"
+        )
+    return analyze([tmp_path])["collect"]
+
+
+def test_crm_report_is_given_the_times_that_the_clocks_of_the_nodes_show(tmp_path):
+    command = collected(tmp_path, node1="2026-11-02T10:00:00+05:30", node2="2026-11-02T10:00:00+05:30")
+    assert command.startswith('crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 10:')
+
+
+def test_where_the_clocks_differ_the_node_that_is_asked_works_the_times_out(tmp_path):
+    command = collected(tmp_path, node1="2026-11-02T10:00:00+05:30", node2="2026-11-02T04:30:00+00:00")
+    assert command.startswith("""crm_report --from "$(date -d '2026-11-02 04:20:00 UTC' '+%F %T')" --to "$(date """)
+
+
+def test_a_node_without_a_name_is_not_asked_for(tmp_path):
+    (tmp_path / "log").write_text(
+        "Nov  2 10:00:00 a corosync[1]:   [TOTEM ] A new membership (192.0.2.1:20) was formed. Members left: 3\n"
+        "Nov  2 10:00:00 a corosync[1]:   [TOTEM ] Failed to receive the leave message. failed: 3\n"
+    )
+    report = analyze([tmp_path / "log"])
+    assert report["findings"]
+    assert "--nodes" not in (report["collect"] or "")
+
+
+def test_without_a_time_crm_report_is_given_the_beginning_that_it_needs(tmp_path):
+    (tmp_path / "status").write_text("Node node2 (2): UNCLEAN (offline)\n")
+    assert analyze([tmp_path])["collect"].startswith("""crm_report --from "$(date -d '7 days ago' '+%F %T')" --nodes""")
+
+
+@pytest.mark.parametrize("name", ["x;reboot", "$(reboot)", "`reboot`"])
+def test_a_resource_or_node_of_any_name_runs_nothing_in_a_command(tmp_path, name):
+    (tmp_path / "log").write_text(
+        f"Nov 22 10:00:01 a pacemaker-controld[2]:  error: Result of stop operation for {name} on a: Timed Out\n"
+        f"Nov 22 10:00:01 a pacemaker-controld[2]:  error: Result of start operation for {name} on a: not installed\n"
+        f"Nov 22 10:00:02 a pacemaker-controld[2]:  notice: Node {name} state is now lost\n"
+        f"Nov 22 10:00:03 a pacemaker-fenced[1]:  notice: Requesting peer fencing (reboot) targeting {name}\n"
+    )
+    report = analyze([tmp_path / "log"])
+    commands = [answer["collect"] or "" for case in report["questions"] for answer in case["answers"]]
+    commands += [report["collect"], *re.findall("`([^`]+)`", " ".join(one["advice"] for one in report["findings"]))]
+    assert len(commands) > 6
+    quoted = r"""'[^']*'|"[^"$`]*\""""
+    for command in commands:
+        assert name not in re.sub(quoted, "", command)
+
+
+def test_the_logs_of_proxmox_ve_come_from_its_journal(root):
+    report = analyze([root / "sample_logs" / "rules/SYS955" / "bad-proxmox" / "pve3"])
+    assert report["collect"].startswith("journalctl --since ")
+    assert where(report["collect"]).startswith("Run this on each of the nodes")
+    assert "crm_report" not in str([report["lacks"], report["questions"]])
+
+
+def test_no_fencing_device_is_run_by_crm_resource(tmp_path):
+    (tmp_path / "log").write_text(
+        "Nov 22 10:00:01 a pacemaker-fenced[1]:  notice: Added 'power' to device list (1 active device)\n"
+        "Nov 22 10:00:05 a pacemaker-controld[2]:  notice: Result of start operation for power on a: error\n"
+    )
+    report = analyze([tmp_path / "log"])
+    assert "output of the agent" in str(report["lacks"])
+    assert "--force-" not in report["collect"] + report["findings"][0]["advice"]
+
+
+def test_a_configuration_without_logs_is_no_incomplete_bundle(tmp_path):
+    (tmp_path / "corosync.conf").write_text(
+        "totem {\n  version: 2\n}\nnodelist {\n node {\n ring0_addr: 192.0.2.1\n name: n1\n nodeid: 1\n }\n}\n"
+    )
+    report = analyze([tmp_path / "corosync.conf"])
+    assert report["findings"] == []
+    assert "no logs in it" in " ".join(facts.sentences(report))
+    assert "parsed" not in " ".join(facts.checked(report))
+    assert facts.next_step(report).startswith("Add the logs of the nodes")
+
+
+def test_a_status_without_faults_that_names_no_node_is_a_result(tmp_path):
+    (tmp_path / "status.txt").write_text("Quorum information\n------------------\nQuorate:          Yes\n")
+    report = analyze([tmp_path / "status.txt"])
+    assert (report["verdict"]["summary"], facts.headline(report)) == ("No faults found.", "No faults found")

@@ -1,0 +1,189 @@
+"""The views that are read as text: what a terminal shows, and what goes into a ticket."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+import pytest
+
+from pcmklog.report import key_moments, markdown, text
+from tests.support.report_large import vast
+from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+every_report = pytest.mark.parametrize(
+    "make", [rich, healthy, minimal, evil, vast, dict], ids=lambda maker: maker.__name__
+)
+
+
+@every_report
+@pytest.mark.parametrize("width", [20, 72, 100, 200])
+def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
+    lines = text.render(make(), width=width).splitlines()
+    assert len(lines) < 40
+    assert max(len(line) for line in lines) <= width
+    assert text.render(make(), colour=True, width=width).count("\n") == len(lines)
+
+
+def test_terminal_view_counts_wide_characters_twice() -> None:
+    report = rich() | {"verdict": {"summary": "", "root_causes": ["f4"]}}
+    report["findings"][3]["title"] = "停" * 200
+    cut = [line for line in text.render(report, width=80).splitlines() if "停" in line]
+    assert cut
+    assert all(sum(1 + (char == "停") for char in line) <= 80 for line in cut)
+
+
+def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
+    said = text.render(rich())
+    assert "1. critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
+    assert "2. critical: fork failed three times on pcmk-3 at 06:40:20." in said
+    assert "      pcmk-2/corosync.log:101\n      Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was stopped" in said
+
+
+def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
+    assert "1-429. critical: ORD101 429×: fault 1 " in text.render(vast())  # noqa: RUF001 - meant
+
+
+def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
+    report = rich()
+    report["verdict"] |= {"summary": "It broke. Next: Mend it. Not known: why.", "next": "Mend it.", "unknown": ["why"]}
+    assert "Next: Mend it." in text.render(report).splitlines()
+
+
+def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
+    assert "pcmk-2  last shutdown killed; clock +0.4 s" in text.render(rich())
+    report = rich()
+    report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
+    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in text.render(report)
+
+
+def test_colour_is_all_that_colour_adds() -> None:
+    coloured = text.render(rich(), colour=True)
+    assert "\x1b[1;31m" in coloured
+    assert re.sub("\x1b\\[[0-9;]*m", "", coloured) == text.render(rich())
+    assert "\x1b" not in text.render(rich())
+
+
+def test_fences_are_longer_than_the_backticks_inside() -> None:
+    said = markdown.render(evil())
+    blocks = re.findall(r"(?ms)^(`{3,})text\n(.*?)\n\1$", said)
+    assert {fence for fence, inside in blocks if "````" in inside} == {"`````"}
+    outside = re.sub(r"(?ms)^(`{3,})text\n.*?\n\1$", "", said)
+    assert "<script>" not in re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", outside).replace("\\<", "")
+
+
+@every_report
+def test_ticket_fits_into_a_field_of_any_tracker(make: Callable[[], Report]) -> None:
+    said = markdown.render(make())
+    assert len(said) <= 32_767
+    assert all(len(inside.splitlines()) <= 6 for inside in re.findall(r"(?ms)^```+text\n(.*?)\n```+$", said))
+    assert said.count("\n| 2026-") + said.count("\n| 0") <= key_moments.LINES
+
+
+def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
+    report = rich()
+    again = [
+        finding(number, "FRK204", "error", "pcmk-1", f"06:50:{number}.000", f"attrd exited {number}")
+        for number in (10, 11, 12, 13, 14, 15)
+    ]
+    report["findings"] += again
+    said = markdown.render(report)
+    heads = re.findall(r"^###? (.*)$", said, re.MULTILINE)
+    assert heads[:4] == [
+        "Timeline of 2026-11-22",
+        "Root causes",
+        "f1 ORD101: Corosync was stopped while Pacemaker still ran",
+        "f6 FRK201: fork failed three times: Resource temporarily unavailable",
+    ]
+    assert heads.count("f2 FRK204 (7 of them): cib, attrd and crmd exited: lost the cluster connection") == 1
+    assert "- again: f10 FRK204 2026-11-22 06:50:10: attrd exited 10 (`pcmk-1/corosync.log:110`)" in said
+    assert "- and 2 more like it" in said
+
+
+def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
+    report = rich()
+    report["findings"][3]["advice"] = "1. Look `here`:\n   `ls *_*`\n2. Mend it."
+    said = markdown.render(report)
+    first, second = "1. **pcmk-2 was fenced by pcmk-1 at 06:46:44.** It began on pcmk-2.", "2. **fork failed"
+    assert said.split("\n")[2].startswith(first)
+    assert said.split("\n")[3].startswith(second)
+    assert "This also happened" not in said
+    assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said
+    assert "1. Look `here`:\n\n   ```sh\n   ls *_*\n   ```\n\n2. Mend it." in said
+    assert "| vip | pcmk-1 | 12.0 s, from 2026-11-22 06:46:39 to 06:46:51 (its node was lost) |" in said
+
+
+def test_ticket_has_both_clocks_where_they_differ() -> None:
+    report = rich()
+    report["nodes"][1]["clock"] = report["nodes"][1]["clock"] | {"offset_s": 47.3, "timezone": "UTC+02:00"}
+    said = markdown.render(report)
+    assert "| Time (UTC) | Node's clock | Where | What | Proof |" in said
+    row = "| 06:46:37.632 | 08:47:24.932 | pcmk-2 | ORD101 Corosync was stopped while Pacemaker still ran | "
+    assert row + "`pcmk-2/corosync.log:101` |" in said
+    for node in report["nodes"]:
+        node["clock"] = node["clock"] | {"offset_s": 0.0, "timezone": "UTC"}
+    for walk in report["sequences"]:
+        for step in walk["steps"]:
+            step["logged_at"] = step["at"]
+    assert "All clocks agree" in markdown.render(report)
+    assert "Node's clock" not in markdown.render(report)
+
+
+def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
+    report = rich()
+    report["findings"] += [
+        finding(number, "SYS956", "warning", "pcmk-1", f"06:30:{number}.000", "The load was high")
+        for number in range(10, 60)
+    ]
+    told, left = key_moments.moments(report)
+    assert len(told) == key_moments.LINES
+    assert left > 30
+    assert [moment.at for moment in told] == sorted(moment.at for moment in told)
+    said = " | ".join(moment.what for moment in told)
+    for what in (
+        "ORD101",
+        "FEN601",
+        "startup begins: corosync starts",
+        "shutdown killed",
+        "membership 16: pcmk-1, pcmk-3",
+    ):
+        assert what in said
+    assert said.count("SYS956") < 8
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        "@ops", "root@node1", "!123", "#123", "~4", "%7", "&12", "$9", "GH-12",
+        "https://example.com/a?b=c", "www.example.com/x", "ssh://node1:22/",
+    ],
+)  # fmt: skip
+def test_no_tracker_finds_somebody_to_tell_or_something_to_link(said: str) -> None:
+    assert markdown.plain(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
+
+
+@pytest.mark.parametrize("said", ["resource vip#1", "4 # 5", "a @ b", "100%", "state=3"])
+def test_what_no_tracker_links_is_no_code(said: str) -> None:
+    assert "`" not in markdown.plain(said)
+
+
+def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
+    report = rich()
+    report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
+    assert "**What to do**\n\n1. Look.\n2. Mend it." in markdown.render(report)
+    assert "**Next:** Nothing has to be done." in markdown.render(healthy())
+
+
+def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:
+    said = markdown.render(rich())
+    assert "configuration changed by root on pcmk-3 with cibadmin: node pcmk-2: standby = on" in said
+    assert "dc-version" not in said
+
+
+def test_ticket_says_which_time_range_was_asked_for() -> None:
+    asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
+    said = markdown.render(rich() | {"window": asked})
+    assert "\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings\n\n1. **" in said  # noqa: RUF001 - meant

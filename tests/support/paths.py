@@ -1,0 +1,15 @@
+"""Where the repository, its samples and the labelled corpus are."""
+
+import os
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SAMPLES = ROOT / "sample_logs"
+RULE_SAMPLES = SAMPLES / "rules"
+
+
+def corpus_folder() -> Path | None:
+    """Return the folder of labelled bundles that PCMKLOG_CORPUS names, or None."""
+    named = os.environ.get("PCMKLOG_CORPUS")
+    folder = Path(named) if named else ROOT.parent / "shared" / "corpus"
+    return folder.resolve() if folder.is_dir() else None

@@ -1,0 +1,266 @@
+"""`pcmklog watch` over logs that grow while they are watched, as a process of its own."""
+
+from __future__ import annotations
+
+import gzip
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from pcmklog.analyze import load_messages, load_rules
+from pcmklog.reading.lines import Reader
+from pcmklog.watch.folders import of_machine
+from pcmklog.watch.ledger import Ledger
+from pcmklog.watch.look import Mark, Seen
+from pcmklog.watch.recent import Recent, Weight
+from tests.support.paths import ROOT
+
+SAMPLES = ROOT / "sample_logs"
+JOURNAL = ROOT / "tests/samples/system.journal.gz"
+STAMP = re.compile(r"\b([A-Z][a-z]{2} \d\d \d\d:\d\d:\d\d)(\.\d{3})?( 2026)?")
+PATIENCE = 60
+
+
+def sample(code, node, minutes):
+    """The log of a shipped sample as if its last line had been written some minutes ago."""
+    text = (SAMPLES / "rules" / code / "bad" / node / "pacemaker.log").read_text()
+    last = datetime.strptime(f"2026 {STAMP.findall(text)[-1][0]}+0000", "%Y %b %d %H:%M:%S%z")
+    shift = datetime.now(UTC).replace(microsecond=0) - timedelta(minutes=minutes) - last
+
+    def later(found):
+        at = datetime.strptime(f"2026 {found[1]}+0000", "%Y %b %d %H:%M:%S%z") + shift
+        return f"{at:%b %d %H:%M:%S}{found[2] or ''}{f' {at.year}' if found[3] else ''}"
+
+    return STAMP.sub(later, text)
+
+
+def fence(minutes):
+    """A node that was fenced, without the line that says that Pacemaker was started just before."""
+    return sample("FEN601", "node2", minutes).partition("\n")[2]
+
+
+def failure(minutes):
+    return sample("RSC802", "node3", minutes).replace("node3", "node2")
+
+
+class Watcher:
+    """The command, whose lines are gathered as they come."""
+
+    def __init__(self, *arguments, stdin=None):
+        command = [sys.executable, "-m", "pcmklog", "watch", "--settle", "0.2", *map(str, arguments)]
+        self.process = subprocess.Popen(
+            command, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding="utf-8"
+        )
+        self.told, self.said = [], []
+        pairs = ((self.process.stdout, self.told), (self.process.stderr, self.said))
+        self.threads = [threading.Thread(target=self.gather, args=pair) for pair in pairs]
+        for thread in self.threads:
+            thread.start()
+
+    @staticmethod
+    def gather(stream, lines):
+        with stream:
+            lines.extend(stream)
+
+    def wait(self, condition):
+        until = time.monotonic() + PATIENCE
+        while not condition():
+            assert self.process.poll() is None, self.said
+            assert time.monotonic() < until, (self.told, self.said)
+            time.sleep(0.02)
+
+    def events(self, number):
+        """The events as soon as there are so many."""
+        self.wait(lambda: len(self.told) >= number)
+        return [json.loads(line) for line in self.told]
+
+    def end(self, number=signal.SIGTERM):
+        """The exit status after a signal, when all was read that was written."""
+        self.process.send_signal(number)
+        status = self.process.wait(PATIENCE)
+        for thread in self.threads:
+            thread.join(PATIENCE)
+        return status
+
+
+@pytest.fixture
+def watcher(monkeypatch, tmp_path):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
+    monkeypatch.setenv("TZ", "UTC")
+    started = []
+
+    def start(*arguments, **more):
+        started.append(Watcher(*arguments, **more))
+        return started[-1]
+
+    yield start
+    for one in started:
+        one.end(signal.SIGKILL)
+
+
+def write(path, text):
+    with path.open("a") as file:
+        file.write(text)
+
+
+def codes(events):
+    return [(event["event"], event["codes"][0]) for event in events]
+
+
+def test_each_incident_is_reported_once_across_rotation_and_restart(tmp_path, watcher):
+    log = tmp_path / "pacemaker.log"
+    write(log, fence(500))
+    first = watcher(log, "--format", "json")
+    first.wait(lambda: first.said)
+    assert "Before now: 1 incident: " in first.said[0]
+    assert "node3 was fenced" in first.said[0]
+
+    write(log, failure(400))
+    assert codes(first.events(1)) == [("new", "RSC802")]
+
+    # The daemon goes on writing to the file that logrotate moved away, until it is told.
+    daemon = log.open("a")
+    log.rename(tmp_path / "pacemaker.log.1")
+    daemon.write(fence(300))
+    daemon.close()
+    write(log, sample("FRK203", "node2", 250))
+    assert sorted(codes(first.events(3))[1:]) == [("new", "FEN601"), ("new", "FRK203")]
+
+    # What was written just before the log was copied and emptied stands in the copy only.
+    write(log, failure(200))
+    (tmp_path / "pacemaker.log.1").rename(tmp_path / "pacemaker.log.2")
+    shutil.copy(log, tmp_path / "pacemaker.log.1")
+    log.write_text(fence(100))
+    told = first.events(5)
+    assert sorted(codes(told[3:])) == [("new", "FEN601"), ("new", "RSC802")]
+    assert len({event["key"] for event in told}) == 5
+    assert first.end() == 0
+
+    write(log, failure(0))
+    second = watcher(log, "--format", "json")
+    assert codes(second.events(1)) == [("new", "RSC802")]
+    assert second.end(signal.SIGINT) == 130
+    assert (len(first.told), len(second.told)) == (5, 1)
+
+
+def test_a_failure_that_returns_is_counted(tmp_path, watcher):
+    log = tmp_path / "pacemaker.log"
+    write(log, "")
+    watch = watcher(log, "--format", "json")
+    watch.wait(lambda: watch.said)
+    for minutes, number in ((34, 1), (27, 2), (20, 2), (13, 3)):
+        write(log, failure(minutes))
+        watch.events(number)
+    write(log, fence(5))
+    *failures, fenced = watch.events(4)
+    assert [(event["event"], event["times"]) for event in failures] == [("new", 1), ("repeated", 2), ("repeated", 4)]
+    assert {event["first"] for event in failures} == {failures[0]["began"]}
+    assert (fenced["event"], fenced["times"]) == ("new", 1)
+
+
+def test_what_lasts_is_reported_though_it_was_only_counted():
+    def seen(minutes, *, lasts):
+        at = time.time() - 60 * minutes
+        told = {"severity": "critical", "title": "node2 was fenced at 10:15:01.", "began": str(at)}
+        return Seen(told, (Mark("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
+
+    ledger = Ledger()
+    times = [[event.what for event in ledger.enter([seen(minutes, lasts=False)])] for minutes in (50, 40, 30, 20)]
+    assert times == [["new"], ["repeated"], [], ["repeated"]]
+    assert [event.what for event in ledger.enter([seen(6, lasts=True)])] == ["repeated"]
+    assert ledger.enter([seen(4, lasts=True)]) == []
+    assert 0 < ledger.due - time.time() <= 60
+
+
+def test_a_command_gets_the_incident_as_text_that_stays_text(tmp_path):
+    script = tmp_path / "mail me.sh"
+    script.write_text(
+        f'#!/bin/sh\ncat >> "{tmp_path}/input"\necho "$PCMKLOG_SEVERITY $PCMKLOG_TITLE" >> "{tmp_path}/title"\n'
+    )
+    script.chmod(0o755)
+    text = failure(0).replace("slow", f"$(touch${{IFS}}{tmp_path}/bad)")
+    done = subprocess.run(
+        [sys.executable, "-m", "pcmklog", "watch", "-", "--exec", f"'{script}' --to root"],
+        input=text, capture_output=True, encoding="utf-8", timeout=PATIENCE, check=False,
+    )  # fmt: skip
+    assert (done.returncode, done.stderr) == (0, "pcmklog: Watching stdin.\n")
+    told = json.loads((tmp_path / "input").read_text())
+    assert told["title"] in done.stdout
+    assert (tmp_path / "title").read_text() == f"error {told['title']}\n"
+    assert "$(touch" in told["title"]
+    assert not (tmp_path / "bad").exists()
+
+
+def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path):
+    for name in ("pacemaker/pacemaker.log", "pacemaker/pacemaker.log.1", "syslog", "syslog-20261101.gz", "app.log"):
+        (tmp_path / "var/log" / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "var/log" / name).write_text("")
+    os.utime(tmp_path / "var/log", (1, 1))  # or else all could be written within one tick of the clock
+    places = of_machine(tmp_path, journal=False)
+    assert any(place.logs() for place in places)
+    assert [path.name for place in places for path in place.news()] == ["pacemaker.log", "syslog"]
+    assert [path for place in places for path in place.news()] == []
+    (tmp_path / "var/log/corosync.log").write_text("")
+    assert [path.name for place in places for path in place.news()] == ["corosync.log", "syslog"]
+    assert [path.name for place in of_machine(tmp_path, journal=True) for path in place.logs()] == [
+        "pacemaker.log",
+        "corosync.log",
+    ]
+
+
+def test_only_telling_lines_ask_for_an_analysis():
+    recent = Recent(
+        Reader(load_messages(), "ahocorasick"), frozenset(kind for rule in load_rules() for kind in rule.reads)
+    )
+    ordinary = b"""\
+Nov 22 10:00:00 node1 systemd[1]: Started session-0.scope - Session 0 of User root.
+Nov 22 10:00:05 node1 pacemaker-controld[127]:  notice: State transition S_IDLE -> S_POLICY_ENGINE
+Nov 22 10:00:05 node1 app[912]: ERROR request 7 failed
+"""
+    assert recent.add(ordinary) == Weight.ROUTINE
+    assert recent.add(b"Nov 22 10:00:06 node1 app[912]: request 8 served\n") == Weight.NOTHING
+    assert recent.add(fence(0).encode()) == Weight.MATTERS
+    assert b"request 7" not in recent.text
+    assert b"was terminated (reboot) by node1" in recent.text
+
+
+def test_a_log_that_comes_later_is_followed(tmp_path, watcher):
+    log = tmp_path / "pacemaker.log"
+    one = watcher(log, "--format", "json")
+    one.wait(lambda: len(one.said) == 2)
+    assert "pacemaker.log does not exist yet" in one.said[0]
+    write(log, failure(0))
+    assert codes(one.events(1)) == [("new", "RSC802")]
+
+
+def test_the_journal_is_followed(tmp_path, watcher):
+    (tmp_path / "journal").mkdir()
+    (tmp_path / "journal/system.journal").write_bytes(gzip.decompress(JOURNAL.read_bytes()))
+    one = watcher(tmp_path / "journal", "--since", "2000-01-01")
+    one.wait(lambda: one.said and one.told)
+    assert "Watching journal" in one.said[0]
+    assert one.end() == 0
+
+
+@pytest.mark.parametrize(
+    ("arguments", "said"),
+    [
+        (["missing/pacemaker.log"], "missing/pacemaker.log does not exist"),
+        (["-", "--exec", "no-such-command"], "no-such-command is no command"),
+        (["-", "--since", "soon"], "'soon' is not a time"),
+        (["-", "--baseline", "missing.toml"], "baseline missing.toml cannot be read"),
+    ],
+)
+def test_what_cannot_be_watched_is_one_sentence(run, arguments, said):
+    done = run("watch", *arguments, input="")
+    assert (done.returncode, done.stdout, done.stderr.count("\n")) == (2, "", 1)
+    assert said in done.stderr
