@@ -13,15 +13,22 @@ gives `totem.version` and `totem.interface[0].ringnumber`.  Sections that may re
 The rules are those of corosync 3.1 exec/coroparse.c: a statement is a line, `#` begins a comment only at the beginning
 of a line, a line with `{` opens a section even if it has a `:` before.  What stops Corosync 3 is an error.  Releases
 before 3 skip a line that is no statement, so reading goes on behind it.
+
+Every file of a bundle is offered to `wants`, so pyparsing is imported only when the first statement is parsed.
 """
 
 from __future__ import annotations
 
 import re
 from collections import Counter
+from functools import cache
+from typing import TYPE_CHECKING
 
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config._text import COPY, base, lines
+
+if TYPE_CHECKING:
+    import pyparsing
 
 FILE = "corosync.conf"
 REPEATED = frozenset({
@@ -30,10 +37,10 @@ REPEATED = frozenset({
 })  # fmt: skip
 # uidgid.uid and .gid may stand several times in one section, and all of them count.
 LISTS = re.compile(r"^uidgid\[\d+\]\.")
-LONGEST_PATH = 255  # ICMAP_KEYNAME_MAXLEN, corosync/icmap.h
-LONGEST_LINE = 510  # char line[512] with its line feed, coroparse.c
-MOST_LINES = 20_000  # no file that Corosync reads is nearly as long
-MOST_ERRORS = 20
+MAX_PATH_LENGTH = 255  # ICMAP_KEYNAME_MAXLEN, corosync/icmap.h
+MAX_LINE_LENGTH = 510  # char line[512] with its line feed, coroparse.c
+MAX_LINES = 20_000  # no file that Corosync reads is nearly as long
+MAX_ERRORS = 20
 
 NAME = re.compile(r"(?:^|[-_.])(?:corosync|openais)\.conf(?:\.txt)?$")
 FOLDER = re.compile(r"(?:^|[/!])(?:service|uidgid)\.d/[^/]+$")
@@ -44,12 +51,6 @@ FIRST = re.compile(
 )
 TOTEM = re.compile(rb"^[ \t]*totem[ \t]*\{", re.MULTILINE)
 MARK = b"\xef\xbb\xbf"
-
-
-# A line that is no comment.  Nesting is not part of it: Corosync counts braces line by line.
-SECTION = re.compile(r"[ \t\r]*+([^{]*[^{: \t])[: \t]*\{[ \t\r]*+")
-VALUE = re.compile(r"[ \t\r]*+([^{:]*[^{: \t])[ \t\r]*+:[ \t\r]*+(.*)")
-CLOSING = re.compile(r"[ \t\r]*+\}[ \t\r]*+")
 
 
 def wants(path: str, head: bytes) -> bool:
@@ -63,103 +64,134 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """The settings and the errors of a file; what was read before an error is kept."""
+    """Parse a file into settings and errors; what was read before an error is kept."""
     text, nul, _ = data.removeprefix(MARK).partition(b"\0")
-    reader = _Reader()
+    parser = _Parser()
     if data.startswith(MARK):
-        reader.fail(1, 1, "expected text, found a byte order mark, which Corosync takes for a part of the first name")
+        message = "expected text, found a byte order mark, which Corosync takes for a part of the first name"
+        parser.add_error(1, 1, message)
     count = text.count(b"\n") + (not text.endswith(b"\n"))
     for number, line in lines(text):
-        if reader.stopped or number > count:
+        if parser.stopped or number > count:
             break
-        reader.read(number, line)
-    if nul and not reader.stopped:
-        reader.stop(count, len(text) - text.rfind(b"\n"), "expected text, found a NUL byte")
-    return reader.result(count, len(text.removesuffix(b"\n").rpartition(b"\n")[2].rstrip(b"\r")))
+        parser.parse_line(number, line)
+    if nul and not parser.stopped:
+        parser.add_fatal_error(count, len(text) - text.rfind(b"\n"), "expected text, found a NUL byte")
+    return parser.build_result(count, len(text.removesuffix(b"\n").rpartition(b"\n")[2].rstrip(b"\r")))
 
 
-class _Reader:
+@cache
+def _build_grammar() -> pyparsing.ParserElement:
+    """Build the grammar of one statement: `section {`, `key: value` or `}`.
+
+    Nesting is not part of the grammar: Corosync counts braces line by line, and recursion would let a deeply nested
+    file exhaust the stack.  `rest` is whatever follows a brace, where Corosync accepts nothing.
+    """
+    import pyparsing as pp  # noqa: PLC0415 - slow to import
+
+    section = pp.Regex(r"[^{]*[^{: \t]")("section")
+    key = pp.Regex(r"[^{:]*[^{: \t]")("key")
+    rest = pp.Opt(pp.Regex(".+")("rest"))
+    opening = section + pp.Regex(r"[: \t]*\{").leave_whitespace() + rest
+    setting = key + ":" + pp.Opt(pp.Regex(".+")("value"))
+    closing = "}" + rest
+    return (opening | setting | closing).parse_with_tabs()
+
+
+def _parse_statement(text: str) -> dict[str, str] | None:
+    """Return the named parts of a statement, or None if the line is not one."""
+    import pyparsing as pp  # noqa: PLC0415 - slow to import
+
+    try:
+        return _build_grammar().parse_string(text).as_dict()
+    except pp.ParseException:
+        return None
+
+
+class _Parser:
+    """Collects settings and errors line by line, and tracks the open sections."""
+
     def __init__(self) -> None:
-        self.found: dict[tuple[str, str], Setting] = {}
+        self.settings: dict[tuple[str, str], Setting] = {}
         self.errors: list[ConfigError] = []
-        self.sections: list[tuple[str, int]] = []
-        self.counts: Counter[str] = Counter()
+        self.open_sections: list[tuple[str, int]] = []  # path and line number
+        self.section_counts: Counter[str] = Counter()
         self.stopped = False
 
-    def read(self, number: int, line: str) -> None:
+    def parse_line(self, number: int, line: str) -> None:
+        """Skip a comment or a blank line, enforce the limits, and apply a statement."""
         text = line.rstrip(" \t")
-        bare = text.lstrip(" \t")
-        if not bare or bare.startswith("#"):
+        unindented = text.lstrip(" \t")
+        if not unindented or unindented.startswith("#"):
             return
-        if number > MOST_LINES:
-            self.stop(number, 1, f"expected at most {MOST_LINES} lines; the rest was not read")
-        elif len(text) > LONGEST_LINE:
-            text = f"expected at most {LONGEST_LINE} characters in a line (Corosync: Line too long)"
-            self.stop(number, LONGEST_LINE + 1, text)
+        if number > MAX_LINES:
+            self.add_fatal_error(number, 1, f"expected at most {MAX_LINES} lines; the rest was not read")
+        elif len(text) > MAX_LINE_LENGTH:
+            message = f"expected at most {MAX_LINE_LENGTH} characters in a line (Corosync: Line too long)"
+            self.add_fatal_error(number, MAX_LINE_LENGTH + 1, message)
         else:
-            self._statement(number, text, len(text) - len(bare) + 1)
+            self._apply_statement(number, len(text) - len(unindented) + 1, text)
 
-    def _statement(self, number: int, text: str, column: int) -> None:
-        """`section {`, `key: value` or `}`."""
-        section, closing = SECTION.match(text), CLOSING.match(text)
-        whole = section or closing
-        if (value := VALUE.match(text)) and not section:
-            self._named(number, column, value[1], value[2])
-        elif whole is None:
-            self.fail(number, column, f"expected `section {{`, `key: value` or `}}`, found {_shown(text.strip())}")
-        elif whole.end() < len(text):
-            self.stop(number, whole.end() + 1, f"expected the end of the line, found {_shown(text[whole.end() :])}")
-        elif section:
-            self._named(number, column, section[1], None)
+    def _apply_statement(self, number: int, column: int, text: str) -> None:
+        parts = _parse_statement(text)
+        if parts is None:
+            message = f"expected `section {{`, `key: value` or `}}`, found {_quote_text(text.strip())}"
+            self.add_error(number, column, message)
+        elif rest := parts.get("rest"):
+            message = f"expected the end of the line, found {_quote_text(rest)}"
+            self.add_fatal_error(number, len(text) - len(rest) + 1, message)
+        elif not (name := parts.get("section") or parts.get("key")):
+            self._close_section(number, column)
+        elif len(self._section_path) + len(name) + 1 >= MAX_PATH_LENGTH:
+            message = f"expected a path of at most {MAX_PATH_LENGTH} characters down to {_quote_text(name)}"
+            self.add_fatal_error(number, column, message)
+        elif "section" in parts:
+            self._open_section(number, name)
         else:
-            self._close(number, column)
+            self._add_setting(number, name, parts.get("value", ""))
 
-    def _named(self, number: int, column: int, name: str, value: str | None) -> None:
-        """A setting, or a section that begins."""
-        if len(self._path()) + len(name) + 1 >= LONGEST_PATH:
-            self.stop(number, column, f"expected a path of at most {LONGEST_PATH} characters down to {_shown(name)}")
-        elif value is None:
-            self._open(number, name)
-        else:
-            self._set(f"{self._path()}.{name}".lstrip("."), value, number)
+    @property
+    def _section_path(self) -> str:
+        return self.open_sections[-1][0] if self.open_sections else ""
 
-    def _path(self) -> str:
-        return self.sections[-1][0] if self.sections else ""
-
-    def _open(self, number: int, name: str) -> None:
-        path = f"{self._path()}.{name}".lstrip(".")
+    def _open_section(self, number: int, name: str) -> None:
+        path = f"{self._section_path}.{name}".lstrip(".")
         if name in REPEATED:
-            self.counts[path] += 1
-            path = f"{path}[{self.counts[path] - 1}]"
-        self.sections.append((path, number))
+            self.section_counts[path] += 1
+            path = f"{path}[{self.section_counts[path] - 1}]"
+        self.open_sections.append((path, number))
 
-    def _close(self, number: int, column: int) -> None:
-        if self.sections:
-            self.sections.pop()
+    def _close_section(self, number: int, column: int) -> None:
+        if self.open_sections:
+            self.open_sections.pop()
         else:
-            text = "expected a section or the end of the file, found '}' (Corosync: Unexpected closing brace)"
-            self.stop(number, column, text)
+            message = "expected a section or the end of the file, found '}' (Corosync: Unexpected closing brace)"
+            self.add_fatal_error(number, column, message)
 
-    def _set(self, path: str, value: str, number: int) -> None:
+    def _add_setting(self, number: int, name: str, value: str) -> None:
+        path = f"{self._section_path}.{name}".lstrip(".")
         key = (path, value if LISTS.match(path) else "")
-        self.found.pop(key, None)
-        self.found[key] = Setting(FILE, path, value, number)
+        self.settings.pop(key, None)  # a repeated setting moves to its last place
+        self.settings[key] = Setting(FILE, path, value, number)
 
-    def fail(self, line: int, column: int, text: str) -> None:
-        self.errors.append(ConfigError(line, column, text))
-        self.stopped = len(self.errors) >= MOST_ERRORS
+    def add_error(self, line: int, column: int, message: str) -> None:
+        """Record an error; parsing continues until there are `MAX_ERRORS`."""
+        self.errors.append(ConfigError(line, column, message))
+        self.stopped = len(self.errors) >= MAX_ERRORS
 
-    def stop(self, line: int, column: int, text: str) -> None:
-        self.fail(line, column, text)
+    def add_fatal_error(self, line: int, column: int, message: str) -> None:
+        """Record an error and stop parsing."""
+        self.add_error(line, column, message)
         self.stopped = True
 
-    def result(self, last: int, width: int) -> ConfigResult:
-        if self.sections and not self.stopped:
-            path, begun = self.sections[-1]
-            text = f"expected '}}' for the section `{path}` that begins in line {begun}, found the end of the file"
-            self.fail(last, width + 1, f"{text} (Corosync: Missing closing brace)")
-        return ConfigResult(tuple(self.found.values()), tuple(self.errors))
+    def build_result(self, last_line: int, last_width: int) -> ConfigResult:
+        """Return the settings and errors, with one more error if a section is still open."""
+        if self.open_sections and not self.stopped:
+            path, begun = self.open_sections[-1]
+            message = f"expected '}}' for the section `{path}` that begins in line {begun}, found the end of the file"
+            self.add_error(last_line, last_width + 1, f"{message} (Corosync: Missing closing brace)")
+        return ConfigResult(tuple(self.settings.values()), tuple(self.errors))
 
 
-def _shown(text: str, longest: int = 40) -> str:
-    return repr(text if len(text) <= longest else f"{text[:longest]}...")
+def _quote_text(text: str, limit: int = 40) -> str:
+    return repr(text if len(text) <= limit else f"{text[:limit]}...")
