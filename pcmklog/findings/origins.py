@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
 from itertools import islice
 
 from pcmklog.clock.raw_lines import RawLine
-from pcmklog.packaged import table
 from pcmklog.reading.catalog import Catalog, Template
 from pcmklog.store import Store
 
@@ -49,13 +47,7 @@ def function(line: str, message: str, template: Template | None) -> str:
     """The function that a line names before its message, or else that of the template."""
     found = FUNCTION.search(line[: max(line.find(message), 0)])
     named = next(filter(None, found.groups()), "") if found else ""
-    return named or (_functions().get(template.text, "") if template else "")
-
-
-@cache
-def _functions() -> dict[str, str]:
-    """By the text of a template the function that writes it; Corosync and syslog do not log functions."""
-    return {text: name for name, texts in table(__package__, "functions.toml").items() for text in texts}
+    return named or (template.function if template else "")
 
 
 def origin(template: Template, called: str) -> str:

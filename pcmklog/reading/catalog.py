@@ -5,11 +5,15 @@
     template = "Forked child <pid:int> for process <child>"
     emitter  = ["pacemakerd", "pcmk"]
     from     = "pacemaker 1.1.10 mcp/pacemaker.c"
+    function = "start_child"
     sample   = "Forked child 2143 for process cib"
 
 `also` lists further wordings of the same fact, `detail` what may follow ` | `; an `emitter` at the top of a file holds
-for all its entries.  The literals are known as soon as the files are read; an expression is compiled when a line first
-asks for it, for a log uses few of them.  Our own files quote with '...', which `tomllib` reads faster than "...".
+for all its entries.  `function` is the upstream function that writes the message, as of the newest release that has
+the wording: one name, or a list with a name for `template` and one for each of `also` (empty where it is unknown).
+
+The literals are known as soon as the files are read; an expression is compiled when a line first asks for it, for a
+log uses few of them.  Our own files quote with '...', which `tomllib` reads faster than "...".
 
     >>> found = Catalog.load().find("Forked child 2143 for process cib")
     >>> found[0].kind, found[1]
@@ -21,12 +25,13 @@ from __future__ import annotations
 import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from functools import cache, cached_property, partial
 from importlib import resources
 from importlib.resources.abc import Traversable
 from importlib.util import cache_from_source
 from itertools import chain, count
+from operator import attrgetter
 from pathlib import Path
 from typing import Any, NoReturn
 from zlib import crc32
@@ -62,7 +67,7 @@ COMMON = frozenset(
     ("Process", "Resource", "Performing", "Processed", ": Processing", "Received", "Ignoring", "Waiting",
      "CPG message", "not found", "Ignoring constraint")
 )  # fmt: skip
-KNOWN = frozenset({*TEXTS, *LISTS, "anywhere"})
+KNOWN = frozenset({*TEXTS, *LISTS, "anywhere", "function"})
 Index = tuple[list[bytes], list[list[int]], list[bool], list[bool]]
 """The literals, and of each: the places of its templates, the most specific first; whether all begin with it; and
 whether a blank follows it in all."""
@@ -86,6 +91,7 @@ class Template:
     origin: str = ""
     where: str = ""
     user: bool = False
+    function: str = ""
 
     @property
     def product(self) -> str:
@@ -153,17 +159,17 @@ class Catalog:
 
     @classmethod
     def load(cls, folders: Sequence[Path] = ()) -> Catalog:
-        """The catalogue of the package, and that of the user's folders: their entries come first."""
-        own = _ours()
-        users: list[Traversable] = [file for folder in folders for file in _files(folder)]
-        numbers = count(len(own))
-        return cls(tuple(t for file in users for t in _templates(file, numbers, user=True)) + own)
+        """Load the packaged messages and those in the user's folders, which take precedence."""
+        packaged = _load_packaged()
+        files = [file for folder in folders for file in _list_files(folder)]
+        ids = count(len(packaged))
+        return cls(tuple(template for file in files for template in _parse_file(file, ids, user=True)) + packaged)
 
     @cached_property
     def index(self) -> Index:
         """The templates by their literals."""
-        make = partial(_index, self.templates)
-        found: Index = _kept(".index", make) if self.templates == _ours() else make()
+        build = partial(_build_index, self.templates)
+        found: Index = _load_cached(".index", build) if self.templates == _load_packaged() else build()
         return found
 
     @cached_property
@@ -188,34 +194,30 @@ class Catalog:
 
 
 @cache
-def _ours() -> tuple[Template, ...]:
-    """The templates of the package, one set a process: their expressions are compiled once for several analyses."""
-    rows = _kept(".catalog", _own)
-    templates = tuple(object.__new__(Template) for _ in rows)
-    for template, row in zip(templates, rows, strict=True):
-        object.__setattr__(template, "__dict__", row)  # a frozen class sets its fields one by one, and slowly
-    return templates
+def _load_packaged() -> tuple[Template, ...]:
+    """Load the packaged templates once per process, so that analyses share their compiled expressions."""
+    return tuple(Template(*row) for row in _load_cached(".catalog", _parse_packaged))
 
 
-def _own() -> list[dict[str, Any]]:
-    """The entries of the package as plain values."""
-    numbers = count()
-    return [vars(one) for file in _own_files() for one in _templates(file, numbers, user=False)]
+def _parse_packaged() -> list[tuple[Any, ...]]:
+    """Parse the packaged files into rows of plain values, which can be cached: the arguments of each `Template`."""
+    ids, as_row = count(), attrgetter(*(field.name for field in fields(Template)))
+    return [as_row(template) for file in _list_packaged_files() for template in _parse_file(file, ids, user=False)]
 
 
-def _own_files() -> list[Traversable]:
-    return _files(resources.files("pcmklog").joinpath("messages"))
+def _list_packaged_files() -> list[Traversable]:
+    return _list_files(resources.files("pcmklog").joinpath("messages"))
 
 
-def _kept(suffix: str, make: Callable[[], Any]) -> Any:
-    """What is made of the files of the package, as long as they stay: parsing takes ten times as long."""
-    files = _own_files()
-    code = resources.files("pcmklog.reading").joinpath("catalog.py")
-    states = [(file.name, *_state(file)) for file in (code, *files)]
-    return remembered(Path(cache_from_source(str(files[0]))).with_suffix(suffix), states, make)
+def _load_cached(suffix: str, build: Callable[[], Any]) -> Any:
+    """Return the result of `build`, cached on disk until this module or a packaged message file changes."""
+    files = _list_packaged_files()
+    module = resources.files(__package__).joinpath(Path(__file__).name)
+    fingerprints = [(file.name, *_fingerprint_file(file)) for file in (module, *files)]
+    return remembered(Path(cache_from_source(str(files[0]))).with_suffix(suffix), fingerprints, build)
 
 
-def _index(templates: Sequence[Template]) -> Index:
+def _build_index(templates: Sequence[Template]) -> Index:
     places: dict[bytes, list[int]] = {template.literal: [] for template in templates}
     for place, template in sorted(enumerate(templates), key=lambda pair: -pair[1].rank):
         places[template.literal].append(place)
@@ -229,8 +231,8 @@ def _goes_on_with_blank(template: Template) -> bool:
     return all(rest.startswith(" ") for rest in template.text.split(template.literal.decode())[1:])
 
 
-def _state(file: Traversable) -> tuple[int, int]:
-    """What tells whether a file has changed."""
+def _fingerprint_file(file: Traversable) -> tuple[int, int]:
+    """Return values that change when the file does."""
     if isinstance(file, Path):
         state = file.stat()
         return state.st_mtime_ns, state.st_size
@@ -296,13 +298,14 @@ def _escape(text: str, *, behind_hole: bool = False) -> str:
     return first + BLANK.join(ESCAPED_BLANKS.split(re.escape(text)))
 
 
-def _files(folder: Traversable) -> list[Traversable]:
+def _list_files(folder: Traversable) -> list[Traversable]:
     if not folder.is_dir():
         raise PcmklogError(f"the folder of messages {folder} does not exist")
     return sorted((file for file in folder.iterdir() if file.name.endswith(".toml")), key=lambda file: file.name)
 
 
-def _templates(file: Traversable, numbers: Iterator[int], *, user: bool) -> Iterator[Template]:
+def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterator[Template]:
+    """Yield the templates of a message file, numbered from `ids`."""
     try:
         data = tomllib.loads(file.read_text("utf-8"))
     except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
@@ -312,21 +315,45 @@ def _templates(file: Traversable, numbers: Iterator[int], *, user: bool) -> Iter
     if not tables or set(data) - {"message", "emitter"}:
         raise PcmklogError(f"the message file {file.name} may hold an emitter and [[message]] tables only")
     for number, entry in enumerate(entries, 1):
-        yield from _wordings({"emitter": emitter, **entry}, f"{file.name}, entry {number}", numbers, user=user)
+        yield from _parse_entry({"emitter": emitter, **entry}, f"{file.name}, entry {number}", ids, user=user)
 
 
-def _wordings(entry: Mapping[str, object], where: str, numbers: Iterator[int], *, user: bool) -> Iterator[Template]:
+def _parse_entry(entry: Mapping[str, object], where: str, ids: Iterator[int], *, user: bool) -> Iterator[Template]:
+    """Yield a template for each wording of an entry."""
     where = f"{where} ({entry.get('kind') or entry.get('template') or 'without kind'})"
-    _check(entry, where)
+    _validate_entry(entry, where)
     kind, template, level, versions, sample, detail, origin = (str(entry.get(name, "")) for name in TEXTS)
-    also, emitter = (_texts(entry, name) for name in LISTS)
-    for text in (template, *also):
+    also, emitter = (_get_list(entry, name) for name in LISTS)
+    anywhere = bool(entry.get("anywhere"))
+    wordings = (template, *also)
+    for text, function in zip(wordings, _list_functions(entry, len(wordings), where), strict=True):
         runs = _runs(text, detail, where)
-        literal = _literal(text, runs, anywhere=bool(entry.get("anywhere"))).encode()
         yield Template(
-            next(numbers), kind, text, emitter, level, versions, sample if text == template else "", literal,
-            sum(map(len, runs)), bool(entry.get("anywhere")), detail, origin, where, user,
-        )  # fmt: skip
+            id=next(ids),
+            kind=kind,
+            text=text,
+            emitter=emitter,
+            level=level,
+            versions=versions,
+            sample=sample if text == template else "",
+            literal=_literal(text, runs, anywhere=anywhere).encode(),
+            rank=sum(map(len, runs)),
+            anywhere=anywhere,
+            detail=detail,
+            origin=origin,
+            where=where,
+            user=user,
+            function=function,
+        )
+
+
+def _list_functions(entry: Mapping[str, object], wordings: int, where: str) -> list[str]:
+    """Return the name of the upstream function for each wording of an entry."""
+    given = entry.get("function", "")
+    names = [given] * wordings if isinstance(given, str) else given
+    if not (isinstance(names, list) and len(names) == wordings and all(isinstance(name, str) for name in names)):
+        _reject_entry(where, "function must be a string, or a list with one for template and one for each of also")
+    return names
 
 
 def _literal(text: str, runs: list[str], *, anywhere: bool) -> str:
@@ -340,40 +367,40 @@ def _literal(text: str, runs: list[str], *, anywhere: bool) -> str:
     return first if not anywhere and text.startswith(first) and distinct else longest
 
 
-def _texts(entry: Mapping[str, object], name: str) -> tuple[str, ...]:
+def _get_list(entry: Mapping[str, object], name: str) -> tuple[str, ...]:
     list_ = entry.get(name, [])
     return tuple(list_) if isinstance(list_, list) else ()
 
 
-def _check(entry: Mapping[str, object], where: str) -> None:
-    """Whether the entry has the keys and types of an entry; the user writes entries too."""
+def _validate_entry(entry: Mapping[str, object], where: str) -> None:
+    """Raise PcmklogError for an unknown key or a malformed value; users write entries too."""
     if unknown := sorted(set(entry) - KNOWN):
-        _broken(where, f"unknown key {unknown[0]!r}")
+        _reject_entry(where, f"unknown key {unknown[0]!r}")
     for name, value in entry.items():
         if name in TEXTS and not isinstance(value, str):
-            _broken(where, f"{name} is a text")
+            _reject_entry(where, f"{name} is a text")
         if name in LISTS and not (isinstance(value, list) and all(isinstance(item, str) for item in value)):
-            _broken(where, f"{name} must be a list of strings")
+            _reject_entry(where, f"{name} must be a list of strings")
         if name == "anywhere" and not isinstance(value, bool):
-            _broken(where, "anywhere must be true or false")
+            _reject_entry(where, "anywhere must be true or false")
     if not KIND.fullmatch(str(entry.get("kind", ""))):
-        _broken(where, f"the kind {entry.get('kind', '')!r} does not have the form subject.what_happened")
+        _reject_entry(where, f"the kind {entry.get('kind', '')!r} does not have the form subject.what_happened")
     if entry.get("level", "") not in LEVELS:
-        _broken(where, f"unknown level {entry['level']!r}")
+        _reject_entry(where, f"unknown level {entry['level']!r}")
     if not VERSIONS.fullmatch(str(entry.get("versions", ""))):
-        _broken(where, f"versions {entry['versions']!r} does not have the form '1.1.3-1.1.9, 2.0.0, 2.1.7-'")
+        _reject_entry(where, f"versions {entry['versions']!r} does not have the form '1.1.3-1.1.9, 2.0.0, 2.1.7-'")
 
 
 def _runs(text: str, detail: str, where: str) -> list[str]:
     """The literals of a wording, once it is known to be sound."""
     names = [name for name, _ in HOLE.findall(f"{text} {detail}")]
     if len(names) != len(set(names)):
-        _broken(where, f"two holes with the same name in {text!r}")
+        _reject_entry(where, f"two holes with the same name in {text!r}")
     runs = literals(text)
     if not runs:
-        _broken(where, f"no literal text in {text!r}" if text else "no template")
+        _reject_entry(where, f"no literal text in {text!r}" if text else "no template")
     return runs
 
 
-def _broken(where: str, why: str) -> NoReturn:
+def _reject_entry(where: str, why: str) -> NoReturn:
     raise PcmklogError(f"the message file {where} is wrong: {why}")
