@@ -36,7 +36,6 @@ from pathlib import Path
 from typing import Any, NoReturn
 from zlib import crc32
 
-from pcmklog.expressions import constant
 from pcmklog.model import PcmklogError
 from pcmklog.packaged import remembered
 
@@ -145,10 +144,10 @@ class Template:
         expression = _expression(self, _from_literal(self))
         for part, simple in PLAIN:
             expression = expression.replace(part, simple)
-        return constant(expression.encode())
+        return re.compile(expression.encode())
 
     def _compiled(self, text: str) -> re.Pattern[bytes]:
-        return constant(_expression(self, text).encode())
+        return re.compile(_expression(self, text).encode())
 
 
 @dataclass(frozen=True)

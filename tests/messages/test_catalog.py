@@ -151,6 +151,15 @@ def test_wordings_share_kind_and_detail(own):
     assert (template.kind, fields) == ("some.event", {"name": "stone", "id": "7"})
 
 
+@pytest.mark.parametrize(
+    ("key", "functions"),
+    [("", ["", ""]), ("function = 'both'", ["both", "both"]), ("function = ['', 'second']", ["", "second"])],
+)
+def test_an_entry_may_name_the_function_of_all_wordings_or_of_each(own, key, functions):
+    catalog = own(f"{entry('A peculiar thing')}\nalso = ['An odd thing']\n{key}")
+    assert [catalog.find(text)[0].function for text in ("A peculiar thing", "An odd thing")] == functions
+
+
 def test_the_more_specific_template_is_meant(own):
     text = "\n".join([entry("Peculiar <name>"), entry("Peculiar thing <name>", kind="other.event")])
     assert own(text).find("Peculiar thing x")[0].kind == "other.event"
@@ -176,6 +185,8 @@ def test_entries_of_the_user_go_before_ours(own):
         ("[[message]]\nkind = 'a.b'\ntemplate = 3\n", "template is a text"),
         (entry("A thing") + "\nalso = 'x'\n", "also must be a list of strings"),
         (entry("A thing") + "\nemitter = [3]\n", "emitter must be a list of strings"),
+        (entry("A thing") + "\nfunction = 3\n", "function must be a string, or a list"),
+        (entry("A thing") + "\nfunction = ['a', 'b']\n", "one for template and one for each of also"),
         (entry("A thing") + "\nanywhere = 1\n", "anywhere must be true or false"),
         (entry("A thing", versions="1.1.7+"), "versions '1.1.7.' does not have the form"),
         (entry("A thing", versions="1.1.7-1.1.9,"), "does not have the form"),
