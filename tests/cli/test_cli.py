@@ -186,11 +186,20 @@ def test_help_imports_nothing_heavy():
     assert done.stderr.split() == ["0"]
 
 
-@pytest.mark.parametrize("command", [["lines"], ["timeline"], ["analyze", "--output", "-"]])
-def test_a_command_imports_only_what_it_needs(command):
-    words = [sys.executable, "-c", IN_PROCESS, *command, str(SAMPLES / "rules/MEM404" / "good"), "--quiet"]
+@pytest.mark.parametrize(
+    ("command", "files", "needed"),
+    [
+        (["lines"], "*/corosync.log", []),
+        (["timeline"], "*/corosync.log", []),
+        (["analyze", "--output", "-"], "*/corosync.log", []),
+        (["analyze", "--output", "-"], "*", ["pyparsing"]),  # for corosync.conf
+    ],
+)
+def test_a_command_imports_only_what_it_needs(command, files, needed):
+    paths = sorted(map(str, (SAMPLES / "rules/MEM404" / "good").glob(files)))
+    words = [sys.executable, "-c", IN_PROCESS, *command, *paths, "--quiet"]
     done = subprocess.run(words, capture_output=True, text=True, check=True)
-    assert done.stderr.split() == ["0"]
+    assert done.stderr.split() == ["0", *needed]
 
 
 def test_progress_is_told_from_the_first_byte_to_the_last_rule():
