@@ -1,6 +1,7 @@
 """Archives and compressions that Python cannot unpack: libarchive does where the machine has it.
 
-The package `libarchive-c` is an optional extra (`pip install 'pcmklog[archives]'`) and wants the system's library.
+The package `libarchive-c` is an optional extra (`pip install '.[archives]'` in a checkout) and needs the system's
+library.
 Each file is read by the one format that its first bytes name; libarchive's own search would try formats that open
 files by names that stand in an archive.
 """
@@ -84,7 +85,7 @@ def missing(kind: Foreign) -> str:
     )
     return (
         f"{what}, which needs libarchive: unpack it with `{kind.command}` and give pcmklog the result, "
-        "or install the extra `pcmklog[archives]`."
+        "or run `pip install '.[archives]'` in a checkout of pcmklog."
     )
 
 

@@ -27,7 +27,6 @@ from itertools import chain
 from types import ModuleType
 from typing import NamedTuple, Protocol
 
-from pcmklog.expressions import constant
 from pcmklog.parsers.sampling import HEAD, beginning, is_hinted
 
 Clean = Callable[[bytes], bytes]
@@ -107,7 +106,7 @@ def formats() -> tuple[Format, ...]:
 def _untimed() -> tuple[re.Pattern[bytes], ...]:
     """The headers that have no time, at the beginning of any line."""
     headers = (form.HEADER.pattern for form in formats() if form.STAMP == "none")
-    return tuple(constant(b"^(?:%s)" % header, re.MULTILINE) for header in headers)
+    return tuple(re.compile(b"^(?:%s)" % header, re.MULTILINE) for header in headers)
 
 
 def may_have_records(text: bytes) -> bool:

@@ -13,7 +13,6 @@ from collections import defaultdict
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from pcmklog.expressions import constant
 from pcmklog.parsers.chopped import CUT
 from pcmklog.reading.catalog import HOLE, Catalog, Template
 from pcmklog.reading.headers import Heads
@@ -187,4 +186,4 @@ def _steps(template: str) -> tuple[list[str], list[str], list[str]]:
     return parts[::3], steps, tails
 
 
-_expression = cache(constant)
+_expression = cache(re.compile)

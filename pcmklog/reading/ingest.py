@@ -31,7 +31,8 @@ LARGEST_TEXT = 1 << 23
 LARGEST_PASTE = 1 << 20
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
-EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events)\.txt$")
+# A redacted copy lists the files that it left out.
+EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
 LOG_NAME = re.compile(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
@@ -45,7 +46,6 @@ RAN = {
     "cib.update-user": re.compile(r' update-user="([^"]+)"'),
 }
 MOST_INPUTS = 200  # of the scheduler whose text is kept, and as many more with another configuration
-FREED = 31 << 20  # the largest piece, but for its head, by which glibc learns: malloc.c, DEFAULT_MMAP_THRESHOLD_MAX
 AT_ONCE = 100_000  # objects before those that hold each other are looked for; a block of lines may make 50,000
 NO_LOG = (
     "There is no cluster log in it: no message of Corosync, Pacemaker, CMAN, Heartbeat, DRBD, sbd or Proxmox VE, "
@@ -74,7 +74,6 @@ def read(
         if progress is not None:
             progress(bundle.bytes_read, bundle.bytes_total)
 
-    bytes(FREED)  # glibc keeps what blocks free from now on, else each block costs hundreds of page faults
     scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE)
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _collected_seldom():

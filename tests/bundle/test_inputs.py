@@ -194,6 +194,7 @@ def test_without_libarchive_the_user_learns_what_to_do(written, monkeypatch):
     monkeypatch.setattr(foreign, "libarchive", lambda: None)
     said = refusal(written("case.7z", b"7z\xbc\xaf\x27\x1c" + bytes(90)))
     assert "`7z x`" in said
+    assert "`pip install '.[archives]'`" in said
     bundle, _ = read(written("case/a.log.lz4", b"\x04\x22\x4d\x18" + bytes(90)).parent, written("b.log", LOG))
     assert "`lz4 -d`" in notes(bundle)
 
