@@ -9,7 +9,6 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import UTC, datetime, tzinfo
 from functools import lru_cache
-from typing import NamedTuple
 
 NUMBER = re.compile(r"\d+")
 STEP = re.compile(r"\d+\. ")
@@ -42,52 +41,76 @@ WESTERN = "pcmklog.western"
 codecs.register_error(WESTERN, _western)
 
 
-class Zone(NamedTuple):
-    """A time zone and the name that stands beside times of it."""
+class Zone:
+    """A time zone and the name that is printed beside its times.
 
-    rules: tzinfo
-    name: str
+    It is no tuple and no dataclass, because redaction rewrites the strings in those, and a host may be called Berlin.
+    """
+
+    __slots__ = ("name", "rules")
+
+    def __init__(self, rules: tzinfo, name: str) -> None:
+        self.rules = rules
+        self.name = name
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Zone) and (self.rules, self.name) == (other.rules, other.name)
+
+    def __hash__(self) -> int:
+        return hash((self.rules, self.name))
+
+    def __repr__(self) -> str:
+        return f"Zone({self.rules!r}, {self.name!r})"
+
+    @property
+    def is_utc(self) -> bool:
+        """Whether times are shown as they are computed."""
+        return self.rules is UTC
 
 
 IN_UTC = Zone(UTC, "UTC")
 NODE_TIME = Zone(UTC, "node time")
 """Where nothing tells the zone of any node: what their clocks showed, reckoned as if it were UTC."""
-_display_zone: ContextVar[Zone] = ContextVar("display_zone", default=IN_UTC)
-
-
-def display_zone() -> Zone:
-    """The time zone in which people read and type times; everything that is computed stays in UTC."""
-    return _display_zone.get()
-
-
-def in_utc() -> bool:
-    """Whether times are shown as they are computed."""
-    return display_zone().rules is UTC
-
-
-def set_display_zone(zone: Zone) -> None:
-    """Show times in another zone from now on."""
-    _display_zone.set(zone)
+_bound_zone: ContextVar[Zone] = ContextVar("display_zone", default=IN_UTC)
 
 
 @contextmanager
 def shown_in(zone: Zone) -> Iterator[None]:
-    """Show times in another zone for as long as this lasts."""
-    before = _display_zone.set(zone)
+    """Bind the display zone for a block, in this thread only.
+
+    The zone belongs to an analysis (`Store.zone`) and is passed with its results.  It is bound only around code that
+    cannot take it as an argument: rules, which call `clock(at)`, and the templates of the report.
+    """
+    before = _bound_zone.set(zone)
     try:
         yield
     finally:
-        _display_zone.reset(before)
+        _bound_zone.reset(before)
 
 
-def local(ts: float) -> datetime:
-    """A moment in the zone of display."""
-    return datetime.fromtimestamp(ts, display_zone().rules)
+def display_zone() -> Zone:
+    """Return the zone that `shown_in` has bound, or UTC outside of it."""
+    return _bound_zone.get()
 
 
-def clock(ts: float | None) -> str:
-    """`14:03:22`, the time of day in the zone of display; `an unknown time` without one."""
-    return "an unknown time" if ts is None else local(ts).strftime("%H:%M:%S")
+def in_utc() -> bool:
+    """Return whether the bound zone shows times as they are computed."""
+    return display_zone().is_utc
+
+
+def set_display_zone(zone: Zone) -> None:
+    """Show times in another zone from now on."""
+    _bound_zone.set(zone)
+
+
+def local(ts: float, zone: Zone | None = None) -> datetime:
+    """Convert a timestamp to `zone`, by default the bound one."""
+    return datetime.fromtimestamp(ts, (zone or display_zone()).rules)
+
+
+def clock(ts: float | None, zone: Zone | None = None) -> str:
+    """Format the time of day, `14:03:22`, or `an unknown time`.  In a rule the zone is that of the analysis."""
+    return "an unknown time" if ts is None else local(ts, zone).strftime("%H:%M:%S")
 
 
 def dated(sentence: str) -> str:
@@ -110,9 +133,9 @@ def hosted(sentence: str) -> str:
     return UNNAMED.sub(lambda found: "" if found[1] else "this node" if found.start() else "This node", sentence)
 
 
-def day(ts: float) -> str:
-    """`2026-11-22`, the date in the zone of display."""
-    return local(ts).strftime("%Y-%m-%d")
+def day(ts: float, zone: Zone | None = None) -> str:
+    """Format the date, `2026-11-22`.  In a rule the zone is that of the analysis."""
+    return local(ts, zone).strftime("%Y-%m-%d")
 
 
 def duration(seconds: float) -> str:

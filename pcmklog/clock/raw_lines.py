@@ -24,6 +24,7 @@ from pcmklog.parsers.stamps import FACES, MONTHS, Stamp
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.signs import Sign
 from pcmklog.store import Row, Store, once
+from pcmklog.words import IN_UTC, Zone
 
 SLACK = 5.0  # seconds by which a line may stand behind later ones; syslog writes late what a busy daemon said
 CHUNKS = 6  # that begin in one slice of time: what is at hand at once
@@ -56,7 +57,7 @@ Parts = Callable[[bytes], Iterable[tuple[int, int]]]
 class RawLine(NamedTuple):
     """A line as it stands in the bundle; one without a stamp has the time of the line before it.
 
-    `origin` is where its message comes from, if that was asked for.
+    `origin` is where its message comes from, if that was asked for; `zone` is the one in which `ts` is shown.
     """
 
     ts: float
@@ -65,6 +66,7 @@ class RawLine(NamedTuple):
     line: int
     text: str
     origin: str = ""
+    zone: Zone = IN_UTC
 
 
 class Columns(NamedTuple):
@@ -98,7 +100,7 @@ class Lines:
         return np.asarray(wanted[np.full(len(self.starts), -1) if self.owners is None else self.owners])
 
     def line(self, index: int) -> RawLine:
-        return next(_rows(self.some(np.array([index]))))
+        return next(_rows(self.some(np.array([index])), IN_UTC))
 
     def some(self, indices: np.ndarray) -> Columns:
         """The lines with these indices."""
@@ -123,7 +125,7 @@ def between(store: Store, since: float, until: float, nodes: Sequence[str] = ())
     Lines come as they are found: the first ones at once, however many follow.
     """
     for some in batches(store, since, until, nodes):
-        yield from _rows(some)
+        yield from _rows(some, store.zone)
 
 
 def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[Columns]:
@@ -143,8 +145,8 @@ def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ())
             yield some
 
 
-def _rows(some: Columns) -> Iterator[RawLine]:
-    return map(RawLine._make, zip(*(column.tolist() for column in some), repeat("")))
+def _rows(some: Columns, zone: Zone) -> Iterator[RawLine]:
+    return map(RawLine._make, zip(*(column.tolist() for column in some), repeat(""), repeat(zone)))
 
 
 def ends(store: Store, pattern: re.Pattern[bytes], nodes: Sequence[str] = ()) -> tuple[RawLine, RawLine] | None:

@@ -34,6 +34,7 @@ from pcmklog.database.small import WORDS, Small
 from pcmklog.database.statements import changed, needs, parsed, single
 from pcmklog.database.texts import Texts
 from pcmklog.model import COLUMNS, Block, Event, Evidence, Line, Note, Setting
+from pcmklog.words import IN_UTC
 
 if TYPE_CHECKING:  # it takes longer to load than a bundle to be read, and only notebooks ask for it
     import pandas as pd
@@ -79,6 +80,7 @@ class Store:
         self._spool = Spool()
         self.frames: Frames = self._spool
         self._small = Small()
+        self.zone = IN_UTC
 
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:
@@ -115,7 +117,7 @@ class Store:
         other.__dict__["connection"] = self.connection.cursor()
         other.execute(f"create schema {schema}")
         other.execute(f"set schema = '{schema}'")
-        other.frames = self.frames
+        other.frames, other.zone = self.frames, self.zone
         other._begin()
         other.roomy()
         return other

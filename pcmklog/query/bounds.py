@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import Any
 
-from pcmklog.database.engine import duckdb
+import duckdb
 
 Node = dict[str, Any]
 LATER = frozenset({"COMPARE_GREATERTHAN", "COMPARE_GREATERTHANOREQUALTO"})

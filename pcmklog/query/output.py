@@ -15,7 +15,7 @@ from typing import Any
 from pcmklog.query.questions import Answer
 from pcmklog.report.cells import cut, padded, taken
 from pcmklog.report.wording import count, csv_cell, one_line, one_lines, tame_json
-from pcmklog.words import display_zone, duration
+from pcmklog.words import duration
 
 FORMATS = ("table", "csv", "json", "parquet")
 SAMPLE = 1000  # rows that the widths of columns are taken from
@@ -80,7 +80,7 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
             shortened = shortened or texts != some
             yield _lines(texts, widths, right)
         number += len(some)
-    times = f", times in {display_zone().name}" if any(kind.startswith("TIMESTAMP") for kind in answer.types) else ""
+    times = f", times in {answer.zone.name}" if any(kind.startswith("TIMESTAMP") for kind in answer.types) else ""
     whole = "; --format csv has the whole texts" if shortened else ""
     yield f"({count(number, 'row')}{times}{whole})\n"
 

@@ -11,7 +11,7 @@ from pcmklog.clock.raw_lines import RawLine
 from pcmklog.findings.evidence import time
 from pcmklog.query.whois import Moment, Profile
 from pcmklog.report.wording import one_line, tame_json
-from pcmklog.words import COMMAND, display_zone, local
+from pcmklog.words import COMMAND, Zone, local
 
 MOST = 40  # moments of a chapter on a terminal
 ROOM = 17
@@ -20,9 +20,8 @@ STAMP = "%Y-%m-%d %H:%M:%S"
 
 def as_text(profiles: Sequence[Profile], width: int) -> str:
     """One after the other; chapters that are long are cut, and say so."""
-    return (
-        "\n".join(_text(profile, max(width, 60)) for profile in profiles) + f"\nTimes are in {display_zone().name}.\n"
-    )
+    text = "\n".join(_text(profile, max(width, 60)) for profile in profiles)
+    return f"{text}\nTimes are in {profiles[0].zone.name}.\n"
 
 
 def as_json(profiles: Sequence[Profile]) -> str:
@@ -43,7 +42,7 @@ def _text(profile: Profile, width: int) -> str:
     for head, moments in profile.chapters.items():
         lines += ["", head]
         for moment in moments[:MOST]:
-            lines += _wrapped(f"  {_stamp(moment)}  ", one_line(moment.text), width)
+            lines += _wrapped(f"  {_stamp(moment, profile.zone)}  ", one_line(moment.text), width)
         lines += [f"  ... and {len(moments) - MOST:,} more: --format json has all"] if len(moments) > MOST else []
     for head, line in (("First line about it", profile.first), ("Last line about it", profile.last)):
         if line:
@@ -55,8 +54,8 @@ def _wrapped(head: str, text: str, width: int) -> list[str]:
     return wrap(text, width, initial_indent=head, subsequent_indent=" " * len(head), break_on_hyphens=False)
 
 
-def _stamp(moment: Moment) -> str:
-    return "before the logs    " if moment.ts is None else local(moment.ts).strftime(STAMP)
+def _stamp(moment: Moment, zone: Zone) -> str:
+    return "before the logs    " if moment.ts is None else local(moment.ts, zone).strftime(STAMP)
 
 
 def _document(profile: Profile) -> dict[str, Any]:

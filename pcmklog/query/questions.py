@@ -9,11 +9,12 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import duckdb
+
 from pcmklog.database import whole
-from pcmklog.database.engine import duckdb
 from pcmklog.model import PcmklogError
 from pcmklog.query.errors import sentence
-from pcmklog.words import display_zone
+from pcmklog.words import IN_UTC, Zone, display_zone
 
 BATCH = 20_000
 PIECE = 1 << 20
@@ -45,12 +46,16 @@ class Answer(NamedTuple):
     names: tuple[str, ...]
     types: tuple[str, ...]
     batches: Iterator[list[tuple[Any, ...]]]
+    zone: Zone = IN_UTC  # in which times are shown
 
 
 class Questions:
     """Takes questions to a connection, which is closed off here; `folders` are those whose files it reads."""
 
-    def __init__(self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = ()) -> None:
+    def __init__(
+        self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = (), zone: Zone | None = None
+    ) -> None:
+        self._zone = zone or display_zone()
         self._open = opened
         self._folder = Path(whole.temporary_folder())
         weakref.finalize(self, shutil.rmtree, self._folder, ignore_errors=True)
@@ -86,6 +91,7 @@ class Questions:
                 tuple(column[0] for column in described),
                 tuple(str(column[1]) for column in described),
                 self._rows(told),
+                self._zone,
             )
 
     def export(self, question: str, file: Path) -> None:
@@ -135,10 +141,10 @@ class Questions:
         except duckdb.Error:
             return None
         names, kinds = zip(*described, strict=True)
-        return Answer(names, kinds, self._with_times(told, times))
+        return Answer(names, kinds, self._with_times(told, times), self._zone)
 
     def _with_times(self, told: duckdb.DuckDBPyConnection, places: set[int]) -> Iterator[list[tuple[Any, ...]]]:
-        rules = display_zone().rules
+        rules = self._zone.rules
         for rows in self._rows(told):
             columns = [*zip(*rows, strict=True)]
             for place in places:

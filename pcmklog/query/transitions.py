@@ -13,7 +13,7 @@ from pcmklog.query.scores import Score, scores
 from pcmklog.state.transitions import Move, Results, Transition, transitions
 from pcmklog.store import Row, Store
 from pcmklog.timeline import moments
-from pcmklog.words import clock
+from pcmklog.words import IN_UTC, Zone, clock
 
 REASONS = """
 select ts, node, kind, text from event
@@ -73,6 +73,7 @@ class Plan:
     until: float = 0.0
     earlier: str = ""
     since: tuple[Step, ...] = ()
+    zone: Zone = IN_UTC  # in which times are shown
 
     @property
     def name(self) -> str:
@@ -93,7 +94,7 @@ def plans(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
     if wanted.startswith("around "):
         span = store.one(SPAN)
         assert span is not None
-        known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings})
+        known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
         chosen = _around(found, moments.moment(wanted.removeprefix("around ").strip(), known))
     else:
         chosen = named(found, wanted)
@@ -176,11 +177,11 @@ def _all(store: Store) -> list[Plan]:
             said = store.event(one.event).text if one.event is not None else ""
             saved = SAVED.search(said)
             source = _input(inputs, one, said)
-            actions = tuple(_actions(one, results, after, planned))
+            actions = tuple(_actions(one, results, after, planned, store.zone))
             plan = Plan(
                 one.number or "", node, one.ts, tuple(told.values()), actions, operations,
                 _result(mine, after), source.path if source else None, source.id if source else None,
-                saved=saved[0] if saved else "",
+                saved=saved[0] if saved else "", zone=store.zone,
                 until=max([one.ts, *(row.ts for row in mine), *(step.ts for step in actions if step.ts)]),
             )  # fmt: skip
             found.append(plan)
@@ -200,13 +201,15 @@ def _operation(row: Row) -> str:
     return f"{row.operation} on {row.place}: {row.result}" if row.result else str(row.text).partition(" | ")[0]
 
 
-def _actions(one: Transition, results: Results, until: float, planned: Mapping[str, list[float]]) -> list[Step]:
+def _actions(
+    one: Transition, results: Results, until: float, planned: Mapping[str, list[float]], zone: Zone
+) -> list[Step]:
     told = [Step(one.ts, f"fence {node}") for node in sorted(one.fences)]
     told += [Step(one.ts, f"shut down {node}") for node in sorted(one.stops)]
     for move in one.moves:
         later = planned[move.resource][bisect_right(planned[move.resource], one.ts) :]  # has the results from then on
         result = results.of(move, min([until, *later[:1]]))
-        came = f"{'ok' if result.ok else 'failed'} at {clock(result.ts)}" if result else "no result in these logs"
+        came = f"{'ok' if result.ok else 'failed'} at {clock(result.ts, zone)}" if result else "no result in these logs"
         told.append(Step(result.ts if result else None, f"{_move(move)}: {came}"))
     return told
 

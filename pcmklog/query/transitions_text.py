@@ -14,7 +14,7 @@ from pcmklog.query.transitions import NOTHING, Plan, Step
 from pcmklog.report.cells import cut
 from pcmklog.report.commands import pasted
 from pcmklog.report.wording import count, one_line, tame_json
-from pcmklog.words import display_zone, local
+from pcmklog.words import Zone, local
 
 MOST = 60  # steps of a list on a terminal
 
@@ -24,13 +24,13 @@ def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
     room = max(len(plan.node) for plan in plans)
     lines = [
         cut(
-            f"{_stamp(plan.ts)}  {plan.number:>4}  {plan.node:{room}}  "
+            f"{_stamp(plan.ts, plan.zone)}  {plan.number:>4}  {plan.node:{room}}  "
             f"{'; '.join(one_line(step.text) for step in plan.actions) or NOTHING}",
             width,
         )
         for plan in plans
     ]
-    told = f"{count(len(plans), 'transition')}, times in {display_zone().name}."
+    told = f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}."
     more = f"`pcmklog transition {one_line(bundle)} N` explains one, `around f3` those around a finding."
     return "\n".join([*lines, "", f"{told}  {more}"]) + "\n"
 
@@ -46,17 +46,17 @@ def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
     """What was planned for a name, and why."""
     lines = []
     for plan in plans:
-        lines += [f"{_stamp(plan.ts)}  transition {plan.name} of {plan.node}"]
+        lines += [f"{_stamp(plan.ts, plan.zone)}  transition {plan.name} of {plan.node}"]
         lines += [f"    {one_line(step.text)}" for step in plan.actions]
         why = "; ".join(dict.fromkeys(one_line(step.text) for step in plan.why)) or "not in these logs"
         lines += [*wrap(f"because: {why}", width, initial_indent="      ", subsequent_indent="      "), ""]
     more = f"`pcmklog transition {one_line(bundle)} N` has all of one."
-    return "\n".join([*lines, f"{count(len(plans), 'transition')}, times in {display_zone().name}.  {more}"]) + "\n"
+    return "\n".join([*lines, f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}.  {more}"]) + "\n"
 
 
 def as_text(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
     """All about some; `bundle` is what commands call the logs."""
-    return "\n".join(_text(plan, width, bundle) for plan in plans) + f"\nTimes are in {display_zone().name}.\n"
+    return "\n".join(_text(plan, width, bundle) for plan in plans) + f"\nTimes are in {plans[0].zone.name}.\n"
 
 
 def as_json(plans: Sequence[Plan]) -> str:
@@ -65,7 +65,8 @@ def as_json(plans: Sequence[Plan]) -> str:
 
 
 def _text(plan: Plan, width: int, bundle: str) -> str:
-    lines = [f"Transition {plan.name}, planned by the scheduler on {plan.node} at {_stamp(plan.ts)}: {plan.result}"]
+    at = _stamp(plan.ts, plan.zone)
+    lines = [f"Transition {plan.name}, planned by the scheduler on {plan.node} at {at}: {plan.result}"]
     for head, steps, otherwise in (
         *([(f"Since transition {plan.earlier}", plan.since, "nothing changed")] if plan.earlier else []),
         ("Why", plan.why, "not in these logs"),
@@ -76,7 +77,7 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
             continue
         lines += ["", head]
         for step in steps[:MOST]:
-            begin = f"  {_stamp(step.ts).partition(' ')[2] if step.ts else '':12}  "
+            begin = f"  {_stamp(step.ts, plan.zone).partition(' ')[2] if step.ts else '':12}  "
             lines += wrap(one_line(step.text), width, initial_indent=begin, subsequent_indent=" " * 16)
         lines += [f"  ... and {len(steps) - MOST:,} more: --format json has all"] if len(steps) > MOST else []
         lines += [] if steps else [f"  {otherwise}"]
@@ -86,17 +87,18 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
             mine = [f"{score.node} {score.score}" for score in plan.scores if score.resource == resource]
             lines.append(f"  {one_line(resource)}: {one_line(', '.join(mine))}")
     lines += ["", f"Input: {one_line(plan.input)}"] if plan.input else []
-    command = f'pcmklog lines {bundle} --since "{_second(floor(plan.ts))}" --until "{_second(ceil(plan.until))}"'
+    since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
+    command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
     lines += ["", "Its log:", *pasted(one_line(command), width)]
     return "\n".join(lines) + "\n"
 
 
-def _second(ts: float) -> str:
-    return local(ts).strftime("%Y-%m-%d %H:%M:%S")
+def _second(ts: float, zone: Zone) -> str:
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
 
 
-def _stamp(ts: float) -> str:
-    return local(ts).strftime("%Y-%m-%d %H:%M:%S.%f")[:-3]
+def _stamp(ts: float, zone: Zone) -> str:
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S.%f")[:-3]
 
 
 def _steps(steps: Sequence[Step]) -> list[dict[str, Any]]:

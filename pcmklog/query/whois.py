@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from pcmklog.clock.raw_lines import RawLine, ends
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, duration, listing, local
+from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local
 
 
 class Moment(NamedTuple):
@@ -32,6 +32,7 @@ class Profile:
     chapters: dict[str, list[Moment]] = field(default_factory=dict)
     first: RawLine | None = None
     last: RawLine | None = None
+    zone: Zone = IN_UTC  # in which times are shown
 
 
 NODES = """
@@ -80,11 +81,11 @@ def whois(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]
     found += [_resource(store, findings, row) for row in store.rows("from service where resource = ?", name)]
     found += [_finding(store, findings, one) for one in findings if one.id == name.lower()]
     if found:
-        return found
+        return [replace(profile, zone=store.zone) for profile in found]
     lines = ends(store, _pattern([name])) if name.strip() else None
     if lines:
         about = _about(findings, [name])
-        return [Profile(name, "no node, resource or process, but log lines name it", {}, about, *lines)]
+        return [Profile(name, "no node, resource or process, but log lines name it", {}, about, *lines, store.zone)]
     services = [row.resource for row in store.rows("select resource from service")]
     near = get_close_matches(name, [*chain.from_iterable(map(_names, nodes)), *services], 3, 0.5)
     known = f"nearest: {', '.join(near)}" if near else f"its nodes are {listing(node.name for node in nodes)}"
@@ -108,7 +109,9 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
         "Cluster": node.cluster,
         "Software": ", ".join(f"{name} {release}" for name, release in releases.items() if release),
         "Stack": node.stack,
-        "Logs": f"{_when(node.first_ts)} to {_when(node.last_ts)}" if node.has_logs else "none in the bundle",
+        "Logs": f"{_when(node.first_ts, store.zone)} to {_when(node.last_ts, store.zone)}"
+        if node.has_logs
+        else "none in the bundle",
         "Runs in the end": ", ".join(running),
     }
     chapters = {
@@ -120,12 +123,12 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
             Moment(
                 row.ts,
                 f"lost by {row.observer}"
-                + (f", back at {clock(row.back)}" if row.back else ", no member again in these logs"),
+                + (f", back at {clock(row.back, store.zone)}" if row.back else ", no member again in these logs"),
             )
             for row in store.rows(ENDS, node.name)
         ],
-        "Fencing": [Moment(row.ts, _fencing(row, node.name)) for row in store.rows(FENCINGS, node.name)],
-        "DC": [Moment(row.ts, f"DC until {clock(row.until)}") for row in store.rows(DC, node.name)],
+        "Fencing": [Moment(row.ts, _fencing(row, node.name, store.zone)) for row in store.rows(FENCINGS, node.name)],
+        "DC": [Moment(row.ts, f"DC until {clock(row.until, store.zone)}") for row in store.rows(DC, node.name)],
         "Resources": [Moment(row.began, f"{row.resource}: {_outage(row)}") for row in store.rows(MOVES, node.name)],
     }
     of_it = [one for one in findings if node.name in (one.node, *one.nodes)]
@@ -159,8 +162,8 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
     facts = {
         "Version": row.version,
         "Started by": f"{row.parent_daemon}[{row.parent_pid}]" if row.parent_pid else "",
-        "Started": _when(row.began) if row.began else "before the logs begin",
-        "Ended": f"{_when(row.ended)}, {row.how}" if row.ended else f"{row.how} when the logs end",
+        "Started": _when(row.began, store.zone) if row.began else "before the logs begin",
+        "Ended": f"{_when(row.ended, store.zone)}, {row.how}" if row.ended else f"{row.how} when the logs end",
         "Exit status": "" if row.status is None else str(row.status),
         "Signal": "" if row.signal is None else str(row.signal),
         "Its processes": ", ".join(row.children or ()),
@@ -224,10 +227,10 @@ def _pattern(names: Iterable[str]) -> re.Pattern[bytes]:
     return re.compile(rf"(?<![\w.-])(?:{some}){ENDING}".encode("utf-8", "replace"), re.MULTILINE)
 
 
-def _fencing(row: Row, name: str) -> str:
+def _fencing(row: Row, name: str, zone: Zone) -> str:
     how = f"({row.action}) " if row.action else ""
     by = "".join(f" {word} {who}" for word, who in (("by", row.executor), ("at the request of", row.origin)) if who)
-    back = f"; back at {clock(row.returned)}" if row.returned else ""
+    back = f"; back at {clock(row.returned, zone)}" if row.returned else ""
     whom = "" if row.target == name else f"of {row.target} "
     return f"fencing {whom}{how}{row.outcome}{by}{back}" + (f": {row.reason}" if row.reason else "")
 
@@ -238,5 +241,5 @@ def _outage(row: Row) -> str:
     return f"down{where} ({row.cause}), {up}"
 
 
-def _when(ts: float | None) -> str:
-    return "an unknown time" if ts is None else local(ts).strftime("%Y-%m-%d %H:%M:%S")
+def _when(ts: float | None, zone: Zone) -> str:
+    return "an unknown time" if ts is None else local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")

@@ -38,7 +38,7 @@ SUFFIXES = {"text": "txt"}
 
 def render(report: Mapping[str, Any], fmt: str) -> str:
     """Give the report in one format, a key of `RENDERERS`."""
-    with _its_zone(report):
+    with in_report_zone(report):
         text: str = import_module(RENDERERS[fmt]).render(report)
     return text
 
@@ -47,13 +47,13 @@ def encoded(report: Mapping[str, Any], fmt: str) -> bytes:
     """Give what a file of one format holds, a key of `RENDERERS` or `PAINTERS`."""
     if fmt in RENDERERS:
         return render(report, fmt).encode("utf-8")
-    with _its_zone(report):
+    with in_report_zone(report):
         painted: bytes = import_module(PAINTERS[fmt]).render(report)
     return painted
 
 
-def _its_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
-    """The zone that the words of the report are in, whatever was analysed since."""
+def in_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
+    """Bind the zone that the report names, for the views and templates that format its times."""
     from pcmklog.clock.display import zone  # noqa: PLC0415 - views of what is analysed already need no more
 
     wanted = zone(report.get("display_timezone"))

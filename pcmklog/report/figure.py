@@ -8,7 +8,7 @@ from typing import Any
 
 import plotly.graph_objects as go
 
-from pcmklog.report import timeline
+from pcmklog.report import in_report_zone, timeline
 from pcmklog.report.facts import Report
 from pcmklog.report.styles import BANDS, LIVES, LOOKS, SEVERITY
 
@@ -27,7 +27,8 @@ def plot(report: Report) -> go.Figure:
     Times are UTC on the cluster's common clock.  What stands in a hover text is escaped, for plotly reads a kind of
     HTML; `customdata` of a finding is its id.
     """
-    data = timeline.figure(report)
+    with in_report_zone(report):
+        data = timeline.figure(report)
     if data is None:
         return go.Figure()
     kinds = [lane["kind"] for lane in data["lanes"]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from html import escape
 
-from pcmklog.report import facts, wording
+from pcmklog.report import facts, in_report_zone, wording
 from pcmklog.report.drawing import WIDTH, Box, Dot, Path, Scene, Shape, Text, scene
 from pcmklog.report.facts import Report
 from pcmklog.report.timeline import figure
@@ -27,6 +27,11 @@ def render(report: Report) -> str:
 
 def paper(report: Report, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, most: int = 2000) -> Scene:
     """Give the drawing of a report; one sentence where nothing has a time."""
+    with in_report_zone(report):
+        return _paper(report, nodes, span, most)
+
+
+def _paper(report: Report, nodes: Sequence[str], span: tuple[int, int] | None, most: int) -> Scene:
     shown = figure(report, most)
     if shown is None:
         return Scene(

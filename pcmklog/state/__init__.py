@@ -15,7 +15,7 @@ from pcmklog.state.memberships import note_memberships
 from pcmklog.state.operations import note_operations
 from pcmklog.state.services import note_services
 from pcmklog.store import Store
-from pcmklog.words import in_utc
+from pcmklog.words import shown_in
 
 MARKED = {"succeeded": "fenced", "confirmed": "fenced", "failed": "failed"}
 
@@ -41,10 +41,11 @@ def derive(store: Store) -> None:
 
 def reword(store: Store) -> None:
     """Writes the texts that name times again, in the zone of display; texts in UTC are right already."""
-    if not in_utc():
+    if not store.zone.is_utc:
         for table in ("invariant", "breach"):
             store.execute(f"create or replace temp table {table} as from {table} limit 0")
-        check_invariants(store)
+        with shown_in(store.zone):
+            check_invariants(store)
 
 
 def _fenced(store: Store) -> list[Change]:

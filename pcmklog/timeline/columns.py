@@ -20,7 +20,7 @@ from pcmklog.report.cells import cut, padded, taken
 from pcmklog.report.wording import count, duration, one_line
 from pcmklog.timeline.entries import CHANGED, Entry, Spell, Timeline
 from pcmklog.timeline.topics import topics
-from pcmklog.words import IN_UTC, display_zone, local
+from pcmklog.words import IN_UTC, Zone, local
 
 TIME = 12  # 14:03:22.123
 NARROWEST = 24  # a column; what is narrower says too little
@@ -59,11 +59,12 @@ def render(timeline: Timeline, *, colour: bool = False, width: int = 160, brief:
 class _Page:
     def __init__(self, timeline: Timeline, *, colour: bool, width: int, brief: bool) -> None:
         self.timeline = timeline
+        self.zone = timeline.zone
         self.brief = brief
         self.colour = colour
         self.width = width
         self.cell = (width - TIME) // max(1, len(timeline.nodes)) - 1
-        self.time = f"time ({display_zone().name})" if display_zone() == IN_UTC else "time"
+        self.time = f"time ({self.zone.name})" if self.zone == IN_UTC else "time"
         self.names = _short(timeline.nodes)
         self.listed = self.cell < NARROWEST and len(timeline.nodes) > 1
         longest = max((taken(name) for name in self.names.values()), default=0)
@@ -72,7 +73,7 @@ class _Page:
     def head(self) -> Iterator[str]:
         """What is shown, what the bars mean, whose clock was corrected, and the names of the columns."""
         line = self.timeline
-        stretch = f"{_day(line.since)} {_clock(line.since)} to {_until(line)} {display_zone().name}"
+        stretch = f"{_day(line.since, self.zone)} {_clock(line.since, self.zone)} to {_until(line)} {self.zone.name}"
         yield self._in(cut(f"{one_line(line.bundle)}, {stretch}", self.width), HEAD)
         seen = {_bar(line.state(node, at)) for node in line.nodes for at in self._moments()}
         legend = [f"{self._in(shape, style)} {words}" for name, (shape, style, words) in BARS.items() if name in seen]
@@ -121,8 +122,8 @@ class _Page:
 
     def _moment(self, at: float, rows: Rows, before: float | None) -> Iterator[str]:
         """What was at one moment, under its date where that is a new one."""
-        if before is None or _day(before) != _day(at):
-            yield self._in(f"── {_day(at)}", HEAD)
+        if before is None or _day(before, self.zone) != _day(at, self.zone):
+            yield self._in(f"── {_day(at, self.zone)}", HEAD)
         if isinstance(rows[0], Finding):
             yield self._finding(at, rows[0])
         elif rows[0].kind == CHANGED:
@@ -149,32 +150,32 @@ class _Page:
         for node in self.timeline.nodes:
             shape, style, _ = BARS[_bar(self.timeline.state(node, at))]
             entry = entries.get(node)
-            text = cut(_said(entry), self.cell - 2) if entry else ""
+            text = cut(_said(entry, self.zone), self.cell - 2) if entry else ""
             shown = self._in(text, _style(entry)) if entry else text
             cells.append(f"{self._in(shape, style)} {shown}{' ' * (self.cell - 2 - taken(text))}")
-        return f"{_clock(at)} {' '.join(cells)}".rstrip()
+        return f"{_clock(at, self.zone)} {' '.join(cells)}".rstrip()
 
     def _list(self, at: float, entries: dict[str, Entry]) -> Iterator[str]:
         """A line for each node that said something at that moment."""
         bars = " ".join(self._in(*BARS[_bar(self.timeline.state(node, at))][:2]) for node in self.timeline.nodes)
         left = TIME + 2 * len(self.names) + self.name + 2
         for node, entry in entries.items():
-            text = cut(_said(entry), max(NARROWEST, self.width - left))
+            text = cut(_said(entry, self.zone), max(NARROWEST, self.width - left))
             shown = self._in(text, _style(entry))
             name = padded(cut(self.names.get(node, node), self.name), self.name)
-            yield f"{_clock(at)} {bars} {name} {shown}".rstrip()
+            yield f"{_clock(at, self.zone)} {bars} {name} {shown}".rstrip()
 
     def _finding(self, at: float, finding: Finding) -> str:
         whose = finding.node or ", ".join(finding.nodes) or "cluster"
         text = f"▶ {finding.id} {finding.severity} {finding.code} {whose}: {finding.title}"
         style = FINDING.get(finding.severity or "", "")
-        return f"{_clock(at)} {self._in(cut(one_line(text), self.width - TIME - 1), style)}"
+        return f"{_clock(at, self.zone)} {self._in(cut(one_line(text), self.width - TIME - 1), style)}"
 
     def _change(self, at: float, entry: Entry) -> str:
         """Who changed the configuration, and then what, for the end may be cut."""
         what, _, who = entry.text.rpartition(" (")
         text = f"± {entry.node}: configuration {who.removesuffix(')')}: {what}"
-        return f"{_clock(at)} {self._in(cut(one_line(text), self.width - TIME - 1), HEAD)}"
+        return f"{_clock(at, self.zone)} {self._in(cut(one_line(text), self.width - TIME - 1), HEAD)}"
 
     def _in(self, text: str, style: str) -> str:
         return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
@@ -223,7 +224,7 @@ def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
     every: Rows = sorted([*timeline.findings, *timeline.entries], key=_at)
     row: list[Entry] = []
     for one in every:
-        joins = isinstance(one, Entry) and row and _clock(row[0].ts) == _clock(one.ts)
+        joins = isinstance(one, Entry) and row and _clock(row[0].ts, timeline.zone) == _clock(one.ts, timeline.zone)
         joins = joins and CHANGED not in (row[0].kind, getattr(one, "kind", ""))  # that has a line for itself
         if not (joins and isinstance(one, Entry) and one.node not in {entry.node for entry in row}) and row:
             yield row[0].ts, [*row]
@@ -246,19 +247,19 @@ def _bar(spell: Spell | None) -> str:
     return "dc" if spell.dc and spell.condition == "quorate" else spell.condition
 
 
-def _said(entry: Entry) -> str:
+def _said(entry: Entry, zone: Zone) -> str:
     """The text of a cell; what matters most stands first, for the end may be cut."""
-    parts = [] if (own := own_stamp(entry)) is None else [f"[{own}]"]
+    parts = [] if (own := own_stamp(entry, zone)) is None else [f"[{own}]"]
     parts += [f"{entry.times}×"] if entry.times > 1 else []  # noqa: RUF001 - the sign is meant
     parts += [f"<{','.join(entry.findings)}>"] if entry.findings else []
     level = f" {HEAVY[entry.severity][0]}" if entry.severity in HEAVY else ""
     return one_line(" ".join((*parts, f"{entry.daemon.removeprefix('pacemaker-')}{level}: {entry.text}")))
 
 
-def own_stamp(entry: Entry) -> str | None:
+def own_stamp(entry: Entry, zone: Zone) -> str | None:
     """What the clock of the node showed, where that is not the cluster clock: `15:03:22.123`."""
     face = entry.logged if entry.face is None else entry.face
-    east = (local(entry.ts).utcoffset() or timedelta()).total_seconds()
+    east = (local(entry.ts, zone).utcoffset() or timedelta()).total_seconds()
     if abs((face - entry.ts - east + 43200) % 86400 - 43200) < DIFFERS_S:
         return None
     stamp = _millis(datetime.fromtimestamp(round(face, 3), UTC))
@@ -275,16 +276,16 @@ def _corrected(clock: object) -> str:
 
 
 def _until(timeline: Timeline) -> str:
-    same = _day(timeline.since) == _day(timeline.until)
-    return _clock(timeline.until) if same else f"{_day(timeline.until)} {_clock(timeline.until)}"
+    day, clock = _day(timeline.until, timeline.zone), _clock(timeline.until, timeline.zone)
+    return clock if day == _day(timeline.since, timeline.zone) else f"{day} {clock}"
 
 
-def _day(ts: float) -> str:
-    return local(round(ts, 3)).strftime("%Y-%m-%d")
+def _day(ts: float, zone: Zone) -> str:
+    return local(round(ts, 3), zone).strftime("%Y-%m-%d")
 
 
-def _clock(ts: float) -> str:
-    return _millis(local(round(ts, 3)))
+def _clock(ts: float, zone: Zone) -> str:
+    return _millis(local(round(ts, 3), zone))
 
 
 def _millis(at: datetime) -> str:

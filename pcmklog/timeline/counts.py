@@ -10,7 +10,7 @@ from pcmklog.clock.raw_lines import RawLine
 from pcmklog.model import PcmklogError
 from pcmklog.report.wording import one_line
 from pcmklog.timeline.moments import seconds
-from pcmklog.words import NODE_TIME, display_zone, local, natural
+from pcmklog.words import NODE_TIME, local, natural
 
 ROOM = 19  # of a time
 LONGEST = 30  # of a bar
@@ -22,13 +22,15 @@ def counted(lines: Iterable[RawLine], span: str) -> Iterator[str]:
     if length <= 0:
         raise PcmklogError(f"'{span}' is no span of time to count in: write 10s, 1min or 1h.")
     found: Counter[tuple[float, str]] = Counter()
+    zone = NODE_TIME  # without lines no zone is named
     for line in lines:
+        zone = line.zone
         found[line.ts // length * length, line.node or "-"] += 1
     nodes = sorted({node for _, node in found}, key=natural)
     rooms = {node: max(len(one_line(node)), 7) for node in nodes}
     times = sorted({at for at, _ in found})
     sums = {at: sum(found[at, node] for node in nodes) for at in times}
-    head = "time" if display_zone() == NODE_TIME else f"time ({display_zone().name})"
+    head = "time" if zone == NODE_TIME else f"time ({zone.name})"
     yield "  ".join([f"{head:{ROOM}}", *(f"{one_line(node):>{rooms[node]}}" for node in nodes)]) + "\n"
     for before, at in pairwise([None, *times]):
         assert at is not None
@@ -36,4 +38,4 @@ def counted(lines: Iterable[RawLine], span: str) -> Iterator[str]:
             yield "…\n"
         numbers = (f"{found[at, node] or '':>{rooms[node]}}" for node in nodes)
         bar = "#" * max(1, round(LONGEST * sums[at] / max(sums.values())))
-        yield "  ".join([f"{local(at):%Y-%m-%d %H:%M:%S}", *numbers, bar]) + "\n"
+        yield "  ".join([f"{local(at, zone):%Y-%m-%d %H:%M:%S}", *numbers, bar]) + "\n"

@@ -18,7 +18,7 @@ from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.store import Row, Store
 from pcmklog.timeline import fields
 from pcmklog.timeline.topics import topics
-from pcmklog.words import display_zone
+from pcmklog.words import IN_UTC, Zone
 
 AROUND_S = 60.0  # what is shown before and after the moment that was asked for
 NOTABLE = ("corosync.ready", "child.forked", "controller.state")
@@ -101,6 +101,7 @@ class Timeline:
     clocks: tuple[Row, ...] = ()
     left_out: int = 0  # events below the severity that is shown
     timeless: int = 0  # events without a stamp
+    zone: Zone = IN_UTC  # in which times are shown
 
     def state(self, node: str, ts: float) -> Spell | None:
         """What the node was at that moment; None before anything is known."""
@@ -134,6 +135,7 @@ def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wan
         tuple(store.rows("select * from clock order by node")),
         chosen.shape[0] - sum(row[-2] for row in rows),
         timeless.n,
+        store.zone,
     )
 
 
@@ -212,7 +214,7 @@ def time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tup
         return span.first, span.last
     from pcmklog.timeline import moments
 
-    known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings})
+    known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
     since, until = known.first, known.last
     if wanted.around:
         middle = moments.moment(wanted.around, known)
@@ -223,7 +225,7 @@ def time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tup
     if since > until and wanted.since and wanted.until:
         raise PcmklogError(f"The time range ends before it begins: {wanted.since} is later than {wanted.until}.")
     if since > until or since > known.last or until < known.first:
-        logs = f"{moments.shown(known.first)} to {moments.shown(known.last)} {display_zone().name}"
+        logs = f"{moments.shown(known.first, store.zone)} to {moments.shown(known.last, store.zone)} {store.zone.name}"
         raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}.")
     return since, until
 

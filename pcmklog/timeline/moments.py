@@ -14,7 +14,7 @@ from typing import NamedTuple
 import pyparsing as pp
 
 from pcmklog.model import PcmklogError
-from pcmklog.words import display_zone, local, natural
+from pcmklog.words import Zone, display_zone, local, natural
 
 DAY = 86400.0
 UNITS = {"ms": 0.001, "s": 1.0, "sec": 1.0, "second": 1.0, "m": 60.0, "min": 60.0, "minute": 60.0,
@@ -29,11 +29,15 @@ DAYS_AGO = {"today": 0, "yesterday": 1}
 
 
 class Known(NamedTuple):
-    """What a moment may refer to: the first and last moment of the logs, and when each finding was."""
+    """What a moment may refer to: the first and last moment of the logs, and when each finding was.
+
+    `zone` is that of times which name none; by default the bound one.
+    """
 
     first: float
     last: float
     findings: Mapping[str, float | None]
+    zone: Zone | None = None
 
 
 def moment(text: str, known: Known) -> float:
@@ -45,9 +49,9 @@ def moment(text: str, known: Known) -> float:
     return _resolved(found, text, known)
 
 
-def shown(ts: float) -> str:
+def shown(ts: float, zone: Zone) -> str:
     """A moment as it may be written: `2026-11-22 06:59:03`."""
-    return local(ts).strftime("%Y-%m-%d %H:%M:%S")
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
 
 
 def seconds(text: str) -> float:
@@ -112,7 +116,7 @@ def _resolved(found: tuple[object, ...], text: str, known: Known) -> float:
         case ("day", str() as words):
             return _days_ago(words, text, known)
         case (_, str() as iso):
-            return _absolute(iso, text)
+            return _absolute(iso, text, known)
     raise PcmklogError(f"'{text}' is not a time: {HELP}.")
 
 
@@ -130,7 +134,7 @@ def _range(known: Known) -> str:
     return f"{names[0]} to {names[-1]}" if names else "no findings"
 
 
-def _absolute(iso: str, text: str) -> float:
+def _absolute(iso: str, text: str, known: Known) -> float:
     written = iso[:10] + iso[10:].replace(" UTC", "Z").replace("UTC", "Z")
     if len(written) > 11 and written[12] == ":":  # 2026-11-22 9:15
         written = f"{written[:11]}0{written[11:]}"
@@ -138,24 +142,24 @@ def _absolute(iso: str, text: str) -> float:
         at = datetime.fromisoformat(written[:11] + written[11:].replace(" ", ""))
     except ValueError as error:
         raise PcmklogError(f"'{text}' is not a time: {error}.") from error
-    return _seconds(at)
+    return _seconds(at, known)
 
 
 def _last_day(clock: str, text: str, known: Known) -> float:
     """That time on the last day of the logs that has it, else on their last day."""
-    last = local(known.last).date()
-    at, before = (_on(last - timedelta(days=days), clock, text) for days in (0, 1))
+    last = local(known.last, known.zone).date()
+    at, before = (_on(last - timedelta(days=days), clock, text, known) for days in (0, 1))
     return before if at > known.last and before >= known.first else at
 
 
 def _days_ago(words: str, text: str, known: Known) -> float:
     """`yesterday 14:00`: the day before the last one of the logs."""
     day, _, clock = words.partition(" ")
-    date_ = local(known.last).date() - timedelta(days=DAYS_AGO[day])
-    return _on(date_, clock.strip().removeprefix("at ").strip() or "0:00", text)
+    date_ = local(known.last, known.zone).date() - timedelta(days=DAYS_AGO[day])
+    return _on(date_, clock.strip().removeprefix("at ").strip() or "0:00", text, known)
 
 
-def _on(day: date, clock: str, text: str) -> float:
+def _on(day: date, clock: str, text: str, known: Known) -> float:
     """A time of day on a date: `14:00`, `2pm`, `9:15:30 am`, `14:00 +08:00`."""
     found = TIME_OF_DAY.fullmatch(clock)
     assert found is not None
@@ -167,8 +171,8 @@ def _on(day: date, clock: str, text: str) -> float:
         hour = hour % 12 + (12 if half == "pm" else 0)
     at = datetime.combine(day, time(hour, minute)) + timedelta(seconds=second)
     zone = (found["zone"] or "").upper()
-    return _seconds(datetime.fromisoformat(f"{at.isoformat()}{zone.replace('UTC', 'Z')}"))
+    return _seconds(datetime.fromisoformat(f"{at.isoformat()}{zone.replace('UTC', 'Z')}"), known)
 
 
-def _seconds(at: datetime) -> float:
-    return at.replace(tzinfo=at.tzinfo or display_zone().rules).timestamp()
+def _seconds(at: datetime, known: Known) -> float:
+    return at.replace(tzinfo=at.tzinfo or (known.zone or display_zone()).rules).timestamp()

@@ -65,7 +65,7 @@ def render(lines: Iterable[RawLine]) -> Iterator[str]:
     rest = iter(lines)
     while some := list(islice(rest, SOME)):
         yield "".join(
-            f"{_time(line.ts)} {one_line(line.node or '-')} {one_line(line.file)}:{line.line}: {tame(line.text)}\n"
+            f"{_time(line)} {one_line(line.node or '-')} {one_line(line.file)}:{line.line}: {tame(line.text)}\n"
             f"{_origin(line)}"
             for line in some
         )
@@ -75,5 +75,5 @@ def _origin(line: RawLine) -> str:
     return f"    {one_line(line.origin)}\n" if line.origin else ""
 
 
-def _time(ts: float) -> str:
-    return local(round(ts, 3)).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+def _time(line: RawLine) -> str:
+    return local(round(line.ts, 3), line.zone).isoformat(timespec="milliseconds").replace("+00:00", "Z")

@@ -11,7 +11,7 @@ from pcmklog.findings.evidence import time
 from pcmklog.model import Finding
 from pcmklog.report.wording import csv_cell, one_line, tame_json
 from pcmklog.timeline.entries import Entry, Timeline
-from pcmklog.words import display_zone, local
+from pcmklog.words import Zone, local
 
 HEADS = (
     "at", "until", "logged_at", "node", "daemon", "subsystem", "pid", "level", "kind", "count", "findings", "file",
@@ -52,14 +52,14 @@ def as_json(timeline: Timeline) -> str:
 
 def as_markdown(timeline: Timeline) -> str:
     """A table with a column for each node."""
-    head = [f"time ({display_zone().name})", *(_md(node) for node in timeline.nodes)]
+    head = [f"time ({timeline.zone.name})", *(_md(node) for node in timeline.nodes)]
     lines = [f"# {_md(timeline.bundle)}", "", _md_row(head), _md_row(["---"] * len(head))]
     every: list[Entry | Finding] = [*timeline.findings, *timeline.entries]
     for row in sorted(every, key=_at):
-        said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row)
+        said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row, timeline.zone)
         column = timeline.nodes.index(row.node) if row.node in timeline.nodes else 0
         cells = [said if n == column else "" for n in range(len(timeline.nodes))]
-        lines.append(_md_row([_stamp(_at(row)), *cells]))
+        lines.append(_md_row([_stamp(_at(row), timeline.zone), *cells]))
     return "\n".join(lines) + "\n"
 
 
@@ -99,12 +99,12 @@ def _finding(finding: Finding) -> dict[str, Any]:
     }
 
 
-def _stamp(ts: float | None) -> str:
-    return local(round(ts, 3)).isoformat(" ", "milliseconds")[:23] if ts is not None else ""
+def _stamp(ts: float | None, zone: Zone) -> str:
+    return local(round(ts, 3), zone).isoformat(" ", "milliseconds")[:23] if ts is not None else ""
 
 
-def _md_entry(entry: Entry) -> str:
-    own = "" if abs(entry.logged - entry.ts) < 0.0015 else f"[logged {_stamp(entry.logged)}] "
+def _md_entry(entry: Entry, zone: Zone) -> str:
+    own = "" if abs(entry.logged - entry.ts) < 0.0015 else f"[logged {_stamp(entry.logged, zone)}] "
     several = f"{entry.times}× " if entry.times > 1 else ""  # noqa: RUF001 - the sign is meant
     told = f" ({', '.join(entry.findings)})" if entry.findings else ""
     return f"{own}{several}{_md(entry.daemon)} {entry.level}: {_md(entry.text)}{told}"
