@@ -56,6 +56,9 @@ PROGRAMS = (
     (_program(r"redis-cli"), way("redis-cli", r"\sauth\s+")),
     (_program(r"sap(?:control|hostctrl)"), way("sap", r"\s-user\s+\S+\s+(?!-)")),
     (_program(r"hdbuserstore"), way("hdbuserstore", rf"\s{SWITCHES}set\s+(?:\S+\s+){{3}}")),
+    # A PIN may be all digits, so no value is exempt.
+    (_program(r"sapgenpse"), way("sapgenpse", rf"(?<![\w-])-(?-i:[xz]){FOLLOWS}(?!-)")),
+    (_program(r"dbmcli|repmcli"), way("dbmcli repmcli", r"""\s-u\w*\s+["']?[^\s,"']+["']?,""")),
     (_program(r"db2"), way("db2", r"\buser\s+\S+\s+using\s+")),
     (
         _program(r"mysqladmin|racadm|nmcli"),

@@ -43,7 +43,7 @@ UNSIGNED = "update chunk set signs = signs - ? where signs & ? <> 0 and not list
 SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER, STRONG = 5, 6, 8, 8
 NUMERIC = re.compile(r"[\d.:/,_+-]+")
 PARTS = re.compile(r"[A-Za-z]{4,}")
-TALKING = ("rules", "messages", "findings", "report", "state", "bundle", "cli")
+TALKING = ("rules", "messages", "findings", "report", "state", "bundle", "cli", "advice")
 """Folders whose texts users read."""
 
 
@@ -103,7 +103,8 @@ def is_distinct(value: str, names: Iterable[str] = ()) -> bool:
 def vocabulary() -> frozenset[str]:
     """The words of our own texts and of the messages that we know."""
     package = resources.files("pcmklog")
-    texts = (file.read_text("utf-8") for name in TALKING for file in _files(package.joinpath(name)))
+    folders = (entry for entry in package.iterdir() if entry.name in TALKING)
+    texts = (file.read_text("utf-8") for folder in folders for file in _files(folder))
     return frozenset(word.lower() for text in texts for word in PARTS.findall(text)) | {"hidden", "pcmklog", "admin"}
 
 

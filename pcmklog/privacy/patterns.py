@@ -10,8 +10,6 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog.expressions import constant
-
 HIDDEN = "[hidden by pcmklog]"
 
 # Parts of names whose value is secret, whatever stands around them, and whole words that also mean other things.
@@ -57,7 +55,7 @@ SHORTEST = 6  # letters of a password that is known by its look only
 @cache
 def compiled(expression: str) -> re.Pattern[str]:
     """The expression, compiled when a text first has a word for it: there are a hundred, and a bundle needs few."""
-    return constant(expression)
+    return re.compile(expression)
 
 
 def _number(value: str) -> bool:
@@ -198,6 +196,11 @@ WAYS = (
         "<name> token",
         r"\b(?:password|passwd|passphrase|secret|token)\s+(?:(?:for|of)\s+(?:\w+\s+)?\S+\s+)?"
         r"(?:is|was|to|(?:set|changed)\s+to)\s+",
+        exempt=prose,
+    ),
+    way(
+        "<name>",
+        rf"\b(?:password|passwd|passphrase)\s+(?:for|of)\s+(?:user\s+)?+\S{{1,100}}?:[ \t]+(?!{SENTENCE})",
         exempt=prose,
     ),
     way("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+\S+\s+to\s+", exempt=prose),

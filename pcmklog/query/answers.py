@@ -8,14 +8,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache
+from functools import cache, partial
 from itertools import count
 from pathlib import Path
 
+import duckdb
 import numpy as np
 
 from pcmklog.database import views
-from pcmklog.database.engine import duckdb
+from pcmklog.privacy.json_values import clean_json
 from pcmklog.privacy.masking import HIDDEN, is_secret
 from pcmklog.query.bounds import needed
 from pcmklog.query.questions import BATCH, Questions, quoted
@@ -111,7 +112,7 @@ class Answers(Questions):
         try:
             self._tables.execute(f"create or replace table filled.{name} as {views.query(name)}")
             if self._clean:
-                self._hide(name, self._clean)
+                self._clean_view(name, self._clean)
         finally:
             self._tables.execute("detach filled")
         self._show(name, name)
@@ -147,8 +148,8 @@ class Answers(Questions):
             self._tables.execute("insert into filled.log select to_timestamp(ts), node, file, line, text from batch")
             self._tables.unregister("batch")
 
-    def _hide(self, name: str, clean: Clean) -> None:
-        """Takes the secrets out of a view: few texts have some, so those are looked for among the different ones."""
+    def _clean_view(self, name: str, clean: Clean) -> None:
+        """Apply `clean` to every text column of a view. Each distinct value is cleaned once."""
         table = f"filled.{name}"
         if name == "settings":
             paths = self._tables.execute(f"select distinct path from {table}").fetchall()
@@ -160,13 +161,15 @@ class Answers(Questions):
         for column, kind, *_ in self._tables.execute(f"describe {table}").fetchall():
             if kind in TEXTS:
                 old, new = TEXTS[kind][0].format(column), TEXTS[kind][1]
-                changed = list(self._changed(table, old, clean))
+                cleaner = clean if kind == "VARCHAR" else partial(clean_json, clean=clean)
+                changed = list(self._find_changes(table, old, cleaner))
                 if changed:
                     self._tables.execute("create or replace temp table hidden (old varchar, new varchar)")
                     self._tables.executemany("insert into hidden values (?, ?)", changed)
                     self._tables.execute(f'update {table} set "{column}" = {new} from hidden where {old} = old')
 
-    def _changed(self, table: str, text: str, clean: Clean) -> Iterator[Sequence[str]]:
+    def _find_changes(self, table: str, text: str, clean: Clean) -> Iterator[Sequence[str]]:
+        """Yield (old, new) for the distinct values of the SQL expression `text` that `clean` changes."""
         with self._tables.cursor() as reader:
             reader.execute(f"select distinct {text} from {table} where {text} is not null")
             while some := reader.fetchmany(BATCH):

@@ -1,0 +1,35 @@
+"""Columns of JSON lose their secrets and names value by value, and stay JSON."""
+
+from __future__ import annotations
+
+import json
+
+from pcmklog.analyze import answers
+from pcmklog.privacy.masking import HIDDEN
+from pcmklog.privacy.standins import StandIns
+
+LOG = """\
+Nov 22 07:00:00 erpdb1 corosync[60]:   [TOTEM ] A new membership (10.7.0.2:8) was formed. Members joined: 168230914
+Nov 22 07:00:01 erpdb1 corosync[60]:   [KNET  ] host: host: 168230914 has no active links
+Nov 22 07:00:02 erpdb1 pacemaker-execd[82]: notice: web1_start_0[411] error output [ password=Winter25 ]
+Nov 22 07:00:03 erpdb1 pacemaker-execd[82]: notice: web1_start_0[411] error output [ said "no" to password="a b" ]
+"""
+
+
+def fields(tmp_path, **options):
+    (tmp_path / "messages").write_text(LOG)
+    asked = answers([tmp_path / "messages"], **options).ask("select fields::varchar from events order by id")
+    return [json.loads(row[0]) for answer in asked for batch in answer.batches for row in batch]
+
+
+def test_a_password_at_the_end_of_a_field_is_hidden(tmp_path):
+    *_, bare, quoted = fields(tmp_path)
+    assert f"password={HIDDEN}" in bare.values()
+    assert f'said "no" to password="{HIDDEN}"' in quoted.values()
+
+
+def test_names_and_numbers_in_fields_get_stand_ins_and_keep_their_types(tmp_path):
+    plain, redacted = fields(tmp_path, secrets=True), fields(tmp_path, redact=StandIns())
+    assert 168230914 in plain[1].values()
+    assert "168230914" not in repr(redacted)
+    assert [[*map(type, one.values())] for one in redacted] == [[*map(type, one.values())] for one in plain]
