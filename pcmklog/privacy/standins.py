@@ -5,11 +5,14 @@ Addresses become those that are kept for documentation: RFC 5737, 3849 and 7042,
 
 from __future__ import annotations
 
+import fcntl
 import ipaddress
 import json
+import os
 import re
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 from pcmklog.database import whole
@@ -19,11 +22,20 @@ FORMAT = 1
 NAMED = {
     "node": "node{}", "host": "host{}", "cluster": "cluster{}", "resource": "resource{}", "user": "user{}",
     "mail": "mail{}@example.com", "serial": "serial{}", "domain": "domain{}.example", "bundle": "bundle{}",
+    "account": "account{}", "share": "share{}", "id": "id{}",
 }  # fmt: skip
 ADDRESSES = ("network", "address", "group", "network6", "address6", "mac")
 DOCUMENTATION = ("192.0.2", "198.51.100", "203.0.113")
 BENCHMARKS = 512  # networks in 198.18.0.0/15, which come next
 MACS = 256
+ID_SHAPES = (
+    (r"[0-9a-f]{32}", "{:032x}"),
+    (r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", "00000000-0000-4000-8000-{:012x}"),
+    (r"([a-z]+-)[0-9a-f]+", r"\1{:017x}"),
+    (r"iqn\..+", "iqn.2000-01.example:id{}"),
+    (r"(SHA256:).+", r"\1id{}"),
+)
+"""Identifiers whose stand-ins keep their shape: machine ids, UUIDs, EC2 ids, iSCSI names and SSH fingerprints."""
 
 
 class StandIns:
@@ -35,13 +47,13 @@ class StandIns:
         self._hosts = Counter(old.rpartition(".")[0] for old in self.known["address"])
 
     def name(self, kind: str, original: str) -> str:
-        """The stand-in of a name."""
-        return self._of(kind, original, NAMED[kind].format)
+        """Return the stand-in of a name, assigning one if it has none."""
+        return self._of(kind, original, (_choose_id_format(original) if kind == "id" else NAMED[kind]).format)
 
     def address(self, text: str) -> str:
         """The stand-in of an IPv4 address; addresses of one network stay together."""
         address = ipaddress.IPv4Address(text)
-        if address.is_loopback or address.is_unspecified or int(address) >> 24 == 255:
+        if address.is_loopback or int(address) >> 24 in (0, 255):
             return text
         if address.is_multicast:
             return self._of("group", text, lambda number: f"233.252.0.{number % 256}")
@@ -97,6 +109,51 @@ def load(path: Path | None) -> StandIns:
     if number != FORMAT or not sound or not {*data} <= {*NAMED, *ADDRESSES}:
         raise PcmklogError(f"The map {path} has another format than this release of pcmklog writes.")
     return StandIns(data)
+
+
+@contextmanager
+def lock_map(path: Path | None, notify: Callable[[str], object] | None = None) -> Iterator[None]:
+    """Hold an exclusive lock on a map, waiting for other runs; raise PcmklogError if its folder cannot be written.
+
+    The lock has to span `load` and the last `save`. It is taken on a separate file because `save` replaces the map.
+    """
+    if path is None or (path.exists() and not path.is_file()):
+        yield
+        return
+    target = Path(os.path.realpath(path))
+    lock = target.with_name(f".{target.name}.lock")
+    try:
+        descriptor = _acquire_lock(lock, lambda: notify and notify(f"Waiting for another run that uses {path}."))
+    except OSError as error:
+        raise PcmklogError(f"{path} cannot be written: {whole.reason(error, target.parent)}.") from error
+    try:
+        yield
+    finally:
+        with suppress(OSError):
+            lock.unlink()
+        os.close(descriptor)
+
+
+def _acquire_lock(lock: Path, on_wait: Callable[[], object]) -> int:
+    """Lock a file and return its descriptor. Try again if the previous holder removed the file meanwhile."""
+    while True:
+        with ExitStack() as cleanup:
+            descriptor = os.open(lock, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+            cleanup.callback(os.close, descriptor)
+            try:
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                on_wait()
+                fcntl.flock(descriptor, fcntl.LOCK_EX)
+            with suppress(FileNotFoundError):
+                if os.path.samestat(os.fstat(descriptor), lock.stat()):
+                    cleanup.pop_all()
+                    return descriptor
+
+
+def _choose_id_format(original: str) -> str:
+    matches = ((re.fullmatch(shape, original, re.IGNORECASE), form) for shape, form in ID_SHAPES)
+    return next((match.expand(form) for match, form in matches if match), NAMED["id"])
 
 
 def _network(number: int) -> str:

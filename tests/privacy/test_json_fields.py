@@ -10,7 +10,7 @@ from pcmklog.privacy.standins import StandIns
 
 LOG = """\
 Nov 22 07:00:00 erpdb1 corosync[60]:   [TOTEM ] A new membership (10.7.0.2:8) was formed. Members joined: 168230914
-Nov 22 07:00:01 erpdb1 corosync[60]:   [KNET  ] host: host: 168230914 has no active links
+Nov 22 07:00:01 erpdb1 corosync[60]:   [KNET  ] link: host: 168230914 link: 0 is down
 Nov 22 07:00:02 erpdb1 pacemaker-execd[82]: notice: web1_start_0[411] error output [ password=Winter25 ]
 Nov 22 07:00:03 erpdb1 pacemaker-execd[82]: notice: web1_start_0[411] error output [ said "no" to password="a b" ]
 """

@@ -2,16 +2,26 @@
 
 from __future__ import annotations
 
+import os
+import sys
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, keep_names, reader, sentences
+from pcmklog.cli.app import FINE, app, reader, sentences
 from pcmklog.cli.options import BundleArgument, Reading, grouped
 from pcmklog.cli.terminal import CLOSED, out
 from pcmklog.model import PcmklogError
+
+if TYPE_CHECKING:
+    from pcmklog.privacy.archive import Result
+    from pcmklog.privacy.redaction import Redaction
+
+COUNTED_KINDS = ("node", "host", "cluster", "resource", "user", "account", "domain", "address", "id")
+MAX_LISTED = 20
 
 
 @app.command()
@@ -30,8 +40,9 @@ def redact(
     pcmklog redact customer.tar.xz -o clean.tar.gz
 
     Names of hosts, clusters, resources and users, domains, mail and network addresses and serial numbers become
-    node1, cluster1, 192.0.2.1 and the like, the same in all files; passwords and keys are hidden.  The copy gives the
-    same findings.  Check it before you send it: names that occur only in free text are not recognised.
+    node1, cluster1, 192.0.2.1 and the like, the same in all files; passwords and keys are hidden.  Only logs, cluster
+    configuration and status output are copied; other files are left out and listed.  The copy gives the same findings.
+    Check it before you send it: names that occur only in free text are not recognised.
 
     Exit status: 0 done, 2 the bundle cannot be read or the copy cannot be written.
     """
@@ -42,31 +53,62 @@ def redact(
         from pcmklog.privacy.redaction import Redaction
         from pcmklog.store import Store
 
-        archive.mode(output)
+        archive.choose_tar_mode(output)
         if any(is_kept(path) for path in bundles):
             raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
-        if any(output.exists() and path.exists() and output.samefile(path) for path in bundles):
-            raise PcmklogError(f"{output} is the bundle itself: name another file for the copy.")
-        known = standins.load(reading.names)
-        reading = replace(reading, redact=True)
-        with reader(reading) as options:
-            store = Store()
-            bundle = load(bundles, store, options["progress"], options["messages"], options["given"], options["jobs"])
-            redaction = Redaction(store, known, bundle.name)
-            count = archive.write(bundles, output, redaction)
-        keep_names(reading, known)
+        _check_paths(bundles, output, reading.names)
+        with standins.lock_map(reading.names, None if reading.quiet else _notify):
+            known = standins.load(reading.names)
+            with reader(replace(reading, redact=False, names=None)) as options:
+                store = Store()
+                arguments = options["progress"], options["messages"], options["given"], options["jobs"]
+                redaction = Redaction(store, known, load(bundles, store, *arguments).name)
+                result = archive.write(bundles, output, redaction, reading.names)
         if not reading.quiet and not CLOSED:
-            out(_summary(output, count, redaction.kept, known.known))
+            out(_format_summary(output, result, redaction))
         return FINE
 
 
-def _summary(output: Path, count: dict[str, int], kept: list[str], known: dict[str, dict[str, str]]) -> str:
-    replaced = ", ".join(
-        f"{len(known[kind])} {kind}" for kind in ("node", "cluster", "resource", "address") if known[kind]
-    )
-    lines = [f"Redacted bundle: {output} ({count['written']} files)", f"Replaced: {replaced or 'no names'}"]
-    if count["left out"]:
-        lines.append(f"Left out: {count['left out']} files that are not text")
-    if kept:
-        lines.append(f"Not replaced, because they are ordinary words of log lines: {', '.join(kept)}")
+def _check_paths(bundles: Sequence[Path], output: Path, map_path: Path | None) -> None:
+    """Raise PcmklogError if the input cannot be read twice, or if the copy or the map would change it."""
+    from pcmklog.bundle.machine import is_root
+    from pcmklog.bundle.pipes import is_pipe
+
+    if map_path and os.path.realpath(map_path) == os.path.realpath(output):
+        raise PcmklogError(f"{output} cannot be both the copy and the map: name two files.")
+    for bundle in bundles:
+        if (str(bundle) == "-" or bundle.exists()) and is_pipe(bundle):
+            raise PcmklogError("A pipe cannot be redacted, because the input is read twice: save it to a file first.")
+        if not bundle.exists():
+            continue
+        for target, role in ((output, "copy"), (map_path, "map")):
+            if target and target.exists() and target.samefile(bundle):
+                raise PcmklogError(f"{target} is the bundle itself: name another file for the {role}.")
+            # Of a machine's root folder only the logs and the configuration are input.
+            if target and bundle.resolve() in Path(os.path.realpath(target)).parents and not is_root(bundle):
+                raise PcmklogError(f"{target} is inside the bundle {bundle}: name a file outside it for the {role}.")
+
+
+def _notify(sentence: str) -> None:
+    print(f"pcmklog: {sentence}", file=sys.stderr)
+
+
+def _format_summary(output: Path, result: Result, redaction: Redaction) -> str:
+    from pcmklog.privacy.archive import LISTING, format_omissions
+    from pcmklog.report.wording import one_line
+
+    known = redaction.standins.known
+    replaced = ", ".join(f"{len(known[kind])} {kind}" for kind in COUNTED_KINDS if known[kind])
+    lines = [f"Redacted bundle: {output} ({_count_files(result.copied)})", f"Replaced: {replaced or 'no names'}"]
+    if result.left_out:
+        lines.append(f"Left out: {_count_files(len(result.left_out))}, listed in {LISTING} in the copy")
+        lines += format_omissions((reason, one_line(name)) for reason, name in result.left_out[:MAX_LISTED])
+        if len(result.left_out) > MAX_LISTED:
+            lines.append(f"  and {len(result.left_out) - MAX_LISTED} more")
+    if redaction.kept:
+        lines.append(f"Not replaced, because they are ordinary words of log lines: {', '.join(redaction.kept)}")
     return "\n".join(lines) + "\n"
+
+
+def _count_files(count: int) -> str:
+    return "1 file" if count == 1 else f"{count} files"

@@ -1,0 +1,79 @@
+"""Find hosts, users and accounts in the parameters of resources, fence devices and commands.
+
+A parameter is classified by its name. The names were taken from the metadata of resource-agents and fence-agents.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import lru_cache
+
+KIND_BY_NAME = {
+    "host": re.compile(
+        r"(?:host(?:_?name)?s?|(?:host|node)_?(?:list|map)|node_?name|addr(?:ess)?(?:es)?|server(?:_?name)?|portals?"
+        r"|(?:^|_)(?:ip|port|plug|proxy|cname|fullname|clientspec|hosts_allow|(?:remote|pve)_node|cluster_nodes)"
+        r"|ping_targets)$"
+    ),
+    "user": re.compile(r"(?:user(?:_?name|s)?|login|owner)$"),
+    "account": re.compile(
+        r"(?:account(?:_?(?:id|name))?|(?:subscription|tenant|project|client|hostedzone)_?id|resource_?group"
+        r"|(?:^|_)(?:tenant|project|suborg|workgroup|vpc_network|vmware_datacenter|uuid|crn)(?:_name)?"
+        r"|(?:user|project)_domain(?:_name)?)$"
+    ),
+}
+DEVICE_NAMES = ("device", "dev", "what")
+
+# The value is matched by a lookahead, because it may contain further assignments.
+ASSIGNMENT = re.compile(
+    rb"""(?<![\w-])([\w-]{2,60}+)=(?=\\*"([^"\n]{1,500})|\\*'([^'\n]{1,500})|\[([^\n]{1,500}?)\](?!\S)|([^\s,"']{1,500}))"""
+)
+LONG_OPTION = re.compile(rb"""--([a-z][\w-]{1,60}+) ["']?([^\s"'-][^\s"']{0,500})""")
+NVPAIR = re.compile(rb"<nvpair\s[^<>]{1,2000}")
+NVPAIR_NAME, NVPAIR_VALUE = (re.compile(rb"""\s%s=\\*["']([^"'\\]+)""" % key) for key in (b"name", b"value"))
+# In a logged change of the CIB only the id names the parameter; pcs and crmsh put the name at its end.
+CIB_CHANGE = re.compile(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500}?)(?=, @|$)", re.MULTILINE)
+
+URL = re.compile(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
+REMOTE_SHARE = re.compile(r"(?:([\w.-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
+IPV6 = re.compile(r"(?<![\w.-])[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w.-])", re.IGNORECASE)
+SEPARATORS = re.compile(r"[\s,;:=()\[\]]+")
+NAME = re.compile(r"(?!0x|[0-9a-f]{8,}$)\w[\w.@-]+\w", re.ASCII | re.IGNORECASE)
+"""Three characters or more, and no memory address such as the kernel logs behind `ip=` and `addr=`."""
+
+
+def find_parameters(text: bytes) -> Iterator[tuple[str, str]]:
+    """Yield (name, value) for the parameters in a block of configuration or log text."""
+    pairs = {(name, b"".join(values)) for name, *values in set(ASSIGNMENT.findall(text))}
+    pairs.update(LONG_OPTION.findall(text), CIB_CHANGE.findall(text))
+    for element in set(NVPAIR.findall(text)):
+        if (name := NVPAIR_NAME.search(element)) and (value := NVPAIR_VALUE.search(element)):
+            pairs.add((name[1], value[1]))
+    return ((key.decode("utf-8", "replace"), content.decode("utf-8", "replace")) for key, content in pairs)
+
+
+def extract_names(parameter: str, value: str) -> Iterator[tuple[str, str]]:
+    """Yield (kind, name) for what the value of a parameter reveals.
+
+    >>> list(extract_names("device", "filer7:/data")), list(extract_names("timeout", "20s"))
+    ([('host', 'filer7'), ('share', 'data')], [])
+    """
+    kind = _classify(parameter)
+    if "://" in value:
+        for user, hosts in URL.findall(value):
+            yield from (("host", host) for host in hosts.split(",") if NAME.fullmatch(host))
+            yield from [("user", user)] if user else []
+    elif kind == "share":
+        if share := REMOTE_SHARE.match(value):
+            yield from (("host", host) for host in share.groups()[:2] if host)
+            yield from (("share", folder) for folder in share[3].split("/") if NAME.fullmatch(folder))
+    elif kind:
+        yield from ((kind, word) for word in SEPARATORS.split(IPV6.sub(" ", value)) if NAME.fullmatch(word.rstrip(".")))
+
+
+@lru_cache(4096)
+def _classify(parameter: str) -> str | None:
+    name = parameter.lower().replace("-", "_")
+    if name.rpartition("_")[2] in DEVICE_NAMES:
+        return "share"
+    return next((kind for kind, pattern in KIND_BY_NAME.items() if pattern.search(name)), None)
