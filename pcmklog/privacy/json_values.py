@@ -13,7 +13,7 @@ _is_secret_name = lru_cache(4096)(is_secret)
 
 
 def clean_json(documents: Sequence[str], clean: Callable[[Sequence[str]], list[str]]) -> list[str]:
-    """Return the documents with `clean` applied to their strings and integers (a node id can encode an address).
+    """Return the documents with `clean` applied to their string values.
 
     >>> clean_json(['{"a": ["x", 1], "passwd": "y"}', "[2]"], lambda texts: [text.upper() for text in texts])
     ['{"a":["X",1],"passwd":"[hidden by pcmklog]"}', '[2]']
@@ -32,8 +32,8 @@ def _collect_texts(value: Any) -> Iterator[str]:
     if isinstance(value, dict | list):
         for item in value.values() if isinstance(value, dict) else value:
             yield from _collect_texts(item)
-    elif type(value) in (str, int):
-        yield str(value)
+    elif isinstance(value, str):
+        yield value
 
 
 def _replace_texts(value: Any, cleaned: Mapping[str, str]) -> Any:
@@ -41,9 +41,6 @@ def _replace_texts(value: Any, cleaned: Mapping[str, str]) -> Any:
         return {key: HIDDEN if _holds_secret(value, key) else _replace_texts(value[key], cleaned) for key in value}
     if isinstance(value, list):
         return [_replace_texts(item, cleaned) for item in value]
-    if type(value) is int:
-        new = cleaned[str(value)]
-        return int(new) if new.removeprefix("-").isdecimal() else new
     return cleaned[value] if isinstance(value, str) else value
 
 

@@ -21,7 +21,7 @@ from pcmklog.privacy.masking import HIDDEN, is_secret
 from pcmklog.query.bounds import needed
 from pcmklog.query.questions import BATCH, Questions, quoted
 from pcmklog.store import Store
-from pcmklog.words import display_zone, in_utc
+from pcmklog.words import Zone
 
 Clean = Callable[[Sequence[str]], list[str]]
 TEXTS = {
@@ -50,7 +50,7 @@ class Answers(Questions):
     """
 
     def __init__(self, store: Store, clean: Clean | None, worded: Callable[[], Store] | None = None) -> None:
-        super().__init__(_opened())
+        super().__init__(_open_database(store.zone), zone=store.zone)
         self._worded = worded
         self._store, self._clean = store, clean
         self._tables = store.connection.cursor()
@@ -186,12 +186,11 @@ def _texts(values: Sequence[str | None]) -> np.ndarray:
     return array
 
 
-def _opened() -> duckdb.DuckDBPyConnection:
-    """A database in memory whose times are in the zone of display."""
+def _open_database(zone: Zone) -> duckdb.DuckDBPyConnection:
+    """Open a database in memory that shows its times in `zone`."""
     opened = duckdb.connect(":memory:", config={"memory_limit": "400MB", "threads": 2})
-    zone = display_zone()
     east, name = zone.rules.utcoffset(None), zone.name
-    if in_utc():
+    if zone.is_utc:
         name = "UTC"
     elif east is not None:  # an offset; DuckDB knows zones by names only
         found = opened.execute(ZONE, [east.total_seconds()]).fetchone()

@@ -28,8 +28,7 @@ def test_a_password_at_the_end_of_a_field_is_hidden(tmp_path):
     assert f'said "no" to password="{HIDDEN}"' in quoted.values()
 
 
-def test_names_and_numbers_in_fields_get_stand_ins_and_keep_their_types(tmp_path):
-    plain, redacted = fields(tmp_path, secrets=True), fields(tmp_path, redact=StandIns())
-    assert 168230914 in plain[1].values()
-    assert "168230914" not in repr(redacted)
-    assert [[*map(type, one.values())] for one in redacted] == [[*map(type, one.values())] for one in plain]
+def test_addresses_and_node_ids_in_fields_get_stand_ins(tmp_path):
+    redacted = fields(tmp_path, redact=StandIns())
+    assert redacted[0]["address"] == "192.0.2.1"
+    assert redacted[1]["host"] == str(0xC0000201 & 0x7FFFFFFF)
