@@ -90,14 +90,14 @@ class StandIns:
         return known[original]
 
     def save(self, path: Path) -> None:
-        """Writes the map, which only its owner can read."""
+        """Write the map atomically, readable by its owner only."""
         kinds = {kind: names for kind, names in self.known.items() if names}
         text = json.dumps({"pcmklog map": FORMAT} | kinds, indent=1, ensure_ascii=False)
         whole.write(path, f"{text}\n".encode("utf-8", "surrogatepass"), 0o600)
 
 
 def load(path: Path | None) -> StandIns:
-    """The map in a file, or an empty one; raises PcmklogError for a file that is no map."""
+    """Read a map, or return an empty one if there is no file; raise PcmklogError for a file that is no map."""
     if path is None or not path.exists():
         return StandIns()
     try:
@@ -109,6 +109,19 @@ def load(path: Path | None) -> StandIns:
     if number != FORMAT or not sound or not {*data} <= {*NAMED, *ADDRESSES}:
         raise PcmklogError(f"The map {path} has another format than this release of pcmklog writes.")
     return StandIns(data)
+
+
+@contextmanager
+def open_map(path: Path | None, notify: Callable[[str], object] | None = None) -> Iterator[StandIns]:
+    """Lock and load a map, and save it at the end if it has grown, even after an error: output may be out already."""
+    with lock_map(path, notify):
+        standins = load(path)
+        size = sum(map(len, standins.known.values()))
+        try:
+            yield standins
+        finally:
+            if path and sum(map(len, standins.known.values())) > size:
+                standins.save(path)
 
 
 @contextmanager

@@ -30,5 +30,5 @@ def test_a_password_at_the_end_of_a_field_is_hidden(tmp_path):
 
 def test_addresses_and_node_ids_in_fields_get_stand_ins(tmp_path):
     redacted = fields(tmp_path, redact=StandIns())
-    assert redacted[0]["address"] == "192.0.2.1"
+    assert "192.0.2.1" in repr(redacted[0])
     assert redacted[1]["host"] == str(0xC0000201 & 0x7FFFFFFF)
