@@ -1,7 +1,9 @@
-"""The tables that come with the package as TOML files, and what else is made of the package alone.
+"""Load the TOML tables of the package through a cache on disk.
 
-To parse one takes longer than many a rule: what was read is kept as long as the file stays as it is, beside the
-bytecode, or in the user's cache where none is written.  Nothing of a bundle is kept here.
+Parsing them takes a fifth of a small analysis.  The parsed values are cached until the file changes: beside the
+bytecode, or in the user's cache folder where none is written.  Nothing of a bundle is cached.
+
+A cache file is `marshal` of `(key, values)`, followed by the CRC-32 of that.  A damaged one is made anew.
 """
 
 from __future__ import annotations
@@ -9,73 +11,101 @@ from __future__ import annotations
 import marshal
 import os
 import sys
-import tomllib
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from importlib.resources import files
+from importlib.resources.abc import Traversable
 from importlib.util import cache_from_source
 from pathlib import Path
+from threading import get_ident
 from typing import Any
 from zlib import crc32
 
+CHECKSUM_BYTES = 4
+
 
 def table(package: str, name: str) -> dict[str, Any]:
-    """What the file `name` of a package holds."""
+    """Return the content of the TOML file `name` of a package."""
     file = files(package).joinpath(name)
     if not isinstance(file, Path):  # in a zip
-        return tomllib.loads(file.read_text("utf-8"))
+        return _parse_toml(file)
     stat = file.stat()
     cache = Path(cache_from_source(str(file))).with_suffix(".table")
-    found: dict[str, Any] = remembered(
-        cache, (stat.st_mtime_ns, stat.st_size), lambda: tomllib.loads(file.read_text("utf-8"))
-    )
+    found: dict[str, Any] = load_cached(cache, (stat.st_mtime_ns, stat.st_size), lambda: _parse_toml(file))
     return found
 
 
-def remembered(cache: Path, state: Any, make: Callable[[], Any]) -> Any:
-    """What `make` gives, from the file `cache` if it was kept there for the same `state`; plain values only."""
-    for data in recalled(cache, state):
-        return data
-    data = make()
-    remember(cache, state, data)
-    return data
+def load_cached(cache: Path, key: Any, build: Callable[[], Any]) -> Any:
+    """Return the values cached under `key`, or else build and cache them.  They must be plain values."""
+    for path in _readable_copies(cache):
+        with suppress(OSError, EOFError, ValueError, TypeError):
+            cached_key, values = _decode(path.read_bytes())
+            if cached_key == key:
+                return values
+    values = build()
+    content = marshal.dumps((key, values))
+    _write_cache(cache, content + _checksum(content))
+    return values
 
 
-def recalled(cache: Path, state: Any) -> Iterator[Any]:
-    """What was kept for this `state`, in each place that has it."""
-    for place in (cache, _of_user(cache)):
-        try:
-            if place is None or (place is not cache and place.stat().st_uid != os.geteuid()):
-                continue
-            known, data = marshal.loads(place.read_bytes())  # noqa: S302 - written by ourselves
-        except (OSError, EOFError, ValueError, TypeError):
-            continue
-        if known == state:
-            yield data
+remembered = load_cached
 
 
-def remember(cache: Path, state: Any, data: Any) -> None:
-    """Keeps plain values in the first place that takes them, if any does."""
-    for place in filter(None, (None if sys.dont_write_bytecode else cache, _of_user(cache))):
-        fresh = place.with_suffix(f".{os.getpid()}")
-        try:
-            if place is not cache:
-                place.parent.parent.mkdir(0o700, exist_ok=True)
-            place.parent.mkdir(0o777 if place is cache else 0o700, exist_ok=True)
-            fresh.write_bytes(marshal.dumps((state, data)))
-            fresh.replace(place)
-        except OSError:  # the folder may not be ours, or full
-            with suppress(OSError):
-                fresh.unlink()
-        else:
+def _parse_toml(file: Traversable) -> dict[str, Any]:
+    import tomllib  # noqa: PLC0415 - not needed while the cache is valid
+
+    return tomllib.loads(file.read_text("utf-8"))
+
+
+def _checksum(content: bytes) -> bytes:
+    return crc32(content).to_bytes(CHECKSUM_BYTES)
+
+
+def _decode(stored: bytes) -> Any:
+    """Check a cache file and unpack it; `marshal` itself returns wrong values for damaged input, or crashes."""
+    content = stored[:-CHECKSUM_BYTES]
+    if stored[-CHECKSUM_BYTES:] != _checksum(content):
+        raise ValueError("the checksum is wrong")
+    return marshal.loads(content)  # noqa: S302 - written by ourselves
+
+
+def _readable_copies(cache: Path) -> Iterator[Path]:
+    """Yield the file beside the bytecode, then the one in the user's cache if that user wrote it."""
+    yield cache
+    with suppress(OSError):
+        if (path := _user_cache_path(cache)) and path.stat().st_uid == os.geteuid():
+            yield path
+
+
+def _write_cache(cache: Path, content: bytes) -> None:
+    """Write to the first place that can be written; there may be none."""
+    with suppress(OSError):
+        if not sys.dont_write_bytecode:
+            cache.parent.mkdir(exist_ok=True)
+            _replace_file(cache, content)
             return
+    with suppress(OSError):
+        if path := _user_cache_path(cache):
+            path.parent.parent.mkdir(0o700, exist_ok=True)
+            path.parent.mkdir(0o700, exist_ok=True)
+            _replace_file(path, content)
 
 
-def _of_user(cache: Path) -> Path | None:
-    """The same file in the user's cache; None where that is somebody else's, as `sudo` may have it."""
+def _replace_file(path: Path, content: bytes) -> None:
+    temporary = path.with_suffix(f".{os.getpid()}-{get_ident()}")
+    try:
+        temporary.write_bytes(content)
+        temporary.replace(path)
+    finally:
+        temporary.unlink(missing_ok=True)
+
+
+def _user_cache_path(cache: Path) -> Path | None:
+    """Return the same file in the user's cache folder; None if that is somebody else's, as it may be under `sudo`."""
+    from platformdirs.unix import Unix  # noqa: PLC0415 - not needed while the file beside the bytecode is valid
+
     with suppress(OSError, RuntimeError):  # no home
-        named = Path(os.environ.get("XDG_CACHE_HOME", ""))
-        folder = (named if named.is_absolute() else Path.home() / ".cache") / "pcmklog"
+        folder = Unix("pcmklog").user_cache_path  # ~/.cache on macOS too
         if next(one for one in (folder, *folder.parents) if one.exists()).stat().st_uid == os.geteuid():
             return folder / f"{crc32(bytes(cache.parent)):08x}-{cache.name}"
     return None

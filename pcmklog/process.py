@@ -1,17 +1,29 @@
-"""What only a process of our own may set up, before the command line is loaded."""
+"""Entry point of the command: settings that only a process of our own may make, then the command line."""
 
 import gc
 
-AT_ONCE = 1_000_000  # objects before those that hold each other are looked for, which are few
+GC_THRESHOLD = 1_000_000
+"""Allocations between two runs of the garbage collector; an analysis makes many objects and few reference cycles."""
+LARGEST_HEAP_BLOCK_BYTES = 31 << 20
+"""Just below glibc's DEFAULT_MMAP_THRESHOLD_MAX (malloc.c), the largest block that it adapts to."""
 
 
 def command() -> None:
-    """Runs the command line, whose own modules are loaded with what earlier commands have compiled."""
-    gc.set_threshold(AT_ONCE)
-    from pcmklog import expressions, methods  # noqa: PLC0415
+    """Run the command line."""
+    gc.set_threshold(GC_THRESHOLD)
+    raise_mmap_threshold()
+    from pcmklog import cli  # noqa: PLC0415 - imports make most of the objects
 
-    expressions.keep()
-    methods.keep()
-    from pcmklog import cli  # noqa: PLC0415
+    try:
+        cli.main()
+    finally:
+        gc.freeze()  # spares the interpreter a search for cycles among all objects when it exits
 
-    cli.command()
+
+def raise_mmap_threshold() -> None:
+    """Make glibc reuse the memory of large buffers instead of mapping each anew.
+
+    Freeing a mapped block raises its threshold to that size (mallopt(3), M_MMAP_THRESHOLD).  This halves the page
+    faults of reading a large log.  The block is never touched, so it costs nothing, with other allocators either.
+    """
+    bytes(LARGEST_HEAP_BLOCK_BYTES)

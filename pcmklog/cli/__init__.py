@@ -5,7 +5,6 @@ Everything heavy is imported by the command that needs it, for `pcmklog --help` 
 
 from __future__ import annotations
 
-import atexit
 import importlib
 import os
 import pkgutil
@@ -13,7 +12,6 @@ import re
 import signal
 import sys
 from collections.abc import Iterable
-from contextlib import suppress
 from pathlib import Path
 
 import typer
@@ -27,23 +25,6 @@ from pcmklog.model import PcmklogError
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # else numpy starts threads, which nothing here uses
 OWN = frozenset({"-h", "--help", brief.ALL, "--version", "--install-completion", "--show-completion"})
 """Options that belong to no command."""
-
-
-def command() -> None:
-    """Run `main` as a process of its own, whose memory the system takes back at once.
-
-    To take the interpreter apart, object by object, would be a tenth of a small analysis.
-    """
-    try:
-        main()
-    except SystemExit as end:
-        with suppress(OSError):  # where an output is closed the interpreter says so
-            sys.stdout.flush()
-            sys.stderr.flush()
-            if isinstance(end.code, int):
-                atexit._run_exitfuncs()  # noqa: SLF001 - removes temporary files
-                os._exit(end.code)
-        raise
 
 
 def meant(words: list[str], names: Iterable[str]) -> list[str]:

@@ -22,7 +22,7 @@ def completed(incomplete: str) -> list[str]:
 
 
 def _names(path: Path) -> list[str]:
-    from pcmklog.database.engine import duckdb
+    import duckdb
 
     with path.open("rb") as file:
         if file.read(12)[8:] != b"DUCK":

@@ -22,6 +22,7 @@ FILE = f"{PREFIX}_CONFIG"
 
 def config_file() -> Path:
     """Where the configuration is; it need not be there."""
+    # Not by platformdirs, which ignores a variable that is relative or begins with `~`.
     folder = os.environ.get("XDG_CONFIG_HOME") or "~/.config"
     return Path(os.environ.get(FILE) or _at_home(f"{folder}/pcmklog/config.toml"))
 
