@@ -13,9 +13,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from unittest import mock
 
+import duckdb
+
 from benchmarks.rules import repeat
 from pcmklog.bundle import open_bundle
-from pcmklog.database.engine import duckdb
 from pcmklog.model import Given
 from pcmklog.pipeline import derive
 from pcmklog.reading.catalog import Catalog

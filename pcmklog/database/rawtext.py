@@ -11,10 +11,10 @@ import weakref
 from collections.abc import Iterator, Sequence
 from typing import Protocol
 
+import duckdb
 import zstandard
 
 from pcmklog.database import whole
-from pcmklog.database.engine import duckdb
 from pcmklog.model import PcmklogError
 
 PAGE = 1 << 13

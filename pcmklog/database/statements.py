@@ -1,62 +1,42 @@
-"""What a statement says of itself: which table it changes, and without which events or rows it finds nothing.
-
--- needs kernel.link_down, knet.*
-select node, min(ts) from event where ...
-"""
+"""Parse SQL statements once per process, and find out which table one changes."""
 
 from __future__ import annotations
 
 import re
-from functools import lru_cache
 
-from pcmklog.database.engine import duckdb
+import duckdb
 
 CHANGE = re.compile(
     r"(?:\s|--[^\n]*\n)*(?:insert into|update|delete from|drop (?:table|view)"
     r"|create (?:or replace )?(?:temp )?(?:table|view)) (\w+)\b"
 )
-NEEDS = re.compile(r"\s*-- needs ((?:[\w.*:, -]+,\n-- )*[\w.*:, -]+)\n")
-MOST_PARSED = 2000
-_parsed: dict[str, list[duckdb.Statement]] = {}
+MAX_CACHED_TEXTS = 2000
+_cache: dict[str, list[duckdb.Statement]] = {}
 
 
-def parsed(connection: duckdb.DuckDBPyConnection, text: str) -> list[duckdb.Statement]:
-    """The statements of a text, which is parsed once a process: that takes a tenth of what small bundles are asked."""
-    known = _parsed.get(text)
-    if known is None:
-        if len(_parsed) >= MOST_PARSED:
-            _parsed.clear()
-        known = _parsed[text] = connection.extract_statements(text)
-    return known
+def parse_statements(connection: duckdb.DuckDBPyConnection, sql: str) -> list[duckdb.Statement]:
+    """Return the statements of a text from a cache: parsing is a tenth of what the queries of a small bundle cost."""
+    statements = _cache.get(sql)
+    if statements is None:
+        if len(_cache) >= MAX_CACHED_TEXTS:
+            _cache.clear()
+        statements = _cache[sql] = connection.extract_statements(sql)
+    return statements
 
 
-def single(connection: duckdb.DuckDBPyConnection, query: str | duckdb.Statement) -> str | duckdb.Statement:
-    """The statement that a text consists of; the text itself where it has several."""
-    statements = parsed(connection, query) if isinstance(query, str) else []
-    return statements[0] if len(statements) == 1 else query
+def parse_if_single(connection: duckdb.DuckDBPyConnection, sql: str | duckdb.Statement) -> str | duckdb.Statement:
+    """Return the statement that a text consists of, or the text itself if it has several."""
+    statements = parse_statements(connection, sql) if isinstance(sql, str) else []
+    return statements[0] if len(statements) == 1 else sql
 
 
-def changed(statement: str) -> str:
-    """The table or view that a statement changes; nothing where that is not plain.
+def find_changed_table(statement: str) -> str:
+    """Return the table or view that a statement changes, or "" if that is not obvious.
 
-    >>> changed("create temp table heard as select * from event"), changed("with a as (select 1) insert into event")
-    ('heard', '')
+    >>> find_changed_table("create temp table heard as select * from event")
+    'heard'
+    >>> find_changed_table("with a as (select 1) insert into event")
+    ''
     """
     found = CHANGE.match(statement)
     return found[1] if found else ""
-
-
-@lru_cache(MOST_PARSED)
-def needs(query: str) -> list[list[str]]:
-    r"""What a query finds nothing without: of each list it needs one kind of event, table, or word in a table.
-
-    >>> needs("-- needs cib.emptied\n-- needs cib.written, cib.read\nselect 1")
-    [['cib.emptied'], ['cib.written', 'cib.read']]
-    >>> needs("-- needs life:killed, boot\nselect 1")
-    [['life:killed', 'boot']]
-    """
-    lists, begin = [], 0
-    while found := NEEDS.match(query, begin):
-        lists.append([name.strip("\n -") for name in found[1].split(",")])
-        begin = found.end()
-    return lists

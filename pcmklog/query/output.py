@@ -1,4 +1,8 @@
-"""Answers as a table, CSV or JSON; what people wrote stays text in each of them."""
+"""Answers as a table, CSV or JSON; what people wrote stays text in each of them.
+
+The table is not `rich.table`, which needs all rows before it prints one and shares out the width otherwise.  Here a
+million rows stream into a pager, and the widest columns give way first.
+"""
 
 from __future__ import annotations
 

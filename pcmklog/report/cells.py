@@ -1,34 +1,33 @@
-"""How text takes room in a terminal."""
+"""Measure, cut and pad text in cells of a terminal.
+
+ASCII takes a shortcut past rich: a table has up to millions of texts, and its cache holds 4,096.
+"""
 
 from __future__ import annotations
 
-import unicodedata
+from rich.cells import cell_len, set_cell_size
 
 
 def taken(text: str) -> int:
-    """Give how many cells of a terminal text takes: two for wide characters, none for combining ones."""
-    if text.isascii():
-        return len(text)
-    return sum(0 if unicodedata.combining(char) else 1 + (unicodedata.east_asian_width(char) in "WF") for char in text)
+    """Return the number of cells that text takes: two for a wide character, none for a combining one."""
+    return len(text) if text.isascii() else cell_len(text)
 
 
 def fitting(text: str, cells: int) -> str:
-    """Give the beginning of text that takes no more than so many cells."""
+    """Return the longest beginning of text that fits into so many cells."""
     if text.isascii():
         return text[: max(cells, 0)]
-    used = 0
-    for at, char in enumerate(text):
-        used += taken(char)
-        if used > cells:
-            return text[:at]
-    return text
+    if cell_len(text) <= cells:
+        return text
+    cropped = set_cell_size(text, cells)
+    return cropped if text.startswith(cropped) else cropped[:-1]  # rich puts a blank for half a wide character
 
 
 def cut(text: str, cells: int) -> str:
-    """Give text in no more than so many cells, with an ellipsis where it was cut."""
+    """Shorten text to so many cells, with an ellipsis where it was cut."""
     return text if taken(text) <= cells else fitting(text, cells - 1) + "…" * (cells > 0)
 
 
 def padded(text: str, cells: int) -> str:
-    """Give text filled up with blanks."""
+    """Pad text with blanks to so many cells."""
     return text + " " * (cells - taken(text))

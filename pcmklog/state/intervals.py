@@ -34,9 +34,9 @@ def lay_out(store: Store, *, fencing: bool) -> None:
         turns = [next(same) for _, same in groupby(moments, attrgetter("value"))]
         end = max(turns[-1].ts, coalesce(None if aspect in BY_PEERS else ends.get(node), last, turns[-1].ts))
         for turn, until in zip(turns, [*(turn.ts for turn in turns[1:]), end], strict=True):
-            found.append(Spell((node, aspect, turn.value, turn.ts, until, turn.event)))
+            found.append(Spell(node, aspect, turn.value, turn.ts, until, turn.event))
         if last is not None and end < last and turns[-1].value != "unknown":
-            found.append(Spell((node, aspect, "unknown", end, last, None)))
+            found.append(Spell(node, aspect, "unknown", end, last, None))
     store.add("state", found)
 
 

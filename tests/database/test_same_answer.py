@@ -6,7 +6,7 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.database import store
+from pcmklog.database import events, store, tuning
 from pcmklog.pipeline import examine
 from pcmklog.report import encoded
 from pcmklog.report.content import event_log
@@ -25,9 +25,9 @@ from tests.support.paths import SAMPLES
 )
 def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
     as_few = analyze([SAMPLES / sample], jobs=1)
-    monkeypatch.setattr(store, "FEW_TO_PLAN", 0)
-    monkeypatch.setattr(store, "FEW_EVENTS", 0)
-    monkeypatch.setattr(store, "needs", lambda _query: [])
+    monkeypatch.setattr(tuning, "MAX_UNOPTIMIZED_EVENTS", -1)
+    monkeypatch.setattr(events, "MAX_EVENTS_IN_MEMORY", -1)
+    monkeypatch.setattr(store.Store, "_meets_requirements", lambda *_: True)
     assert analyze([SAMPLES / sample], jobs=1) == as_few
 
 
@@ -37,7 +37,7 @@ def test_the_json_report_needs_nothing_that_only_the_page_shows():
 
 
 def has_order(query):
-    query, inner = re.sub(r"--.*|'[^'\n]*'", "", query), True
+    query, inner = re.sub(r"--.*|'[^'\n]*'", "", getattr(query, "sql", query)), True
     while inner:
         query, inner = re.subn(r"\([^()]*\)", "", query)
     return "order by" in query

@@ -1,8 +1,19 @@
 """The store: memory has a bound, and a statement that cannot do with it gets what the machine has."""
 
+import pytest
+
 from pcmklog.store import Store
 
 SORTED = "select sum(n) as n from (select n, row_number() over (order by hash(n)) as r from range(3000000) t(n))"
+
+
+@pytest.fixture
+def store():
+    """A store without rows in the tables that requirements name."""
+    empty = Store()
+    empty.execute("create table event as select 1 as id, '' as node, 0.0 as ts, 0.0 as logged, * from raw_event")
+    empty.execute("create table life (how varchar); create table node (stack varchar)")
+    return empty
 
 
 def test_a_statement_that_needs_more_memory_gets_it():
@@ -26,7 +37,7 @@ def test_memory_grows_with_the_events():
     store, limits = Store(), []
     for rows in (1, 1_000_000):
         store.execute("insert into raw_event (line) from range(?)", rows)
-        store.roomy()
+        store.tune_for_queries()
         limits.append(store.one("select parse_formatted_bytes(current_setting('memory_limit')) as n").n)
     assert limits[0] <= 400e6 < limits[1] <= 601e6
 
@@ -54,3 +65,18 @@ def test_a_statement_is_left_out_without_what_it_needs():
         store.execute("-- needs rotation\ninsert into note (text) values ('seen')")
         assert len(store.table("note")) == rows
         store.insert("rotation", {"older": [1]})
+
+
+@pytest.mark.parametrize(
+    "comment",
+    ["corosync 3.x", "review", "corosync.conf", "select", "rotation, review", "node:alpha", "life: 3 days", "fixing.*"],
+)
+def test_a_comment_that_names_nothing_known_is_only_a_comment(store, comment):
+    assert store.rows(f"-- needs {comment}\nselect 7") == [(7,)]
+    store.execute(f"-- needs {comment}\ninsert into note (text) values ('seen')")
+    assert store.has("note")
+
+
+@pytest.mark.parametrize("names", ["cib.emptied", "knet.*", "rotation,\n-- life:killed", "note\n-- needs review"])
+def test_a_comment_with_known_names_still_skips_the_query(store, names):
+    assert store.rows(f"-- needs {names}\nselect 7") == []

@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import cache
 from importlib.resources import files
 
-from pcmklog.database.engine import duckdb
+import duckdb
 
 SCHEMA = "pcmklog"
 ORDER = ("incidents", "findings", "changes", "events", "log", "nodes", "resources")
