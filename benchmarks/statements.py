@@ -36,7 +36,7 @@ def asked(sample: Path, times: int) -> tuple[int, Counter[tuple[str, str]]]:
     repeat(store, times, SILENCE)
     derive(store, catalog, Given(zones={"": "UTC"}))
     seen: Counter[tuple[str, str]] = Counter()
-    run, found = store._run, 0  # noqa: SLF001 - what was remembered is not asked
+    run, found = store._run, 0  # noqa: SLF001 - what is cached or skipped does not count
     for rule in rules():
 
         def noted(query: str, values: Sequence[object] = (), code: str = rule.code) -> duckdb.DuckDBPyConnection:

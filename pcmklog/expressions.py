@@ -1,5 +1,0 @@
-"""Regular expressions."""
-
-import re
-
-constant = re.compile
