@@ -1,28 +1,25 @@
 """Perfetto: a trace with incidents, findings, fencing, resources, startups, states and daemons as tracks.
 
-https://ui.perfetto.dev opens it.  The format is a stream of protocol buffers, of which bars need few fields:
-https://perfetto.dev/docs/reference/synthetic-track-event describes them.
+https://ui.perfetto.dev opens it; https://perfetto.dev/docs/reference/synthetic-track-event describes the packets.
 """
 
 from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Any, NamedTuple
+
+from perfetto.protos.perfetto.trace import perfetto_trace_pb2 as proto
 
 from pcmklog.export import Case, Files
 from pcmklog.report.wording import tame
 
-REALTIME, BOOTTIME = 1, 6  # clocks: the second is that of all timestamps, the first is shown as the time of day
-BEGIN, END, INSTANT = 1, 2, 3
-EXPLICIT = 3
 ROOT = 0
 """The track above all others."""
-
-Field = tuple[int, int | str | bytes]
-"""The number of a field and its value; a number is written as a varint, bytes hold a message."""
+CLOCKS = (proto.BUILTIN_CLOCK_BOOTTIME, proto.BUILTIN_CLOCK_REALTIME)
+"""The first is that of all timestamps, the second is shown as the time of day."""
 
 
 class Bar(NamedTuple):
@@ -43,15 +40,15 @@ def files(case: Case) -> Files:
 
 def _trace(rows: Sequence[dict[str, Any]]) -> Iterator[bytes]:
     first = min((row["began"] for row in rows), default=0)
-    clocks = [(1, _message([(1, clock), (2, first)])) for clock in (BOOTTIME, REALTIME)]
-    yield _packet([(8, first), (6, _message(clocks))])
+    clocks = [{"clock_id": clock, "timestamp": first} for clock in CLOCKS]
+    yield _encode_packet(timestamp=first, clock_snapshot={"clocks": clocks})
     tracks = _Tracks()
     bars = [
         Bar(tracks.free(row), row["began"], row["ended"], row["name"], json.loads(row["details"] or "{}"), flows)
         for row, flows in zip(rows, _arrows(rows), strict=True)
     ]
     yield from tracks.described
-    events = [(ts, order, event) for bar in bars for ts, order, event in _events(bar)]
+    events = [(ts, order, event) for bar in bars for ts, order, event in _encode_events(bar)]
     yield from (event for _, _, event in sorted(events, key=lambda event: event[:2]))
 
 
@@ -71,7 +68,7 @@ class _Tracks:
     """Tracks in groups.  Bars that overlap are on several of one name, which the page shows as one."""
 
     def __init__(self) -> None:
-        self.described = [_packet([(60, _message([(1, ROOT), (11, EXPLICIT)]))])]
+        self.described = [_describe_track(ROOT)]
         self._numbers = count(1)
         self._groups: dict[str, int] = {}
         self._lanes: dict[tuple[str, str], dict[int, int]] = defaultdict(dict)
@@ -89,53 +86,47 @@ class _Tracks:
 
     def _new(self, name: str, parent: int) -> int:
         number = next(self._numbers)
-        above: list[Field] = [(5, parent)] if parent else []
         self.described.append(
-            _packet([(60, _message([(1, number), *above, (2, tame(name)), (11, EXPLICIT), (12, number)]))])
+            _describe_track(number, name=_clean_text(name), parent_uuid=parent or None, sibling_order_rank=number)
         )
         return number
 
 
-def _events(bar: Bar) -> Iterator[tuple[int, int, bytes]]:
-    """The begin and the end of a bar, or the only event of one without duration; at one time, ends come first."""
+def _describe_track(uuid: int, **fields: object) -> bytes:
+    return _encode_packet(track_descriptor={"uuid": uuid, "child_ordering": "EXPLICIT", **fields})
+
+
+def _encode_events(bar: Bar) -> Iterator[tuple[int, int, bytes]]:
+    """Yield the begin and the end of a bar, or one event if it has no duration; at one time, ends sort first."""
     lasts = bar.ended > bar.began
-    details: list[Field] = [
-        (4, _annotation(name, value)) for name, value in bar.details.items() if value not in (None, [])
-    ]
-    told: list[Field] = [(9, BEGIN if lasts else INSTANT), (11, bar.track), (23, tame(bar.name)), *details]
-    arrows = b"".join(_varint(47 << 3 | 1) + number.to_bytes(8, "little") for number in bar.flows)
-    yield bar.began, 1, _packet([(8, bar.began), (11, _message(told) + arrows)])
+    begin = {
+        "type": "TYPE_SLICE_BEGIN" if lasts else "TYPE_INSTANT",
+        "track_uuid": bar.track,
+        "name": _clean_text(bar.name),
+        "flow_ids": bar.flows,
+        "debug_annotations": [
+            {"name": name, **_annotate(value)} for name, value in bar.details.items() if value not in (None, [])
+        ],
+    }
+    yield bar.began, 1, _encode_packet(timestamp=bar.began, track_event=begin)
     if lasts:
-        yield bar.ended, 0, _packet([(8, bar.ended), (11, _message([(9, END), (11, bar.track)]))])
+        end = {"type": "TYPE_SLICE_END", "track_uuid": bar.track}
+        yield bar.ended, 0, _encode_packet(timestamp=bar.ended, track_event=end)
 
 
-def _annotation(name: str, value: Any) -> bytes:
-    """A detail that a click on the bar shows."""
-    named: list[Field] = [(10, name)] if name else []
+def _annotate(value: Any) -> dict[str, Any]:
+    """Convert a value to a detail that a click on the bar shows."""
     if isinstance(value, list):
-        return _message([*named, *((12, _annotation("", each)) for each in value)])
-    return _message([*named, (6, tame(str(value)))])
+        return {"array_values": [*map(_annotate, value)]}
+    return {"string_value": _clean_text(str(value))}
 
 
-def _packet(fields: Iterable[Field]) -> bytes:
-    """One message of the stream, all of one writer."""
-    return _message([(1, _message([*fields, (10, 1)]))])
+def _clean_text(text: str) -> str:
+    """Remove control characters, and lone surrogates, which protobuf refuses."""
+    return tame(text).encode("utf-8", "replace").decode()
 
 
-def _message(fields: Iterable[Field]) -> bytes:
-    found = bytearray()
-    for number, value in fields:
-        if isinstance(value, int):
-            found += _varint(number << 3) + _varint(value)
-        else:
-            content = value.encode("utf-8", "replace") if isinstance(value, str) else value
-            found += _varint(number << 3 | 2) + _varint(len(content)) + content
-    return bytes(found)
-
-
-def _varint(value: int) -> bytes:
-    found = bytearray()
-    while value > 0x7F:
-        found.append(value & 0x7F | 0x80)
-        value >>= 7
-    return bytes([*found, value])
+def _encode_packet(**fields: object) -> bytes:
+    """Encode a trace of one packet; such traces can be concatenated."""
+    encoded: bytes = proto.Trace(packet=[{"trusted_packet_sequence_id": 1, **fields}]).SerializeToString()
+    return encoded
