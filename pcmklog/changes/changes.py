@@ -13,7 +13,7 @@ from pcmklog.changes.edits import told
 from pcmklog.changes.inputs import between_inputs
 from pcmklog.changes.logged import Logged, logged
 from pcmklog.model import Line
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 DAEMONS = frozenset(
     [
@@ -31,8 +31,9 @@ DAEMONS = frozenset(
 MOST = 5000
 SLACK = 2.0  # seconds: stamps of whole seconds, and commands that are logged when they are done
 WHILE = 20.0  # ... that a command may take before it changes anything
-USERS = """
--- needs setting:cib.xml, setting:scheduler input
+USERS = Query(
+    requires="setting:cib.xml | setting:scheduler input",
+    sql="""
 select distinct on (admin, epoch) admin, epoch, origin, client, "user" from (
   select source,
     any_value(value) filter (path = 'cib.admin_epoch') as admin, any_value(value) filter (path = 'cib.epoch') as epoch,
@@ -41,7 +42,8 @@ select distinct on (admin, epoch) admin, epoch, origin, client, "user" from (
     any_value(value) filter (path = 'cib.update-user') as "user"
   from setting where file in ('cib.xml', 'scheduler input') and path like 'cib.%' group by source
 ) where client is not null order by admin, epoch, source
-"""
+""",
+)
 
 
 class Change(NamedTuple):

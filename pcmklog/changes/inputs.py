@@ -11,12 +11,13 @@ from itertools import pairwise
 from pcmklog.changes.edits import Edit, Element
 from pcmklog.changes.logged import Logged
 from pcmklog.parsers.config import _xml
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 ALL = 1 << 40  # lines
 # The first run with each configuration, by the clock of the cluster.
-INPUTS = """
--- needs setting:scheduler input
+INPUTS = Query(
+    requires="setting:scheduler input",
+    sql="""
 with input as (
   select i.source, any_value(i.node) as node,
     any_value(i.value) filter (i.path = 'cib.admin_epoch') as admin,
@@ -33,7 +34,8 @@ select i.admin || '.' || i.epoch as version, min(i.ran - coalesce(c.offset_s, 0)
 from input i left join clock c on c.node = i.node
 where i.ran is not null and i.epoch is not null
 group by i.admin, i.epoch having source is not null order by ts, try_cast(i.epoch as bigint)
-"""
+""",
+)
 Elements = dict[str, Element]
 
 

@@ -6,17 +6,21 @@ from collections.abc import Iterator
 
 from pcmklog.database.rows import coalesce, extended
 from pcmklog.dating.years import face
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
-UNSTEADY = """
--- needs event_shift
+UNSTEADY = Query(
+    requires="event_shift",
+    sql="""
 select node, max(offset_s) - min(offset_s) as spread from event_shift x join event e on e.id = x.event group by node
-"""
-SEASONS = """
--- needs zone_shift
+""",
+)
+SEASONS = Query(
+    requires="zone_shift",
+    sql="""
 select x.source, max(abs(x.utc_offset - coalesce(z.utc_offset, 0))) as spread
 from zone_shift x join source s on s.id = x.source left join node_zone z on z.node = s.node group by x.source
-"""
+""",
+)
 
 
 def spans(store: Store, slack: float) -> Iterator[Row]:

@@ -14,7 +14,7 @@ from collections import Counter
 from datetime import UTC, datetime
 
 from pcmklog.model import Note
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 YEARLESS = 1000
 SLACK = 2 * 86400.0  # zones, and stamps written after the time that limits them
@@ -24,8 +24,9 @@ SOURCES = """
 select id, node, mtime, base_year, first_year, first_local, last_year, last_local from source
 where last_local is not null order by id
 """
-DATES = """
--- needs setting:clock, setting:cib.xml, setting:scheduler input, snapshot
+DATES = Query(
+    requires="setting:clock | setting:cib.xml | setting:scheduler input | snapshot",
+    sql="""
 select node, try_cast(value as timestamp) as at from setting where file = 'clock' and path = 'date'
 union all
 select node, try_strptime(value, '%a %b %d %H:%M:%S %Y') from setting
@@ -45,7 +46,8 @@ where file = 'cib.xml' and starts_with(path, 'node_state[') and ends_with(path, 
 union all   -- when somebody looked at the cluster
 select f.node, make_timestamp((s.local * 1000000)::bigint) from snapshot s join source f on f.id = s.source
 where s.local is not null
-"""
+""",
+)
 LEAP_DAYS = """
 select s.path, min(s.base_year + r.year) as year
 from raw_event r join source s on s.id = r.source

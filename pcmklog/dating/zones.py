@@ -31,7 +31,7 @@ from zoneinfo import ZoneInfo
 from pcmklog.database.rows import extended, ordered
 from pcmklog.dating.years import face
 from pcmklog.model import Note, PcmklogError
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 QUARTER = 900.0
 FURTHEST = 15 * 3600.0  # no zone is further from UTC
@@ -64,8 +64,9 @@ where l.zone is null and l.node is not null and (l.year >= 1000 or s.base_year i
 order by l.node, l.epoch
 """
 # What `date --utc` says is no zone of the node, but beside that of `date` it is one.
-FILES = """
--- needs setting:clock
+FILES = Query(
+    requires="setting:clock",
+    sql="""
 select t.node, t.path, t.value, t.source, t.line from setting t join source s on s.id = t.source
 where t.file = 'clock' and t.path in ('timezone', 'utc_offset') and t.node is not null
   and not regexp_matches(s.path, '/date[-_].*-u[^/]*$')
@@ -80,7 +81,8 @@ from (
 ) u on u.node = l.node and l.path = regexp_replace(u.path, '[-_][^/]*$', '')
 where l.at is not null and u.at is not null
 order by source, line
-"""
+""",
+)
 STAMPS = """
 select coalesce(a.node, s.node) as node, r.zone, count(*) as n
 from raw_event r join source s on s.id = r.source left join node_alias a on a.host = r.host

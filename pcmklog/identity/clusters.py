@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from os.path import commonpath
 from pathlib import PurePosixPath
 
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import natural
 
 # Members as one file or one status output lists them, with the node that it is of.
@@ -25,15 +25,17 @@ union all
 select 'file ' || id, node from source where node is not null and role = 'config'
 order by place, member
 """
-SHOWN = """
--- needs snapshot
+SHOWN = Query(
+    requires="snapshot",
+    sql="""
 select 'status ' || f.snapshot as place, coalesce(a.node, f.name) as member
 from snapshot_fact f left join node_alias a on a.host = f.name
 where f.subject = 'node'
 union
 select 'status ' || s.id, o.node from snapshot s join source o on o.id = s.source where o.node is not null
 order by place, member
-"""
+""",
+)
 # Nodes that a line of one of them names.
 TOLD = """
 with line as (

@@ -16,7 +16,7 @@ from pcmklog.database.rows import grouped, ordered, record
 from pcmklog.database.speakers import speakers
 from pcmklog.dating.rotation import YEARLESS, Rotation, base_years, rotations, years_of_neighbours
 from pcmklog.identity import headers, masked, renamed
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import NOBODY
 
 # Folders that stand in every bundle and never name a node.
@@ -109,13 +109,15 @@ where (file = 'corosync.conf' and regexp_matches(path, '^nodelist\\.node\\[\\d+\
    or (file = 'cib.xml' and regexp_matches(path, '^node\\[\\d+\\]\\.uname$'))
 """
 # Members that a status output names; guests and remote nodes are the host's and have no logs of a member.
-STATUS_NODES = """
--- needs snapshot
+STATUS_NODES = Query(
+    requires="snapshot",
+    sql="""
 select distinct name from (
   select name from snapshot_fact where subject = 'node' and action = '' union all select dc from snapshot
 ) where name <> '' order by name
-"""
-STATUS_HOSTS = "-- needs snapshot\nselect source, host from snapshot where host is not null order by id"
+""",
+)
+STATUS_HOSTS = Query("select source, host from snapshot where host is not null order by id", requires="snapshot")
 # Hosts that only the system speaks for, but of which a cluster daemon tells, or whose lines are about such a daemon.
 CONCERNED = """
 with told as (
@@ -183,8 +185,10 @@ def attribute(store: Store) -> None:
     store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
     store.execute("update setting set node = source.node from source where source.id = setting.source")
     store.execute(
-        "-- needs config_error\n"
-        "update config_error set node = source.node from source where source.id = config_error.source"
+        Query(
+            "update config_error set node = source.node from source where source.id = config_error.source",
+            requires="config_error",
+        )
     )
 
 

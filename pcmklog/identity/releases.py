@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from pcmklog import daemons
 from pcmklog.reading.catalog import Catalog
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import Version, ranges, version_key
 
 PRODUCTS = {"pacemaker": "pacemaker", "corosync": "corosync", "redhat-cluster": "cman"}
@@ -34,12 +34,14 @@ select node, template, daemon, subsystem, min(id) as event
 from event where node is not null and template >= 0
 group by all order by node, event
 """
-PACKAGES = """
--- needs setting:packages
+PACKAGES = Query(
+    requires="setting:packages",
+    sql="""
 select node, path as product, value, source, line from setting
 where file = 'packages' and path in ('pacemaker', 'corosync', 'cman') and node is not null
 order by source, line
-"""
+""",
+)
 
 
 class Range(NamedTuple):

@@ -19,9 +19,9 @@ from pcmklog.sequences.model import child_order, model, version_key, within
 from pcmklog.sequences.profile import Profile, profile
 from pcmklog.sequences.settle import Hole, settle
 from pcmklog.sequences.tables import Writer
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
-HOLES = "-- needs rotation\nselect began, until from log_hole where node = ? and began < until order by began"
+HOLES = Query("select began, until from log_hole where node = ? and began < until order by began", requires="rotation")
 
 __all__ = ["child_order", "fold", "version_key", "within"]
 

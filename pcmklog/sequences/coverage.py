@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pcmklog.database.stamps import stamps
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 
 SLACK = 1.0  # seconds: timestamps of whole seconds
-HOLES = "-- needs rotation\nselect node, began, until from log_hole where began < until order by began"
+HOLES = Query("select node, began, until from log_hole where began < until order by began", requires="rotation")
 
 Span = tuple[float, float]
 

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.database.rows import coalesce, hole, record
 from pcmklog.state.members import NAMELESS, listed, names
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 SEEN = ("ring", "members", "quorum", "dc")
 VIEWS = {"messaging": SEEN, "controller": ("dc",)}
@@ -47,8 +47,9 @@ with quorum as (
 select node, aspect, value, ts, id, id from told where ts is not null and node is not null and value is not null
 """
 # A logger that dropped lines may have dropped a change: unknown until the next, unless another file has the aspect too.
-HOLES = """
--- needs syslog.rate_limited, journal.suppressed, log.dropped, corosync.log_lost
+HOLES = Query(
+    requires="syslog.rate_limited | journal.suppressed | log.dropped | corosync.log_lost",
+    sql="""
 insert into state_change
 with hole as (
   select e.node, e.ts, e.id, w.source from event e join witness w on w.event = e.id
@@ -63,15 +64,18 @@ where not exists (
   select 1 from covered c where c.node = a.node and c.aspect = a.aspect and c.source <> h.source
 )
 group by h.node, a.aspect, h.ts
-"""
-MODES = """
--- needs node.standby, node.maintenance
+""",
+)
+MODES = Query(
+    requires="node.standby | node.maintenance",
+    sql="""
 select id, ts, node as scheduler, kind, fields->>'node' as node from event
 where kind in ('node.standby', 'node.maintenance', 'transition.calculated') and ts is not null
   and node in (select node from event where role = 'scheduler' and level = 'info')
   and exists (select 1 from event where kind in ('node.standby', 'node.maintenance'))
 order by ts, id
-"""
+""",
+)
 
 
 class Change(NamedTuple):

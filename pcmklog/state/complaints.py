@@ -11,11 +11,12 @@ import re
 from pcmklog.database.near import Near
 from pcmklog.database.rows import hole
 from pcmklog.model import Event
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 # Excerpts may lack the result: what the agent of a resource said just before the cluster stopped it there.
-COMPLAINTS = """
--- needs agent.complained
+COMPLAINTS = Query(
+    requires="agent.complained",
+    sql="""
 select distinct on (c.node, c.fields->>'rsc', round(c.ts / 60)) c.id, c.ts, c.node, c.fields->>'rsc' as rsc,
   false as unnamed, c.text,
   s.id as sent, 'monitor' as task
@@ -23,7 +24,8 @@ from event c join event s on s.kind = 'resource.action_sent' and s.fields->>'nod
   and s.fields->>'op_key' = (c.fields->>'rsc') || '_stop_0' and s.ts between c.ts and c.ts + 10
 where c.kind = 'agent.complained'
 order by c.node, c.fields->>'rsc', round(c.ts / 60), c.ts, c.id
-"""
+""",
+)
 # What commands print when they fail.
 FAILS = (
     r"\bfail|\berror\b|cannot|can.t\b|could ?n.t|could not|unable|denied|refused|timed out|no such|not found|\bbusy\b"

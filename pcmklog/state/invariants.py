@@ -16,7 +16,7 @@ from pcmklog.database.rows import record
 from pcmklog.state.intervals import VOID, during, spells
 from pcmklog.state.occupancy import Twice, twice_active
 from pcmklog.state.votes import quorum_by_votes
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 LISTED = 2.0  # seconds in which its list of members follows a ring
@@ -253,9 +253,11 @@ INVARIANTS: tuple[tuple[str, str, list[str], Callable[[Store], Checked]], ...] =
 def breaches(store: Store, name: str) -> Iterator[Breach]:
     """Where one invariant did not hold, for rules."""
     for row in store.rows(
-        "-- needs breach\n"
-        "select b.* exclude(invariant) from breach b join invariant i on i.id = b.invariant where i.name = ? "
-        "order by ts",
+        Query(
+            "select b.* exclude(invariant) from breach b join invariant i on i.id = b.invariant where i.name = ? "
+            "order by ts",
+            requires="breach",
+        ),
         name,
     ):
         yield Breach(*row)

@@ -8,7 +8,7 @@ from typing import Any
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 LOGGED = """
 select fields->>'nodeid' as nodeid, fields->>'node' as name, 1 as trust, count(*) as n from event
@@ -19,20 +19,24 @@ where kind in (
 group by all
 """
 # Proxmox VE lists its members as node id and process, which the nodes' own lines have.
-PROXMOX = """
--- needs pmxcfs.members
+PROXMOX = Query(
+    requires="pmxcfs.members",
+    sql="""
 select split_part(member, '/', 1), any_value(own.node), 2, 1
 from (select distinct unnest(str_split(fields->>'members', ', ')) as member from event where kind = 'pmxcfs.members')
 join (select distinct node, pid from event where daemon = 'pmxcfs' and node is not null) own
   on own.pid::varchar = split_part(member, '/', 2)
 group by member having count(*) = 1
-"""
-CIB = """
--- needs setting:cib.xml
+""",
+)
+CIB = Query(
+    requires="setting:cib.xml",
+    sql="""
 select i.value, n.value, 1, count(*) from setting i
 join setting n on n.source = i.source and n.path = replace(i.path, '.id', '.uname')
 where i.file = 'cib.xml' and i.path like 'node[%].id' group by all
-"""
+""",
+)
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 
 

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.sequences.coverage import Coverage, coverage
 from pcmklog.state.transitions import RESULTS
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 SLACK = 2.0  # seconds: stamps of whole seconds, and clocks
 PRECISE = 0.2  # seconds: what clocks still differ by where stamps have fractions, beside what is known to be wrong
@@ -25,12 +25,14 @@ select rsc from named
 where not contains(rsc, ':') and rsc not in (select split_part(rsc, ':', 1) from named where contains(rsc, ':'))
 """
 # A controller that ends says what it leaves running: that goes on until the machine goes down.
-LEFT = """
--- needs controller.resource_active_at_stop
+LEFT = Query(
+    requires="controller.resource_active_at_stop",
+    sql="""
 select id, ts, node, fields->>'rsc' as rsc from event
 where kind = 'controller.resource_active_at_stop' and fields->>'when' like 'shutdown%' and ts is not null
 order by ts, id
-"""
+""",
+)
 # seconds that a side without quorum may take to stop its resources: a log that ends before leaves it open
 STOPPING = 15.0
 MINDERS = ("messaging", "mcp", "controller", "executor")

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole, record
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 # Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
 RESULTS = r"""
@@ -49,14 +49,16 @@ union select fields->>'node', 'connection' from event where kind in ('controller
 union select split_part(fields->>'rsc', ':', 1), 'clone' from event
   where kind like 'resource.%!_planned' escape '!' and contains(fields->>'rsc', ':')
 """
-PARENTS = """
--- needs setting:cib.xml
+PARENTS = Query(
+    requires="setting:cib.xml",
+    sql="""
 select i.value as name, w.value as parent, regexp_extract(w.path, '[a-z]+$') as wrapper
 from setting i join setting w on w.source = i.source and split_part(w.path, '.', 1) = split_part(i.path, '.', 1)
 where i.file = 'cib.xml' and i.path like 'primitive[%].id'
   and regexp_matches(w.path, '\\]\\.(group|clone|master|bundle)$')
 order by i.source, w.path
-"""
+""",
+)
 REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 PROMOTED = {"promoted", "master"}
 NEITHER = {"cancelled", "pending", "done", "not installed"}

@@ -9,7 +9,7 @@ from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown, time
 from pcmklog.model import Finding
 from pcmklog.report.content.sections import MARKED_KINDS
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import natural
 
 Report = dict[str, Any]
@@ -42,12 +42,14 @@ LOGS = """
 select node, min(first_ts) as first, max(last_ts) as last from source
 where node is not null and role = 'log' and classified > 0 and first_ts is not null group by node order by node
 """
-HOLES = """
--- needs rotation
+HOLES = Query(
+    requires="rotation",
+    sql="""
 select h.node, h.began, h.until, h.missing, o.path as older, n.path as newer
 from log_hole h join source o on o.id = h.older join source n on n.id = h.newer where h.began < h.until
 order by h.node, h.began
-"""
+""",
+)
 
 
 def chart(store: Store, findings: Sequence[Finding]) -> Report:
