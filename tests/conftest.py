@@ -1,28 +1,65 @@
-"""What the tests share: the labelled bundles where they are there, and the command in a process of its own."""
+"""Markers, what is skipped without a tool or the corpus, and the fixtures that run the command and the browser."""
 
 from __future__ import annotations
 
 import gc
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from pcmklog.words import IN_UTC, set_display_zone
+from tests.support.browser import Browser
+from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder
+from tests.support.requirements import find_tool
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
 
-# The figures of the labelled bundles can only be compared where those are.
-collect_ignore = [] if corpus_folder() else ["corpus/test_corpus.py"]
+MARKERS = (
+    "browser: needs Chromium; every test that uses the fixture `browser` has it",
+    "corpus: needs the labelled bundles that PCMKLOG_CORPUS names",
+    "needs(*tools): needs these programs or libraries, such as lnav, journalctl or libarchive",
+    "slow: left out by `make quick`; every test that uses the fixture `run` has it",
+)
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--require-tools", action="store_true", help="fail instead of skip where a tool is missing")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    for marker in MARKERS:
+        config.addinivalue_line("markers", marker)
+    if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):
+        raise pytest.UsageError(f"PCMKLOG_CORPUS names {folder}, which holds no labelled bundles")
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    fixtures = getattr(item, "fixturenames", ())
+    if "browser" in fixtures:
+        item.add_marker("browser")
+        item.add_marker(pytest.mark.needs("chromium"))
+    if "run" in fixtures:
+        item.add_marker("slow")
 
 
 def pytest_collection_finish() -> None:
     """Thousands of tests and their modules stay to the end: the collector need not walk them again and again."""
     gc.freeze()
     gc.set_threshold(50_000)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if item.get_closest_marker("corpus") and corpus_folder() is None:
+        pytest.skip("needs the labelled bundles: set PCMKLOG_CORPUS")
+    if missing := [tool for marker in item.iter_markers("needs") for tool in marker.args if not find_tool(tool)]:
+        give_up = pytest.fail if item.config.getoption("--require-tools") else pytest.skip
+        give_up(f"needs {' and '.join(missing)}")
 
 
 @pytest.fixture(autouse=True)
@@ -32,23 +69,34 @@ def times_in_utc() -> None:
 
 
 @pytest.fixture(scope="session")
-def corpus() -> Path | None:
-    """The folder of labelled bundles, or None."""
-    return corpus_folder()
-
-
-@pytest.fixture(scope="session")
 def root() -> Path:
     """The repository."""
     return ROOT
 
 
 @pytest.fixture(scope="session")
-def run() -> Run:
-    """`run("analyze", path, ...)` is the command line in a process of its own, whose output is text."""
+def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
+    """Chromium, started once."""
+    with closing(Browser(find_tool("chromium"), tmp_path_factory.mktemp("browser"))) as started:
+        yield started
 
-    def run(*arguments: object, timeout: float = 120, **options: object) -> subprocess.CompletedProcess[str]:
-        command = [sys.executable, "-m", "pcmklog", *map(str, arguments)]
-        return subprocess.run(command, capture_output=True, encoding="utf-8", timeout=timeout, check=False, **options)  # type: ignore[call-overload, no-any-return]
 
-    return run
+@pytest.fixture(scope="session")
+def run() -> Iterator[Run]:
+    """`run("analyze", path, ...)` is the command line in a process of its own, whose output is text.
+
+    It takes the options of `subprocess.run`.  The process is forked from a preloaded one where that makes no
+    difference; `fresh=True` asks for a new interpreter, for tests of what is imported or cached at startup.
+    """
+
+    def run(
+        *arguments: object, timeout: float = 120, fresh: bool = False, **options
+    ) -> subprocess.CompletedProcess[str]:
+        words = [*map(str, arguments)]
+        if not fresh and server.accepts(**options):
+            return server.run(words, timeout=timeout, **options)
+        command = [sys.executable, "-m", "pcmklog", *words]
+        return subprocess.run(command, capture_output=True, encoding="utf-8", timeout=timeout, check=False, **options)
+
+    with closing(ForkServer()) as server:
+        yield run

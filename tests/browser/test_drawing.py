@@ -4,22 +4,24 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Callable
 from html import unescape
-from pathlib import Path
 from typing import Any
+
+import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import html
-from tests.support.browser import chromium
+from tests.support.browser import Browser
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
-from tests.support.report_samples import Report, evil, rich
+from tests.support.report_samples import EVIL, Report, evil, healthy, minimal, rich
 
 MOST_DRAWN = 5000
 SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 
 
-def asked(tmp_path: Path, report: Report, script: str, *options: str) -> Any:
+def asked(browser: Browser, report: Report, script: str, **options: Any) -> Any:
     """Load the page, run a script in it that gives a value, after it has drawn; no complaint of the console."""
     driver = (
         "<script>addEventListener('load', () => setTimeout(async () => {"
@@ -33,14 +35,14 @@ def asked(tmp_path: Path, report: Report, script: str, *options: str) -> Any:
         "}, 600));</script>"
     )
     page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", html.render(report), count=1)
-    dom, console = chromium(tmp_path, page.replace("</body>", driver + "</body>"), *options)
+    dom, console = browser.load(page.replace("</body>", driver + "</body>"), **options)
     assert console == ""
     answer = re.search(r'data-answer="([^"]*)"', dom)
     assert answer, "the script gave no answer"
     return json.loads(unescape(answer[1]))
 
 
-def test_numbers_of_the_marks_are_those_of_the_text(tmp_path: Path) -> None:
+def test_numbers_of_the_marks_are_those_of_the_text(browser: Browser) -> None:
     script = """
       await press('[data-range="all"]');
       const all = ['critical', 'error', 'warning', 'info'];
@@ -49,12 +51,12 @@ def test_numbers_of_the_marks_are_those_of_the_text(tmp_path: Path) -> None:
         number.lastChild.textContent.trim(), all.find((severity) => number.classList.contains(severity))]);
       return [drawn, told];
     """
-    drawn, told = asked(tmp_path, rich(), script)
+    drawn, told = asked(browser, rich(), script)
     assert len(told) == len(rich()["findings"])
     assert sorted(drawn) == sorted(told)
 
 
-def test_filters_hide_what_is_not_wanted_and_show_it_again(tmp_path: Path) -> None:
+def test_filters_hide_what_is_not_wanted_and_show_it_again(browser: Browser) -> None:
     script = """
       const seen = () => ['critical', 'error', 'warning'].map((severity) => marks(severity).length);
       const lanes = () => plot.layout.yaxis.ticktext.length;
@@ -68,7 +70,7 @@ def test_filters_hide_what_is_not_wanted_and_show_it_again(tmp_path: Path) -> No
       return told;
     """
     all_of_it, severe, family, node, daemons, again = asked(
-        tmp_path, rich(), f"await press('[data-range=\"all\"]'); {script}"
+        browser, rich(), f"await press('[data-range=\"all\"]'); {script}"
     )
     assert all_of_it[:3] == [4, 3, 1]
     assert severe[:3] == [0, 3, 1]
@@ -79,7 +81,7 @@ def test_filters_hide_what_is_not_wanted_and_show_it_again(tmp_path: Path) -> No
     assert again[:3] == all_of_it[:3]
 
 
-def test_keys_move_zoom_and_go_from_finding_to_finding(tmp_path: Path) -> None:
+def test_keys_move_zoom_and_go_from_finding_to_finding(browser: Browser) -> None:
     script = """
       const range = () => plot.layout.xaxis.range.map(Number);
       const first = range();
@@ -92,49 +94,49 @@ def test_keys_move_zoom_and_go_from_finding_to_finding(tmp_path: Path) -> None:
       await key('Enter');
       return [first, near, later, said, document.activeElement.dataset.finding, plot.tabIndex];
     """
-    first, near, later, said, active, index = asked(tmp_path, rich(), script)
+    first, near, later, said, active, index = asked(browser, rich(), script)
     assert near[1] - near[0] < first[1] - first[0]
     assert later[0] > near[0]
     assert said.startswith("Finding 1, critical ORD101, pcmk-2")
     assert (active, index) == ("f1", 0)
 
 
-def test_goes_from_the_text_to_the_mark(tmp_path: Path) -> None:
+def test_goes_from_the_text_to_the_mark(browser: Browser) -> None:
     script = """
       await press('button[data-finding="f6"]');
       const [from, to] = plot.layout.xaxis.range.map(Number), at = Date.parse('2026-11-22T06:40:20.900Z');
       return [document.activeElement.id, from < at && at < to, document.getElementById('told').textContent];
     """
-    active, inside, said = asked(tmp_path, rich(), script)
+    active, inside, said = asked(browser, rich(), script)
     assert (active, inside) == ("plot", True)
     assert "FRK201" in said
 
 
-def test_shows_the_raw_line_of_a_mark_as_text(tmp_path: Path) -> None:
+def test_shows_the_raw_line_of_a_mark_as_text(browser: Browser) -> None:
     script = """
       const trace = plot.data.find((one) => one.name.startsWith('step'));
       plot.emit('plotly_click', { points: [{ customdata: trace.customdata[0] }] });
       const told = document.getElementById('told');
       return [told.querySelector('code').textContent, told.children.length, trace.hovertext.join(''), window.hacked];
     """
-    said, children, hovering, hacked = asked(tmp_path, evil(), script)
+    said, children, hovering, hacked = asked(browser, evil(), script)
     assert said.startswith("Nov 22 06:46:")
     assert children == 1
     assert "<img" not in hovering
     assert hacked is None
 
 
-def test_draws_no_more_than_a_browser_moves_with_ease(tmp_path: Path) -> None:
+def test_draws_no_more_than_a_browser_moves_with_ease(browser: Browser) -> None:
     script = """
       await press('[data-range="all"]');
       return [document.querySelectorAll('#plot path, #plot text, #plot rect').length, marks('critical').length];
     """
-    drawn, findings = asked(tmp_path, vast(), script)
+    drawn, findings = asked(browser, vast(), script)
     assert drawn < MOST_DRAWN
     assert findings >= 1
 
 
-def test_marks_that_share_a_place_come_apart_when_the_view_is_near(tmp_path: Path) -> None:
+def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Browser) -> None:
     report = analyze([SAMPLE])
     key = [
         row
@@ -153,28 +155,69 @@ def test_marks_that_share_a_place_come_apart_when_the_view_is_near(tmp_path: Pat
       await press('[data-range="all"]');
       return [drawn(), figure.marks.filter((mark) => mark[3] > 1).length];
     """
-    drawn, together = asked(tmp_path, report, script)
+    drawn, together = asked(browser, report, script)
     assert together == 1
     assert 5 < drawn <= len(key)  # equal lines that follow each other are one row of the log
 
 
-def test_a_finding_that_lasts_has_a_line_to_its_end(tmp_path: Path) -> None:
+def test_a_finding_that_lasts_has_a_line_to_its_end(browser: Browser) -> None:
     report = analyze([SAMPLE])
     lasting = [row for row in report["findings"] if row["at"] and row["until"] and row["until"] > row["at"]]
     script = """
       return plot.data.filter((one) => one.meta === 'span').flatMap((one) => one.x.filter((at) => at !== null));
     """
-    ends = asked(tmp_path, report, script)
+    ends = asked(browser, report, script)
     assert len(ends) == 2 * len(lasting) > 0
 
 
-def test_narrow_screens_need_no_scrolling_sideways(tmp_path: Path) -> None:
+def test_narrow_screens_need_no_scrolling_sideways(browser: Browser) -> None:
     script = """
       const page = document.documentElement;
       const drawn = document.querySelector('#plot .main-svg').clientWidth;
       return [page.scrollWidth - page.clientWidth, plot.clientWidth, drawn, document.getElementById('filters').open];
     """
-    over, wide, drawn, opened = asked(tmp_path, rich(), script, "--window-size=500,900")
+    over, wide, drawn, opened = asked(browser, rich(), script, size=(500, 900))
     assert over <= 0
     assert drawn <= wide
     assert opened is False
+
+
+@pytest.mark.parametrize("make", [rich, evil, vast, healthy, minimal], ids=lambda maker: maker.__name__)
+def test_browser_draws_the_page_without_a_complaint(make: Callable[[], Report], browser: Browser) -> None:
+    dom, console = browser.load(html.render(make()))
+    assert console == ""
+    assert ("data-drawn=" in dom) == (make is not minimal)
+    assert ("main-svg" in dom) == (make is not minimal)
+
+
+def test_browser_runs_nothing_that_came_with_the_logs(browser: Browser) -> None:
+    probe = "<script>document.documentElement.dataset.probe = String(window.hacked);document.onload</script>"
+    page = html.render(evil())
+    told = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(probe[8:-9])}' ", page, count=1)
+    dom, console = browser.load(told.replace("</body>", probe + "</body>"))
+    assert console == ""
+    assert 'data-probe="undefined"' in dom
+    refused = page.replace("</body>", EVIL + "</body>")
+    dom, console = browser.load(refused)
+    assert "Content Security Policy" in console
+
+
+def test_browser_goes_to_the_finding_of_a_mark(browser: Browser) -> None:
+    driver = """<script>addEventListener('load', () => setTimeout(() => {
+      const plot = document.getElementById('plot');
+      const trace = plot.data.find((one) => one.name === 'critical');
+      const number = document.querySelector('#finding-f4 .number').lastChild.textContent.trim();
+      const mark = trace.text.indexOf(`<b>${number}</b>`);
+      plot.emit('plotly_click', { points: [{ customdata: trace.customdata[mark] }] });
+      document.querySelector('[data-move="in"]').click();
+      document.documentElement.dataset.active = document.activeElement.id;
+      setTimeout(() => {
+        const top = document.activeElement.getBoundingClientRect().top;
+        document.documentElement.dataset.seen = String(top >= 0 && top < innerHeight);
+      }, 2000);
+    }, 800));</script>"""
+    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", html.render(rich()), count=1)
+    dom, console = browser.load(page.replace("</body>", driver + "</body>"))
+    assert console == ""
+    assert f'data-active="{html.anchor({"id": "f4"})}"' in dom
+    assert 'data-seen="true"' in dom

@@ -13,7 +13,6 @@ from pcmklog import report as reports
 from pcmklog.analyze import analyze
 from pcmklog.report import facts, html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
 from pcmklog.report.steps import walks
-from tests.support.browser import chromium
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
@@ -27,12 +26,12 @@ def sample():
     return analyze([SAMPLE])
 
 
-def driven(tmp_path, page, script, *options):
+def driven(browser, page, script, **options):
     """What a script finds in the page, as it fills the object `seen`; nothing may be logged to the console."""
     whole = f"addEventListener('load', async () => {{ const seen = {{}}; {script}\n"
     whole += "document.documentElement.dataset.seen = JSON.stringify(seen); });"
     page = page.replace("script-src ", f"script-src 'sha256-{html.digest(whole)}' ", 1)
-    dom, console = chromium(tmp_path, page.replace("</body>", f"<script>{whole}</script></body>"), *options)
+    dom, console = browser.load(page.replace("</body>", f"<script>{whole}</script></body>"), **options)
     assert console == ""
     found = re.search(r'data-seen="([^"]*)"', dom)
     assert found, "the script did not come to its end"
@@ -46,9 +45,9 @@ const set = (id, value) => { $(id).value = value; $(id).dispatchEvent(new Event(
 """
 
 
-def test_log_is_filtered_and_turned_to_a_moment(tmp_path, sample):
+def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
     seen = driven(
-        tmp_path,
+        browser,
         html.render(sample),
         ASKED
         + """
@@ -75,11 +74,11 @@ def test_log_is_filtered_and_turned_to_a_moment(tmp_path, sample):
     assert "Connection to the CPG API failed" in seen["around"]
 
 
-def test_finding_is_copied_as_text_as_markdown_and_as_link(tmp_path, sample):
+def test_finding_is_copied_as_text_as_markdown_and_as_link(browser, sample):
     key = sample["verdict"]["root_causes"][0]
     root = next(row for row in sample["findings"] if row["id"] == key)
     seen = driven(
-        tmp_path,
+        browser,
         html.render(sample),
         f"""
     navigator.clipboard.writeText = async (words) => {{ seen.copied.push(words); }}; seen.copied = [];
@@ -105,7 +104,7 @@ def test_finding_is_copied_as_text_as_markdown_and_as_link(tmp_path, sample):
     assert seen["selected"]
 
 
-def test_address_of_a_folded_finding_opens_it(tmp_path):
+def test_address_of_a_folded_finding_opens_it(browser):
     report = rich()
     report["findings"] += [
         finding(
@@ -114,7 +113,7 @@ def test_address_of_a_folded_finding_opens_it(tmp_path):
         for number in (10, 11, 12)
     ]
     seen = driven(
-        tmp_path,
+        browser,
         html.render(report),
         """
     location.hash = 'SYS956-12'; await new Promise((done) => setTimeout(done, 100));
@@ -131,7 +130,7 @@ def test_repetitions_are_folded_and_none_is_lost():
     assert sorted(ids) == sorted(entry.finding["id"] for story in told for entry in story.entries)
 
 
-def test_hostile_lines_change_nothing(tmp_path):
+def test_hostile_lines_change_nothing(browser, tmp_path):
     nasty = f"{EVIL}\x1b[2J\u202e"
     lines = [f"Nov 22 06:59:5{second} node1 crmd[81]:   notice: plain line {second}" for second in range(5)]
     lines += [
@@ -144,7 +143,7 @@ def test_hostile_lines_change_nothing(tmp_path):
     page = html.render(analyze([tmp_path / "node1"]))
     assert len(page.encode()) < 3_000_000
     seen = driven(
-        tmp_path,
+        browser,
         page,
         "seen.hacked = String(window.hacked); seen.images = document.images.length;"
         "seen.rows = document.getElementById('log-rows').textContent;",
@@ -155,9 +154,9 @@ def test_hostile_lines_change_nothing(tmp_path):
     assert not set(seen["rows"]) & set("\x1b\u202e")
 
 
-@pytest.mark.parametrize("options", [(), ("--blink-settings=preferredColorScheme=0",)], ids=["light", "dark"])
+@pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
 @pytest.mark.parametrize("make", ["sample", "rich", "evil"])
-def test_axe_finds_no_serious_fault(tmp_path, sample, make, options):
+def test_axe_finds_no_serious_fault(browser, sample, make, dark):
     """The rules of axe-core for WCAG 2 at the levels A and AA, and its best practices, for all that can be opened.
 
     In the dark only the colours are others.
@@ -167,7 +166,7 @@ def test_axe_finds_no_serious_fault(tmp_path, sample, make, options):
     page = page.replace("script-src ", f"script-src 'sha256-{html.digest(axe)}' ", 1)
     page = page.replace("</body>", f"<script>{axe}</script></body>")
     seen = driven(
-        tmp_path,
+        browser,
         page,
         """
     document.querySelectorAll('details').forEach((one) => { one.open = true; });
@@ -178,9 +177,9 @@ def test_axe_finds_no_serious_fault(tmp_path, sample, make, options):
     seen.faults = found.violations.filter((one) => ['serious', 'critical'].includes(one.impact))
       .map((one) => [one.id, ...one.nodes.slice(0, 3).map((node) => node.target.join(' '))]);
     """,
-        *options,
+        dark=dark,
     )
-    assert (seen["faults"], seen["dark"]) == ([], bool(options))
+    assert (seen["faults"], seen["dark"]) == ([], dark)
 
 
 def test_settings_that_differ_stand_first_and_are_marked():
@@ -265,27 +264,27 @@ seen.sections = document.querySelectorAll('main > section').length;
 
 
 @pytest.mark.parametrize("make", ["sample", "rich", "evil"])
-def test_no_section_is_wider_than_a_narrow_screen(tmp_path, sample, make):
+def test_no_section_is_wider_than_a_narrow_screen(browser, sample, make):
     page = html.render({"sample": sample, "rich": rich(), "evil": evil()}[make])
-    seen = driven(tmp_path, page, NARROW, "--window-size=400,900")
+    seen = driven(browser, page, NARROW, size=(500, 900))
     assert seen["sections"] > 5
     assert seen["wide"] == []
     assert seen["scroll"] <= seen["width"] <= 500
 
 
-def test_print_opens_the_proof_of_every_finding(tmp_path, sample):
+def test_print_opens_the_proof_of_every_finding(browser, sample):
     script = """
     const proofs = () => [...document.querySelectorAll('article.finding > .evidence')];
     seen.before = proofs().filter((one) => one.open).length;
     dispatchEvent(new Event('beforeprint')); seen.open = proofs().filter((one) => one.open).length;
     dispatchEvent(new Event('afterprint')); seen.after = proofs().filter((one) => one.open).length;
     """
-    seen = driven(tmp_path, html.render(sample), script)
+    seen = driven(browser, html.render(sample), script)
     assert seen == {"before": seen["before"], "open": len(sample["findings"]), "after": seen["before"]}
     assert seen["before"] < seen["open"]
 
 
-def test_no_column_is_a_few_letters_wide_on_paper(tmp_path, sample):
+def test_no_column_is_a_few_letters_wide_on_paper(browser, sample):
     script = """
     const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
     for (const rule of rules) if (rule.media?.mediaText === 'print') rule.media.mediaText = 'all';
@@ -294,12 +293,12 @@ def test_no_column_is_a_few_letters_wide_on_paper(tmp_path, sample):
     seen.heads = document.querySelectorAll('main thead th').length;
     seen.high = [...document.querySelectorAll('main thead th')].filter(high).map((cell) => cell.textContent);
     """
-    seen = driven(tmp_path, html.render(sample), script, "--window-size=720,1000")
+    seen = driven(browser, html.render(sample), script, size=(720, 1000))
     assert seen["heads"] > 10
     assert seen["high"] == []
 
 
-def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(tmp_path):
+def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
     script = """
     const shown = (one) => one.checkVisibility();
     seen.open = [...document.querySelectorAll('#findings > .incident')].map((one) => one.open);
@@ -309,7 +308,7 @@ def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(tmp_path):
     seen.visible = [...document.querySelectorAll('article.finding')].filter(shown).length;
     seen.back = getComputedStyle(document.querySelector('nav.bar')).position;
     """
-    seen = driven(tmp_path, html.render(many(16)), script)
+    seen = driven(browser, html.render(many(16)), script)
     assert seen["open"] == [True] + [False] * 15
     assert seen["nodes"] == [f"pcmk-{number}" for number in range(1, 17)]
     assert (seen["findings"], seen["visible"]) == (144, 8)
@@ -317,11 +316,11 @@ def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(tmp_path):
     assert seen["back"] == "sticky"
 
 
-def test_scripts_show_and_read_times_in_the_zone_of_the_report(tmp_path, sample):
+def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
     for zone, first in (("Asia/Tokyo", "2026-11-22 15:59:22.000"), ("UTC-03:30", "2026-11-22 03:29:22.000")):
         page = reports.render(sample | {"display_timezone": zone}, "html")
         seen = driven(
-            tmp_path,
+            browser,
             page,
             f"""{ASKED}
     seen.first = rows()[0][0]; seen.head = $('log-clock').textContent;

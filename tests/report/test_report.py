@@ -13,9 +13,8 @@ import pytest
 
 from pcmklog import report as reports
 from pcmklog.report import facts, html, json_view, markdown, node_states, order, text, timeline, wording
-from tests.support.browser import chromium
 from tests.support.report_large import vast
-from tests.support.report_samples import EVIL, Report, at, drawn, evil, finding, healthy, minimal, rich
+from tests.support.report_samples import Report, at, drawn, evil, finding, healthy, minimal, rich
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -318,47 +317,6 @@ def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
 def test_terminal_needs_neither_jinja2_nor_a_painter() -> None:
     code = "import sys, pcmklog.report.text, pcmklog.report.json_view; print({'PIL', 'jinja2'} & set(sys.modules))"
     assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stdout == "set()\n"
-
-
-@pytest.mark.parametrize("make", [rich, evil, vast, healthy, minimal], ids=lambda maker: maker.__name__)
-def test_browser_draws_the_page_without_a_complaint(make: Callable[[], Report], tmp_path: Path) -> None:
-    dom, console = chromium(tmp_path, drawn(make))
-    assert console == ""
-    assert ("data-drawn=" in dom) == (make is not minimal)
-    assert ("main-svg" in dom) == (make is not minimal)
-
-
-def test_browser_runs_nothing_that_came_with_the_logs(tmp_path: Path) -> None:
-    probe = "<script>document.documentElement.dataset.probe = String(window.hacked);document.onload</script>"
-    page = html.render(evil())
-    told = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(probe[8:-9])}' ", page, count=1)
-    dom, console = chromium(tmp_path, told.replace("</body>", probe + "</body>"))
-    assert console == ""
-    assert 'data-probe="undefined"' in dom
-    refused = page.replace("</body>", EVIL + "</body>")
-    dom, console = chromium(tmp_path / "", refused)
-    assert "Content Security Policy" in console
-
-
-def test_browser_goes_to_the_finding_of_a_mark(tmp_path: Path) -> None:
-    driver = """<script>addEventListener('load', () => setTimeout(() => {
-      const plot = document.getElementById('plot');
-      const trace = plot.data.find((one) => one.name === 'critical');
-      const number = document.querySelector('#finding-f4 .number').lastChild.textContent.trim();
-      const mark = trace.text.indexOf(`<b>${number}</b>`);
-      plot.emit('plotly_click', { points: [{ customdata: trace.customdata[mark] }] });
-      document.querySelector('[data-move="in"]').click();
-      document.documentElement.dataset.active = document.activeElement.id;
-      setTimeout(() => {
-        const top = document.activeElement.getBoundingClientRect().top;
-        document.documentElement.dataset.seen = String(top >= 0 && top < innerHeight);
-      }, 2000);
-    }, 800));</script>"""
-    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", html.render(rich()), count=1)
-    dom, console = chromium(tmp_path, page.replace("</body>", driver + "</body>"))
-    assert console == ""
-    assert f'data-active="{html.anchor({"id": "f4"})}"' in dom
-    assert 'data-seen="true"' in dom
 
 
 def test_json_is_written_row_by_row_as_if_it_were_at_once():

@@ -11,5 +11,4 @@ RULE_SAMPLES = SAMPLES / "rules"
 def corpus_folder() -> Path | None:
     """Return the folder of labelled bundles that PCMKLOG_CORPUS names, or None."""
     named = os.environ.get("PCMKLOG_CORPUS")
-    folder = Path(named) if named else ROOT.parent / "shared" / "corpus"
-    return folder.resolve() if folder.is_dir() else None
+    return Path(named).resolve() if named else None

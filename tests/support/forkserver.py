@@ -1,0 +1,146 @@
+"""Run `python -m pcmklog` in processes that are forked from one that has loaded the package.
+
+Each command still has a process, an environment, standard streams and an exit status of its own.  It only skips the
+imports and the compilation of the catalogue, which are most of a small analysis.
+"""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import runpy
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
+from importlib import import_module
+
+from tests.support.paths import ROOT, RULE_SAMPLES
+
+# Read while the interpreter starts or the package is loaded: a fork would not notice another value.
+STARTUP_VARIABLES = ("PYTHON", "LC_", "LANG", "TZ", "XDG_CACHE_HOME")
+
+
+def _startup_variables(environment):
+    found = {name: value for name, value in environment.items() if name.startswith(STARTUP_VARIABLES)}
+    if found.get("PYTHONPATH") == str(ROOT):  # the package that is loaded anyway
+        del found["PYTHONPATH"]
+    return found
+
+
+class ForkServer:
+    """The client side: starts the server and runs one command at a time in it."""
+
+    def __init__(self):
+        self._variables = _startup_variables(os.environ)
+        self._socket, theirs = socket.socketpair()
+        with theirs:
+            command = [sys.executable, "-m", __name__, str(theirs.fileno())]
+            self._server = subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()])
+        self._replies = self._socket.makefile()
+
+    def accepts(self, *, env=None, **options):
+        """Return whether a fork behaves like a new interpreter under these options of `subprocess.run`."""
+        same_start = _startup_variables(os.environ if env is None else env) == self._variables
+        return same_start and options.keys() <= {"cwd", "input"}
+
+    def run(self, arguments, *, timeout, env=None, cwd=".", input=None):  # noqa: A002 - as in subprocess.run
+        """Run the command line like `subprocess.run(..., capture_output=True, encoding="utf-8")`."""
+        (stdin, feed), (out, stdout), (err, stderr) = os.pipe(), os.pipe(), os.pipe()
+        if input is None:  # what a child of pytest inherits
+            os.close(stdin)
+            stdin = os.open(os.devnull, os.O_RDONLY)
+        environment = {name: os.fspath(value) for name, value in (os.environ if env is None else env).items()}
+        request = json.dumps([arguments, environment, os.path.abspath(cwd)])  # noqa: PTH100
+        socket.send_fds(self._socket, [b"\0"], [stdin, stdout, stderr])
+        self._socket.sendall(f"{request}\n".encode())
+        for number in (stdin, stdout, stderr):
+            os.close(number)
+        pid = self._reply()
+        with ThreadPoolExecutor(4) as pool:
+            pool.submit(_write, feed, input or "")
+            results = [pool.submit(self._reply), pool.submit(_read, out), pool.submit(_read, err)]
+            try:
+                if wait(results, timeout).not_done:
+                    raise subprocess.TimeoutExpired(arguments, timeout)  # noqa: TRY301
+            except BaseException:
+                with suppress(ProcessLookupError):
+                    os.killpg(pid, signal.SIGKILL)
+                raise
+        return subprocess.CompletedProcess(arguments, *(result.result() for result in results))
+
+    def _reply(self):
+        line = self._replies.readline()
+        assert line, "the fork server has ended"
+        return int(line)
+
+    def close(self):
+        """End the server, which sees the end of its socket."""
+        self._replies.close()
+        self._socket.close()
+        self._server.wait()
+
+
+def _write(number, text):
+    with suppress(BrokenPipeError), os.fdopen(number, "w", encoding="utf-8") as stream:
+        stream.write(text)
+
+
+def _read(number):
+    with os.fdopen(number, encoding="utf-8") as stream:
+        return stream.read()
+
+
+# ---------------------------------------------------------------------- the server
+
+
+def _preload():
+    """Analyse one sample, which loads what every analysis needs.  The commands themselves stay unloaded."""
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
+    import_module("typer")
+    import_module("pcmklog.analyze").analyze([RULE_SAMPLES / "ORD101/bad"], jobs=1)
+    gc.collect()  # closes the database and ends its threads, which a fork would not have
+    gc.freeze()
+    tempfile.tempdir = None  # each command looks at its own TMPDIR
+
+
+def _serve(connection):
+    """Fork for each request.  Returns the request in the child, and None in the server when the client is gone."""
+    while streams := socket.recv_fds(connection, 1, 3)[1]:
+        with connection.makefile() as lines:
+            request = json.loads(lines.readline())
+        if (pid := os.fork()) == 0:
+            os.setpgid(0, 0)
+            connection.close()
+            return streams, *request
+        for number in streams:
+            os.close(number)
+        connection.sendall(b"%d\n" % pid)
+        connection.sendall(b"%d\n" % os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
+    return None
+
+
+def _become_command(streams, arguments, environment, cwd):
+    for target, name in enumerate(("stdin", "stdout", "stderr")):
+        os.dup2(streams[target], target)
+        os.close(streams[target])
+        old = getattr(sys, name)
+        buffering = 1 if name == "stderr" else -1
+        new = open(target, old.mode, buffering, old.encoding, old.errors, "\n", closefd=False)  # noqa: SIM115
+        setattr(sys, name, new)
+        setattr(sys, f"__{name}__", new)
+    os.environ.clear()
+    os.environ.update(environment)
+    os.chdir(cwd)
+    sys.argv[1:] = arguments
+    runpy.run_module("pcmklog", run_name="__main__", alter_sys=True)
+
+
+if __name__ == "__main__":
+    _preload()
+    if forked := _serve(socket.socket(fileno=int(sys.argv[1]))):
+        _become_command(*forked)
