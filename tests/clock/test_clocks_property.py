@@ -23,6 +23,7 @@ SAMPLES = (
     "plugin-v1-stop-refused.tar.bz2",
 )
 RUNS = 3  # of labelled bundles
+LAB_KINDS = ("causes", "historic", "modern", "modern2", "pcmk3", "services")  # whole bundles of real clusters
 
 
 def cases():
@@ -30,11 +31,14 @@ def cases():
         for kind in (KINDS[seed], "wild"):
             yield pytest.param(ROOT / "sample_logs/bundles" / name, kind, seed, id=f"{name}-{kind}-{seed}")
     corpus = corpus_folder()
-    found = bundles(kind for kind in corpus.iterdir() if kind.name != "public") if corpus else []
+    if corpus is None:
+        yield pytest.param(None, None, None, id="labelled", marks=pytest.mark.corpus)
+        return
+    found = bundles(corpus / kind for kind in LAB_KINDS)
     first = int(os.environ.get("PCMKLOG_SEED", "2010"))
-    for seed in range(first, first + int(os.environ.get("PCMKLOG_RUNS", RUNS)) if found else first):
+    for seed in range(first, first + int(os.environ.get("PCMKLOG_RUNS", RUNS))):
         path, kind = random.Random(seed).choice(found), KINDS[seed % len(KINDS)]
-        yield pytest.param(path, kind, seed, id=f"{path.parent.name}-{kind}-{seed}")
+        yield pytest.param(path, kind, seed, id=f"{path.parent.name}-{kind}-{seed}", marks=pytest.mark.corpus)
 
 
 @pytest.fixture(scope="module")

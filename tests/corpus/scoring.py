@@ -14,7 +14,7 @@ import argparse
 import hashlib
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import asdict, dataclass, field, fields, replace
 from datetime import datetime
@@ -33,7 +33,6 @@ FAMILIES = ("ORD", "FRK", "VER")
 GRAVE = frozenset({"critical", "error", "warning"})
 SURE = 0.9  # confidence
 AT_ONCE = 2
-LONGEST_S = 900  # for all cases of a kind
 SLACK_S = 5.0
 CLOCK_SLACK_S = 0.25
 SCREEN = 40
@@ -68,6 +67,7 @@ class Score:
             "family recall": _part(self.family_found, self.family_expected),
             "proof": _part(self.proved, self.expected),
             "precision": _part(self.found, claimed),
+            "right when sure": _part(self.sure_right, self.sure),
             "forbidden": -self.forbidden,
             "wrong": -self.wrong,
         }
@@ -234,9 +234,15 @@ def kinds(folder: Path) -> list[Path]:
     return sorted(kind for kind in folder.iterdir() if any(kind.glob("*/expect.json")))
 
 
-def run(kind: Path) -> dict[str, Score]:
-    """Analyse all cases of a kind and give their scores by name."""
-    return {case: done.score for case, done in results(kind).items()}
+def cases(kind: Path) -> list[Path]:
+    """Return the folders of the cases of a kind."""
+    return sorted(path.parent for path in kind.glob("*/expect.json"))
+
+
+def run(kind: Path, mapper: Callable[..., Iterable[Result]] = map) -> dict[str, Score]:
+    """Analyse all cases of a kind and give their scores by name; `mapper` may be that of a process pool."""
+    found = cases(kind)
+    return {case.name: done.score for case, done in zip(found, mapper(result, found), strict=True)}
 
 
 class Result(NamedTuple):
@@ -253,17 +259,8 @@ class Result(NamedTuple):
 
 
 @cache
-def results(kind: Path) -> dict[str, Result]:
-    """The result of each case of a kind.
-
-    A few processes analyse one after the other, for to start one takes longer than most analyses.
-    """
-    cases = sorted(path.parent for path in kind.glob("*/expect.json"))
-    with ProcessPoolExecutor(AT_ONCE, get_context("spawn")) as pool:
-        return {case.name: found for case, found in zip(cases, pool.map(_run, cases, timeout=LONGEST_S), strict=True)}
-
-
-def _run(case: Path) -> Result:
+def result(case: Path) -> Result:
+    """Analyse a case, once for all tests that ask about it."""
     raw = (case / "expect.json").read_bytes()
     truth = json.loads(raw)
     bundles = truth["bundle"] if isinstance(truth["bundle"], list) else [truth["bundle"]]
@@ -311,10 +308,17 @@ def _row(score: Score) -> dict[str, Any]:
 
 def fallen(now: Mapping[str, Score], floor: Mapping[str, Score]) -> list[str]:
     """The figures below their floor, over the cases that both know and whose truth did not change."""
-    same = [case for case in now if case in floor and floor[case].truth == now[case].truth]
-    here = total(now[case] for case in same).figures()
-    there = total(floor[case] for case in same).figures()
+    same = comparable(now, floor)
+    reached = total(floor[case] for case in same)
+    here, there = total(now[case] for case in same).figures(), reached.figures()
+    if not reached.sure:  # this floor does not record it
+        del here["right when sure"]
     return [f"{name} {here[name]:g} < {there[name]:g}" for name in here if here[name] < there[name]]
+
+
+def comparable(now: Mapping[str, Score], floor: Mapping[str, Score]) -> list[str]:
+    """Return the cases that have a floor for today's truth."""
+    return [case for case in now if case in floor and floor[case].truth == now[case].truth]
 
 
 # ---------------------------------------------------------------------- the command
@@ -336,8 +340,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     chosen = options.parse_args(arguments)
     floor, status = load_floor(), 0
     folders = chosen.folders or [corpus_folder() or options.error("name the folder of the labelled bundles")]
-    for kind in (kind for folder in folders for kind in kinds(folder)):
-        now = run(kind)
+    with ProcessPoolExecutor(AT_ONCE, get_context("spawn")) as pool:
+        scored = [(kind, run(kind, pool.map)) for folder in folders for kind in kinds(folder)]
+    for kind, now in scored:
         lost = fallen(now, floor.get(kind.name, {}))
         print(table(kind.name, now), *(f"  BELOW THE FLOOR: {figure}" for figure in lost), sep="\n", flush=True)
         if lost:

@@ -95,6 +95,12 @@ def test_figures_may_rise_but_not_fall():
     assert fallen(low, high) == ["recall 0.75 < 1", "wrong -1 < 0"]
 
 
+def test_confident_findings_may_not_be_wrong_more_often_where_the_floor_counts_them():
+    high, low = {"x": Score("t", sure=4, sure_right=3)}, {"x": Score("t", sure=4, sure_right=2)}
+    assert fallen(low, high) == ["right when sure 0.5 < 0.75"]
+    assert fallen(low, {"x": Score("t")}) == []
+
+
 def test_a_case_whose_truth_changed_is_not_compared():
     assert fallen({"x": Score("new", expected=4)}, {"x": Score("old", expected=4, found=4)}) == []
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from pcmklog import analyze
 from pcmklog.model import Given
 from tests.support.dating import START, at, graph
@@ -42,9 +44,11 @@ def cases():
         yield truth.parent.name, paths
 
 
+@pytest.mark.corpus
 def test_year_and_hour_are_those_that_lines_tell():
-    wrong = []
-    for name, paths in cases():
+    wrong, public = [], [*cases()]
+    assert public
+    for name, paths in public:
         store = analyze.examine(paths).store
         late = [-60 <= row.late <= LATE_S for row in store.rows(EPOCHS)]
         apart = [row.apart <= APART_S for row in store.rows(COPIES)]
