@@ -55,4 +55,7 @@ def test_a_rule_names_a_page_of_the_projects_or_vendors(code):
 
 def test_a_rule_names_a_page_of_proxmox_for_its_clusters():
     assert "pve.proxmox.com" in documentation("QRM501", "proxmox").url
-    assert documentation("CLK301", "proxmox") == documentation("CLK301", "corosync") == documentation("CLK301")
+    assert "pve.proxmox.com" not in documentation("QRM501", "corosync").url
+    assert "CLK901" in CODES
+    assert documentation("CLK901", "proxmox").url == documentation("CLK901", "corosync").url
+    assert documentation("CLK901", "proxmox") == documentation("CLK901")

@@ -13,6 +13,23 @@ from tests.support.paths import ROOT
 
 BUNDLES = ROOT / "sample_logs/bundles"
 TABLE = (ROOT / "README.md").read_text("utf-8").split("\n## Commands\n")[1].split("\n## ")[0]
+# The exit status of each example and what it prints, for the sample in which Corosync died on pcmk-3.
+EXPECTED = {
+    "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
+    "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
+    "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
+    "whois": (0, r"Addresses +10\.20\.0\.23"),
+    "transition": (0, r"start vip on pcmk-3: ok"),
+    "sql": (0, r"i1 +critical .*pcmk-3 was fenced"),
+    "compare": (1, r"Findings only in A\n(?: .*\n)* +FEN601"),
+    "export": (0, r"case\.pftrace"),
+    "redact": (0, r"clean\.tar\.gz.*\n(?:.*\n)*.*3 node"),
+    "watch": (0, r"critical: Pacemaker on node2 lost Corosync"),
+    "fleet": (0, r"\b1 bundles? added"),
+    "explain": (0, r"reports +child\.forked"),
+    "rules": (0, r"ORD101 messaging-stopped-under-pacemaker"),
+    "man": (0, r"\.TH PCMKLOG 1"),
+}
 EXAMPLES = [shlex.split(example) for example in re.findall(r"^\| `pcmklog (.+?)` \|", TABLE, re.MULTILINE)]
 
 
@@ -35,9 +52,20 @@ def test_every_command_has_an_example():
 @pytest.mark.parametrize("words", EXAMPLES, ids=lambda words: words[0])
 def test_an_example_works(run, folder, words):
     follows = words == ["watch"]  # the logs of this machine; here it gets some that end
-    more = {"input": (ROOT / "sample_logs/rules/ORD101/bad/node2/corosync.log").read_text("utf-8")} if follows else {}
+    more = {"input": (ROOT / "sample_logs/rules/ORD101/bad/node2/pacemaker.log").read_text("utf-8")} if follows else {}
     own = {"PYTHONPATH": str(ROOT), "HOME": str(folder)}
-    done = run(*words, *(["-"] if follows else []), cwd=folder, env=os.environ | own, **more)
-    assert done.returncode in (0, 1)
-    assert done.stdout or follows
+    # A new interpreter for each: a command that forgets an import would work in a preloaded one.
+    done = run(
+        *words,
+        *(["-", "--since", "2000-01-01"] if follows else []),
+        cwd=folder,
+        env=os.environ | own,
+        fresh=True,
+        **more,
+    )
+    status, printed = EXPECTED[words[0]]
+    assert done.returncode == status
+    assert re.search(printed, done.stdout)
+    if "-o" in words:
+        assert (folder / words[words.index("-o") + 1]).stat().st_size > 1000
     assert "error" not in done.stderr
