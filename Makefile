@@ -6,26 +6,30 @@ SAMPLES := $(sort $(wildcard sample_logs/bundles/*))
 SAMPLE := sample_logs/bundles/corosync3-killed-and-fenced.tar.gz
 BUNDLE ?= $(SAMPLE)
 OUT ?= reports/out
-# Labelled bundles for `make score`, one folder a kind; they are not part of the repository.
-PCMKLOG_CORPUS ?= $(wildcard ../shared/corpus)
+# PCMKLOG_CORPUS names the labelled bundles for `make test`, `make score` and `make docs`, one folder a kind.
+# They are not part of the repository.
 export PCMKLOG_CORPUS
 # Tests start hundreds of processes, and each would compile the package anew where the shell forbids to keep bytecode.
 export PYTHONDONTWRITEBYTECODE :=
 
 BIN := .venv/bin
 PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retries 5
+PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope -rfEs
 
 LOWEST := .venv-lowest
 
-.PHONY: demo test lowest lint format score golden gallery docs clean
+.PHONY: demo test quick lowest lint format score golden gallery docs clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-test: lint  ## lint, then all tests; the labelled bundles too where they are there
-	$(BIN)/python -m pytest --numprocesses auto --dist loadscope
+test: lint  ## lint, then all tests; those that lack a tool or the corpus are skipped and listed
+	$(PYTEST) --ignore tests/lint
+
+quick: .venv/.dev  ## the tests that take about a minute together
+	$(PYTEST) --ignore tests/lint -m 'not (slow or browser or corpus)'
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies give the same report
 	@$(BIN)/python -m pip --disable-pip-version-check --quiet install uv
@@ -35,11 +39,12 @@ lowest: .venv/.dev  ## the lowest versions of all dependencies give the same rep
 	cmp $(LOWEST)/out/$(notdir $(SAMPLE:.tar.gz=.json)) reports/$(notdir $(SAMPLE:.tar.gz=.json))
 	@rm -rf $(LOWEST)
 
-lint: .venv/.dev  ## style, types and the order of imports
+lint: .venv/.dev  ## style, types, the order of imports, wording, and the files of the repository
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
 	$(BIN)/lint-imports
+	$(BIN)/python -m pytest tests/lint
 
 format: .venv/.dev  ## what ruff can put right by itself
 	$(BIN)/ruff check --fix-only .

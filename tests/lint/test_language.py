@@ -36,6 +36,8 @@ WRITTEN = (
     "benchmarks/README.md",
 )
 GENERATED = {"rules.md", "faults.md"}  # made from texts that are checked where they are written
+TABLE_FOLDERS = ("rules", "findings", "advice")
+UNCHECKED = "machine_lines.toml"
 BANNED = {
     r"stamps?|stamped": "timestamp",
     r"(?:a|the|no|each|one) start (?:and|or) stop|starts (?:and|or) stops(?! (?:it|them|[A-Z]))": "startup, shutdown",
@@ -98,15 +100,14 @@ def pages_of_rules() -> Iterator[Said]:
     yield from (Said(rule.code, part) for rule in rules() for part in (rule.summary, rule.what, rule.why, rule.remedy))
 
 
-def advice_of_stacks() -> Iterator[Said]:
-    """What rules say on nodes of other stacks, and what a fault means for the service."""
-    for path in (
-        *sorted((ROOT / "pcmklog/rules/advice").glob("*.toml")),
-        ROOT / "pcmklog/findings/answered.toml",
-        ROOT / "pcmklog/findings/impact.toml",
-        ROOT / "pcmklog/findings/single_lines.toml",
-    ):
-        yield from (Said(f"{path.name} {place}", words) for place, words in strings(tomllib.loads(path.read_text())))
+def tables() -> Iterator[Said]:
+    """Every text in the tables of rules, findings and advice."""
+    for folder in TABLE_FOLDERS:
+        for path in sorted((ROOT / "pcmklog" / folder).rglob("*.toml")):
+            if path.name == UNCHECKED:
+                continue
+            for place, words in strings(tomllib.loads(path.read_text("utf-8"))):
+                yield Said(f"{path.relative_to(ROOT)} {place}", words)
 
 
 def help_of_commands() -> Iterator[Said]:
@@ -153,7 +154,7 @@ def sentences_of_the_program() -> Iterator[Said]:
                 yield Said(f"{path.relative_to(ROOT)}:{node.lineno}", words)
 
 
-PROJECT = (pages_of_rules, advice_of_stacks, help_of_commands, documents, sentences_of_the_program)
+PROJECT = (pages_of_rules, tables, help_of_commands, documents, sentences_of_the_program)
 
 
 @pytest.mark.parametrize("source", PROJECT, ids=lambda source: source.__name__)
