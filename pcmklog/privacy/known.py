@@ -17,6 +17,13 @@ from pcmklog.reading.matcher import matcher
 from pcmklog.reading.signs import BESIDE_SECRETS, CASELESS, HARMLESS, Seen, Sign
 from pcmklog.store import Store, once
 
+SECRET_PATH = re.compile(
+    r"(?:^|[/!])(?:(?:lrm|mssql|run)/secrets/.+|pve/priv/.+|ssl/private/.+|\.ssh/.+"
+    r"|authkeys?|passwd|g?shadow-?|\.pgpass|\.netrc|\.erlang\.cookie|userlist\.txt|pcsd/(?:known-hosts|tokens)"
+    r"|ssh_host_\w+_key|[^/!]+\.(?:key|pem|p12|pfx|pse|jks|keytab))$"
+)
+"""Files that hold keys or passwords."""
+ONE_LINE_FILES = "select id, path from source where role = 'text' and lines = 1 order by id"
 SMALL = 1 << 20  # bytes of compressed text for which the engine counts that is made faster
 TELLS = re.compile(rb"""["'=:@,<]|\s-|\sis\s|\sto\s|\s\S+$""")
 PEM = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----([^-]+)")
@@ -66,6 +73,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[int]]:
     found = {row.value for row in settings if is_secret(row.path)}
     names = {row.value.lower() for row in settings if not is_secret(row.path)}
     names |= {row.name.lower() for row in store.rows("select distinct coalesce(node, host, '') as name from source")}
+    found.update(_read_password_files(store))
     places = set()
     for place, value in _of_the_text(store):
         if value not in found:
@@ -75,6 +83,13 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[int]]:
             break
     known = (each for value in found for each in _spellings(value) if is_distinct(value, names))
     return frozenset(known), frozenset(places)
+
+
+def _read_password_files(store: Store) -> Iterator[str]:
+    """Yield the content of each key or password file that is a single line."""
+    for source in store.rows(ONE_LINE_FILES):
+        if SECRET_PATH.search(source.path):
+            yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
 
 
 def is_distinct(value: str, names: Iterable[str] = ()) -> bool:

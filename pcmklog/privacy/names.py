@@ -112,7 +112,7 @@ SUFFIXES = re.compile(r"(?:\.[a-z][a-z0-9]{0,4})+$")
 ARCHIVE = re.compile(r"\.(?:tar|tgz|tbz2?|txz|zip)\b")
 PUBLIC_DOMAINS = frozenset(
     {"local", "localdomain", "localhost", "com", "org", "net", "example.com", "example.org", "example.net"}
-    | {"clusterlabs.org", "w3.org"}
+    | {"clusterlabs.org", "rsyslog.com", "w3.org"}
 )
 
 

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
-import tomllib
 from functools import cache
-from importlib.resources import files
 
-from pcmklog import daemons
+from pcmklog import daemons, packaged
 from pcmklog.reading.catalog import HOLE, Catalog
 
 PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")
@@ -15,7 +13,7 @@ PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")
 
 @cache
 def _lists() -> dict[str, frozenset[str]]:
-    data = tomllib.loads(files("pcmklog.privacy").joinpath("ordinary.toml").read_text("utf-8"))
+    data = packaged.table("pcmklog.privacy", "ordinary.toml")
     return {name: frozenset(text.split()) for name, text in data.items()}
 
 

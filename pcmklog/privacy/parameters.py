@@ -68,7 +68,8 @@ def extract_names(parameter: str, value: str) -> Iterator[tuple[str, str]]:
             yield from (("host", host) for host in share.groups()[:2] if host)
             yield from (("share", folder) for folder in share[3].split("/") if NAME.fullmatch(folder))
     elif kind:
-        yield from ((kind, word) for word in SEPARATORS.split(IPV6.sub(" ", value)) if NAME.fullmatch(word.rstrip(".")))
+        words = (word.removesuffix(".") for word in SEPARATORS.split(IPV6.sub(" ", value)))
+        yield from ((kind, word) for word in words if NAME.fullmatch(word))
 
 
 @lru_cache(4096)

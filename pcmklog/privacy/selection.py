@@ -15,20 +15,25 @@ from pcmklog.bundle import kinds
 from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.identity.nodes import NODE_FILE
 from pcmklog.model import Line
+from pcmklog.privacy.known import SECRET_PATH
 from pcmklog.reading.snapshots import FORMAT as STATUS_OUTPUT
 from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
 from pcmklog.store import Row, Store
 
-# Checked before the allow-list, because a parser may accept a secret: lrm/secrets/RSC/hostname looks like a host name.
-SECRET_PATH = re.compile(
-    r"(?:^|[/!])(?:(?:lrm|mssql|run)/secrets/.+|pve/priv/.+|ssl/private/.+|\.ssh/.+"
-    r"|authkeys?|passwd|g?shadow-?|\.pgpass|\.netrc|\.erlang\.cookie|userlist\.txt|pcsd/(?:known-hosts|tokens)"
-    r"|ssh_host_\w+_key|[^/!]+\.(?:key|pem|p12|pfx|pse|jks|keytab))$"
-)
 AUTHKEY = re.compile(r"(?:^|/)authkey$")
 PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")
 RECOGNISED_ROLES = ("log", "config", "extract")
 RECOGNISED_FORMATS = (STATUS_OUTPUT, "older CIB")
+# Names are collected from stored text. That of a scheduler input may be missing, but one of its epoch does as well.
+UNREAD_INPUTS = """
+with input as (
+  select s.id, s.id in (select source from chunk) as stored,
+    (select string_agg(t.value, '.' order by t.path) from setting t
+     where t.source = s.id and t.path in ('cib.admin_epoch', 'cib.epoch')) as epoch
+  from source s where s.format = 'scheduler input'
+)
+select id from input qualify not bool_or(stored) over (partition by epoch)
+"""
 MAX_FILLER_LINES = 100
 """More lines than any excerpt has."""
 
@@ -38,6 +43,7 @@ class Reason(StrEnum):
 
     SECRET = "key or password file"  # noqa: S105 - a label
     UNKNOWN = "not recognised"
+    UNREAD = "beyond a size limit"
     BINARY = "not text"
 
 
@@ -64,6 +70,7 @@ def select_files(store: Store) -> Selection:
     """Sort the files of an analysed bundle into those to copy and those to leave out."""
     sources = store.rows("select * from source order by id")
     reasons = {source.id: reason for source in sources if (reason := _find_reason(source))}
+    reasons |= {row.id: Reason.UNREAD for row in store.rows(UNREAD_INPUTS)}
     placeholders = _keep_bundle_layout(sources, reasons) | _keep_unread_logs(store) | _keep_key_differences(sources)
     omitted = {s.path: Omission(reasons[s.id], placeholders.get(s.id)) for s in sources if s.id in reasons}
     copied = frozenset(source.path for source in sources if source.id not in reasons)
@@ -76,6 +83,7 @@ def select_files(store: Store) -> Selection:
 
 def _find_reason(source: Row) -> Reason | None:
     """Return why a file is left out, or None if it is copied."""
+    # First, because a parser may accept a secret: lrm/secrets/RSC/hostname looks like a host name.
     if SECRET_PATH.search(source.path) and not source.classified:
         return Reason.SECRET
     if source.role in RECOGNISED_ROLES or SCHEDULER_INPUT.search(source.path):

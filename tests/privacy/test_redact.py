@@ -4,20 +4,19 @@ from __future__ import annotations
 
 import io
 import json
-import os
 import random
 import re
 import stat
 import tarfile
 from itertools import groupby
-from pathlib import Path
 
 import pytest
 
 from pcmklog.analyze import answers, examine, shown, whois
+from pcmklog.bundle import open_bundle
 from pcmklog.privacy import archive, standins
 from pcmklog.privacy.redaction import Redaction
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, corpus_folder
 
 BUNDLES = [
     "bundles/cman-leave-refused.tar.gz",
@@ -60,14 +59,19 @@ ORIGINAL = re.compile(r"erpdb2|acme|j\.?smith|10\.7\.0|52:54:00|2a00:1450|4C5300
 
 def cases():
     """The bundles of the samples, and one labelled case of each kind where these are at hand."""
-    labelled = sorted(Path(os.environ.get("PCMKLOG_CORPUS", "/nowhere")).glob("*/*/expect.json"))
+    corpus = corpus_folder()
+    labelled = sorted(corpus.glob("*/*/expect.json")) if corpus else []
     kinds = groupby(labelled, key=lambda path: path.parent.parent)
     chosen = [random.Random(23).choice([*found]) for _, found in kinds]
-    return [[ROOT / "sample_logs" / name] for name in BUNDLES] + [
-        [path.parent / name for name in ([told] if isinstance(told, str) else told)]
+    marked = [
+        pytest.param(
+            [path.parent / name for name in ([told] if isinstance(told, str) else told)], marks=pytest.mark.corpus
+        )
         for path in chosen
         for told in [json.loads(path.read_text())["bundle"]]
     ]
+    skipped = [pytest.param(None, id="labelled", marks=pytest.mark.corpus)]
+    return [[ROOT / "sample_logs" / name] for name in BUNDLES] + (marked or skipped)
 
 
 def redacted(paths, output):
@@ -83,8 +87,8 @@ def told(findings):
 
 
 def content(path):
-    with tarfile.open(path) as tar:
-        return "\n".join(f"{member.name}\n{tar.extractfile(member).read().decode()}" for member in tar)
+    """Return the names and texts of all files, compressed ones included."""
+    return "\n".join(f"{member.path}\n{member.stream.read().decode()}" for member in open_bundle([path]))
 
 
 @pytest.mark.parametrize("paths", cases(), ids=lambda paths: f"{paths[0].parent.name}/{paths[0].name}")

@@ -17,6 +17,7 @@ from pcmklog.analyze import examine
 from pcmklog.model import PcmklogError
 from pcmklog.privacy import archive, standins
 from pcmklog.privacy.redaction import Redaction
+from pcmklog.privacy.selection import select_files
 from tests.support.paths import ROOT
 
 RELEASED = ROOT / "tests/samples/privacy/released"
@@ -95,6 +96,20 @@ def test_secret_and_unknown_files_are_left_out_and_listed(tmp_path):
     assert b"Lost connection to cluster layer" in copy["node1/var/log/messages"]
     assert all(f"node1/{name}" in copy[LISTING].decode() for name in SECRET_FILES)
     assert not {f"node1/{name}" for name in SECRET_FILES[:-1]} & copy.keys()
+
+
+def test_the_content_of_a_password_file_is_hidden_in_the_logs(tmp_path):
+    log = f"{LOG}Nov 22 07:01:00 erpdb1 root: {PASSWORD} was refused\n"
+    copy = redact(tmp_path, {"messages": log, "lrm/secrets/ipmi/passwd": f"{PASSWORD}\n"})
+    assert b"root: [hidden by pcmklog] was refused" in copy["messages"]
+
+
+def test_a_scheduler_input_whose_names_were_not_read_is_left_out(tmp_path):
+    inputs = {f"pe-input-{n}": cib().replace('epoch="1"', f'epoch="{n // 2}"') for n in range(3)}
+    store = examine([write_files(tmp_path, inputs | {"messages": LOG})]).store
+    # As with very many inputs, of which only some have their text stored.
+    store.execute("delete from chunk where source in (select id from source where path > 'pe-input-0')")
+    assert select_files(store).omitted.keys() == {"pe-input-2"}
 
 
 def test_the_command_names_what_it_left_out(run, tmp_path):
@@ -216,6 +231,12 @@ def test_neither_the_copy_nor_the_map_is_written_over_or_into_the_input(run, tmp
     assert (done.returncode, done.stderr.count("\n")) == (2, 1)
     assert sorted(path.name for path in tmp_path.rglob("*")) == ["in", "messages", "old.tar"]
     assert (tmp_path / "in/old.tar").read_text() == "mine"
+
+
+def test_a_pipe_is_refused_because_it_cannot_be_read_twice(run, tmp_path):
+    done = run("redact", "-", "-o", tmp_path / "clean.tar", input=LOG)
+    assert done.returncode == 2
+    assert "save it to a file first" in done.stderr
 
 
 def test_no_copy_stays_without_its_map(run, tmp_path):
