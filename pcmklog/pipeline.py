@@ -9,13 +9,14 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
+from shlex import join
 from time import time
 from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict, Unpack
 
 from pcmklog import clock, dating, sequences, state
 from pcmklog.bundle import open_bundle
 from pcmklog.clock import display
-from pcmklog.database import renewed, saved
+from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.findings import baseline, causes, tables
 from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
@@ -35,14 +36,13 @@ from pcmklog.reading.proofread import proofread
 from pcmklog.report.content import assemble
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.store import Store
-from pcmklog.words import IN_UTC, in_utc, set_display_zone
+from pcmklog.words import shown_in
 
 if TYPE_CHECKING:
     from pcmklog.timeline import Wanted
 
 Report = dict[str, Any]
 NOTHING = Given()
-OTHER = "was saved by another release of pcmklog: it is analysed again"
 DERIVED = 10  # steps between reading and rules
 Step = Callable[[], None]
 
@@ -101,25 +101,16 @@ class Options(TypedDict, total=False):
 def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
     """Everything that is known of a bundle, before it is put into a report."""
     paths = [*map(Path, paths)]  # scripts give strings too
-    if len(paths) == 1 and renewed.is_outdated(paths[0]):
-        _renew(paths[0], options)
+    if database := options.get("database"):
+        saved.check_target(Path(database), paths)
     return _examine(paths, options)
 
 
-def _renew(path: Path, options: Options) -> None:
-    """Analyses a kept database of another release and keeps the result in it, so that this takes its time only once."""
-    say = options.get("say") or (lambda _: None)
-    if not renewed.can_be_written(path):
-        say(f"{path} {OTHER} each time, because it cannot be written; --database saves the results in a new file.")
-        return
-    say(f"{path} {OTHER} once, and the results are saved in it.")
-    progress, steps, jobs = options.get("progress"), options.get("steps"), options.get("jobs", 0)
-    done = _examine([path], {"progress": progress, "steps": steps, "jobs": jobs})
-    _note(done)
-    try:
-        renewed.renew(done.store, done.bundle, path)
-    except PcmklogError as error:
-        say(str(error))
+def _upgrade_hint(path: Path, database: saved.Kept) -> str:
+    """Say how to upgrade a database of another release."""
+    command = join(["pcmklog", "analyze", str(path), "--database", str(path)])
+    own = ", with the --rules and --messages that it was saved with" if database.is_customised else ""
+    return f"{path} was saved by another release and is analysed again each time; to upgrade it, run `{command}`{own}."
 
 
 def _note(done: Examined) -> None:
@@ -136,30 +127,36 @@ def _examine(paths: Sequence[Path], options: Options) -> Examined:
     if display_tz != display.NODE:
         display.zone(display_tz)  # a wrong name is told before the work is done
     known = baseline.load(accepted) if (accepted := options.get("baseline")) else []
-    set_display_zone(IN_UTC)  # for texts that a kept database holds
     store = Store()
     step = _counted(options.get("steps"), DERIVED + len(checks))
-    bundle = load(paths, store, options.get("progress"), own, given, options.get("jobs", 0), step=step)
-    set_display_zone(display.chosen(store, display_tz))
-    state.reword(store)
-    ordinary = in_utc() and not (folders or options.get("select") or options.get("ignore"))
-    findings = kept(store) if ordinary and any(map(saved.is_kept, paths)) else None
-    if findings is None:  # notes on rules that failed when it was kept go
-        store.execute("-- needs note\ndelete from note where starts_with(path, ?)", RULE)
-    if several := clusters_of(store, checks, own, given):
-        several, incidents = together(several)
-        done = Examined(store, bundle, checks, all_findings(several), several, incidents)
-    else:
-        findings = causes.link(causes.number(find(store, checks, step))) if findings is None else findings
-        findings, incidents = renumbered(findings, known_incidents(store, findings))
-        done = Examined(store, bundle, checks, findings, (), incidents)
-    if database := options.get("database"):
-        _note(done)
-        saved.keep(store, bundle, database, own, judged=ordinary)
-    if known:
-        done = _without(done, known)
-    wanted = options.get("window")
-    return _narrowed(done, wanted) if wanted else done
+    say = options.get("say") or (lambda _: None)
+    old = reopen(paths, store, own, given)
+    if old and old.is_outdated and not options.get("database"):
+        say(_upgrade_hint(paths[0], old))
+    bundle = _load(paths, store, old, options | {"messages": own}, step)
+    store.zone = display.chosen(store, display_tz)
+    with shown_in(store.zone):
+        state.reword(store)
+        ordinary = store.zone.is_utc and not (folders or options.get("select") or options.get("ignore"))
+        findings = kept(store) if ordinary and old else None
+        if findings is None:  # notes on rules that failed when it was kept go
+            store.execute("-- needs note\ndelete from note where starts_with(path, ?)", RULE)
+        if several := clusters_of(store, checks, own, given):
+            several, incidents = together(several)
+            done = Examined(store, bundle, checks, all_findings(several), several, incidents)
+        else:
+            findings = causes.link(causes.number(find(store, checks, step))) if findings is None else findings
+            findings, incidents = renumbered(findings, known_incidents(store, findings))
+            done = Examined(store, bundle, checks, findings, (), incidents)
+        if database := options.get("database"):
+            _note(done)
+            source = paths[0] if old else None
+            for remark in saved.keep(store, bundle, Path(database), own, judged=ordinary, source=source):
+                say(remark)
+        if known:
+            done = _without(done, known)
+        wanted = options.get("window")
+        return _narrowed(done, wanted) if wanted else done
 
 
 def _without(done: Examined, known: Sequence[baseline.Accepted]) -> Examined:
@@ -215,10 +212,11 @@ def clusters_of(
 
 def report(done: Examined, clean: Shown | None, *, page: bool = False) -> Report:
     """The report on what was examined, as `clean` shows it."""
-    told: Report = assemble.report(
-        done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
-        window=done.window, accepted=[finding for finding, _ in done.accepted], page=page,
-    )  # fmt: skip
+    with shown_in(done.store.zone):
+        told: Report = assemble.report(
+            done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
+            window=done.window, accepted=[finding for finding, _ in done.accepted], page=page,
+        )  # fmt: skip
     told["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
@@ -237,15 +235,19 @@ def load(  # noqa: PLR0913 - as `Options` has them
     step: Step = unseen,
 ) -> Bundle:
     """Reads the bundle into the store and derives everything that rules ask for; less is done for a kept database."""
-    old = reopen(paths, store, messages, given)
+    options = Options(progress=progress, messages=messages, given=given, jobs=jobs)
+    return _load(paths, store, reopen(paths, store, messages, given), options, step)
+
+
+def _load(paths: Sequence[Path], store: Store, old: saved.Kept | None, options: Options, step: Step) -> Bundle:
     bundle = old.bundle if old else open_bundle(paths)
-    given = old.given if old else given
+    given, messages = old.given if old else options.get("given", NOTHING), options.get("messages", ())
     use = old.use if old else Use.TEXT
     if use is Use.ALL and not messages:
         return bundle
     catalog = load_messages(messages)  # those of the user are proofread at any rate
     if use is Use.TEXT:
-        read(bundle, store, catalog, progress, jobs)
+        read(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
     if use is Use.TEXT and old:
         saved.amend(store)
     if use is not Use.ALL:
@@ -283,9 +285,10 @@ def derive(store: Store, catalog: Catalog, given: Given = NOTHING, step: Step = 
         lambda: sequences.fold(store),
         lambda: state.derive(store),
     )
-    for stage in stages:
-        stage()
-        step()
+    with shown_in(store.zone):
+        for stage in stages:
+            stage()
+            step()
 
 
 def load_messages(folders: Sequence[Path] = ()) -> Catalog:
@@ -303,4 +306,5 @@ def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
 
 def find(store: Store, checks: Sequence[Rule], step: Step = unseen) -> list[Finding]:
     """What the rules find.  A rule that fails costs its own findings and a note in the report, not the report."""
-    return detect_findings(store, checks, step)
+    with shown_in(store.zone):
+        return detect_findings(store, checks, step)

@@ -174,7 +174,7 @@ def _default(option: Field[Any]) -> Any:
     return option.default if option.default_factory is MISSING else option.default_factory()
 
 
-def check_output(formats: Sequence[str], database: Path | None, *, to_stdout: bool, show: bool = False) -> None:
+def check_output(formats: Sequence[str], *, to_stdout: bool, show: bool = False) -> None:
     """Refuse what would only fail after the work was done; raises PcmklogError."""
     message = ""
     if to_stdout and show:
@@ -183,9 +183,5 @@ def check_output(formats: Sequence[str], database: Path | None, *, to_stdout: bo
         message = "Standard output takes only one format; use --output DIR for several."
     elif to_stdout and "png" in formats and sys.stdout.isatty():
         message = "A terminal cannot show a PNG; write it to a file with --output, or use a pipe."
-    elif database is not None and database.exists():
-        message = f"The file {database} already exists; --database needs the name of a new file."
-    elif database is not None and not database.absolute().parent.is_dir():
-        message = f"There is no folder {database.absolute().parent} for the database."
     if message:
         raise PcmklogError(message)

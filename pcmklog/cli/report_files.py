@@ -6,7 +6,7 @@ import html
 import json
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from itertools import count
 from pathlib import Path
 from typing import Any
@@ -38,14 +38,21 @@ def check_folder(folder: Path) -> None:
         raise PcmklogError(message)
 
 
-def free_name(report: dict[str, Any], folder: Path, stem: str, suffixes: Iterable[str]) -> str:
-    """The name for the files of a report: with a number where reports of another bundle have it already."""
+def free_name(
+    report: dict[str, Any],
+    folder: Path,
+    stem: str,
+    suffixes: Iterable[str],
+    is_input: Callable[[Path], bool] = lambda _: False,
+) -> str:
+    """Return the name for the files of a report; it gets a number if an input or another bundle's report has it."""
     mine, suffixes = identity(report), [*suffixes]
     names = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
     return next(
         name
         for name in names
         if all((_bundle_of(folder / f"{name}.{suffix}") or mine) == mine for suffix in {*suffixes, "json", "html"})
+        and not any(is_input(folder / f"{name}.{suffix}") for suffix in suffixes)
     )
 
 

@@ -1,4 +1,4 @@
-"""By which code and data the tables of a kept database were made: digests that say what can be used again."""
+"""Fingerprint the code and data behind each stage, so that a saved database knows which tables are still valid."""
 
 from __future__ import annotations
 
@@ -12,25 +12,50 @@ from pathlib import Path
 from pcmklog.database.rawtext import PAGE
 
 MARKS = ("schema", "reading", "deriving")
-"""Those that every kept file has; since findings are kept too, `findings` is another."""
-# What comes after the tables, and what only carries them; what is not named here counts for all.
-AFTERWARDS = frozenset(
+"""The fingerprints that every saved database has; later ones also have `findings` and `code`."""
+# Whatever is not listed counts as part of reading, so a new module can only cause needless work, never a stale table.
+# The rules and their engine.
+JUDGING = frozenset(
     [
-        "__main__.py", "analyze.py", "cli", "compare.py", "database/fingerprints.py", "database/renewed.py",
-        "database/saved.py", "database/views", "findings", "notebook.py", "pipeline.py", "privacy", "query", "report",
-        "advice", "methods.py", "process.py", "rule.py", "rules", "timeline",
+        "findings",
+        "rule.py",
+        "rules",
     ]
-)  # fmt: skip
-JUDGING = frozenset(["advice", "findings", "rule.py", "rules"])
-# What comes between reading and the tables.
+)
+# What runs after the tables are derived, or only stores them.
+AFTERWARDS = JUDGING | frozenset(
+    [
+        "__main__.py",
+        "analyze.py",
+        "cli",
+        "compare.py",
+        "database/atomic_write.py",
+        "database/fingerprints.py",
+        "database/layout.py",
+        "database/saved.py",
+        "database/upgrade.py",
+        "database/views",
+        "export",
+        "fleet",
+        "notebook.py",
+        "pipeline.py",
+        "privacy",
+        "process.py",
+        "query",
+        "report",
+        "timeline",
+        "watch",
+    ]
+)
+# What derives the tables from the raw events.
 DERIVING = frozenset(
     [
         "clock",
-        "database/sql",
         "database/near.py",
         "database/once.py",
         "database/small.py",
         "database/speakers.py",
+        "database/sql",
         "database/stamps.py",
         "database/store.py",
         "dating",
@@ -45,13 +70,14 @@ COMMENT = re.compile(r"--[^\n]*|\s+")
 
 
 def marks(messages: Sequence[Path] = ()) -> dict[str, str]:
-    """The digests of today's code, with message files of the user's folders."""
+    """Return the fingerprints of today's code and the user's message files; `code` is that of the package alone."""
     parts = {name: _content(entry) for name, entry in _parts().items()}
     deriving = [entry for name, entry in parts.items() if name not in AFTERWARDS]
     reading = [entry for name, entry in parts.items() if name not in AFTERWARDS | DERIVING]
     judging = [entry for name, entry in parts.items() if name not in AFTERWARDS - JUDGING]
     own = [_content(file) for folder in messages for file in sorted(folder.glob("*.toml"))]
     return {
+        "code": _digest(judging),
         "schema": schema(),
         "reading": _digest([*reading, *own]),
         "deriving": _digest([*deriving, *own]),
@@ -60,13 +86,13 @@ def marks(messages: Sequence[Path] = ()) -> dict[str, str]:
 
 
 def schema() -> str:
-    """The tables that reading fills: their names and columns, whatever the comments say."""
+    """Return the fingerprint of the tables that reading fills, ignoring comments."""
     text = files("pcmklog.database").joinpath("sql", "schema.sql").read_text("utf-8")
     return hashlib.sha256(f"{PAGE} {COMMENT.sub(' ', text)}".encode()).hexdigest()[:16]
 
 
 def _parts() -> dict[str, Traversable]:
-    """The modules and folders of the package by name; those of `database` one by one, for they are of all kinds."""
+    """List the top-level modules and folders; `database` is listed by module because it serves every stage."""
     top = {entry.name: entry for entry in files("pcmklog").iterdir()}
     own = {f"database/{entry.name}": entry for entry in top.pop("database").iterdir()}
     return dict(sorted((top | own).items()))
@@ -77,7 +103,7 @@ def _digest(entries: Sequence[bytes]) -> str:
 
 
 def _content(entry: Traversable) -> bytes:
-    """The digest of a module, or of all in a folder."""
+    """Hash a module, or all modules in a folder."""
     digest = hashlib.sha256()
     for file in _files(entry):
         data = file.read_bytes()

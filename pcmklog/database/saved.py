@@ -1,28 +1,31 @@
-"""Kept databases: an analysed bundle as one DuckDB file, which every command takes in place of the bundle.
+"""Saved databases: an analysed bundle as one DuckDB file, which every command accepts in place of the bundle.
 
-A kept file says by which code its tables were made.  What was made by the same code as ours is used as it stands;
-else it is derived anew from the raw events, or, where messages are read otherwise today or tables have other columns,
-from the raw text.  Each release reads the files of all releases before it: `FORMAT` counts what that needs, which is
-the tables `meta`, `source`, `chunk`, `page` and `note`.  The file of the user is only ever read.
+The file records fingerprints of the code that made its tables.  Tables made by today's code are used as they are;
+others are derived again from the raw events or, if parsing has changed, from the raw text.  Each release reads the
+files of all earlier ones: `FORMAT` numbers what that takes, the tables `meta`, `source`, `chunk`, `page` and `note`.
+Reading never changes the file.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
-import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
+import duckdb
+
 from pcmklog import __version__
-from pcmklog.database import fingerprints, views, whole
-from pcmklog.database.engine import duckdb
+from pcmklog.database import atomic_write, fingerprints, layout, views
+from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
 from pcmklog.database.rawtext import PAGES, Frames, Pages, pages, unpacked
 from pcmklog.database.store import Row, Store
+from pcmklog.database.upgrade import BACKUP, TableAdditions
 from pcmklog.model import Bundle, Given, Member, Note, PcmklogError
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file
@@ -32,11 +35,10 @@ FORMAT = 1
 """Files say it since they have a number; those without one are of format 1."""
 SHELL = "v1.2.0"  # the oldest release of DuckDB that opens what we write: shells are often older than our library
 KEPT = "kept"  # how the file is called beside the tables of the run
+PART = "part"  # and the file that is being written
 RAW = ("source", "setting", "config_error", "note")
 """Tables that are small, and that later stages change: they are copied."""
-PASSING = frozenset({"page"})
-"""Tables that are written in another way."""
-JUDGED = frozenset({"finding", "incident", "change"})
+JUDGED = frozenset({"finding", "incident", "change", "dropped_candidate"})
 """Tables that the rules fill; they are used again as long as these are the same."""
 # What nodes, facts and clocks add to the tables that are filled while reading.
 ANEW = """
@@ -44,11 +46,10 @@ update source set node = null, base_year = null, first_ts = null, last_ts = null
 update setting set node = null;
 update config_error set node = null;
 """
-VIEWS = "select view_name as name from duckdb_views() where database_name = 'memory' and not internal"
 
 
 class Use(Enum):
-    """What a kept database spares us."""
+    """How much of a saved database can be reused."""
 
     ALL = "nothing has to be derived"
     EVENTS = "lines need not be read"
@@ -57,18 +58,22 @@ class Use(Enum):
 
 @dataclass
 class Kept:
-    """A kept database that is attached to the store: which bundle it is of, what it can be used for, what was said.
+    """A saved database that is attached to the store.
 
-    `given` is what the user said of the clocks when it was kept, and says today, which counts for more.
+    `given` has the clock options that it was saved with, overridden by today's.  `tables` are those that pcmklog
+    wrote.  It `is_outdated` if another release saved it, and `is_customised` if the user's messages were used.
     """
 
     bundle: Bundle
     use: Use
     given: Given
+    tables: Mapping[str, Relation]
+    is_outdated: bool = False
+    is_customised: bool = False
 
 
 def is_kept(path: Path) -> bool:
-    """Whether the file is a DuckDB database, by its content."""
+    """Return whether a file is a DuckDB database, judging by its content."""
     try:
         if not path.is_file():
             return False
@@ -81,61 +86,174 @@ def is_kept(path: Path) -> bool:
 # ---------------------------------------------------------------------- writing
 
 
-def keep(store: Store, bundle: Bundle, path: Path, messages: Sequence[Path] = (), *, judged: bool = False) -> None:
-    """Writes the store into the new file `path`, which is there whole or not at all.
+def check_target(path: Path, inputs: Sequence[Path]) -> None:
+    """Raise PcmklogError unless `path` is a new file, or the input database itself and writable."""
+    if not path.exists():
+        if not path.absolute().parent.is_dir():
+            raise PcmklogError(f"There is no folder {path.absolute().parent} for the database.")
+        return
+    if not (len(inputs) == 1 and is_kept(inputs[0]) and path.samefile(inputs[0])):
+        raise _already_exists(path)
+    file = Path(os.path.realpath(path))
+    # The mode is checked as well because root may write to any file.
+    if not (file.stat().st_mode & 0o222 and os.access(file, os.W_OK) and os.access(file.parent, os.W_OK)):
+        raise PcmklogError(f"The database {path} or its folder is write-protected: name a new file with --database.")
+    if _journal(file).exists():
+        raise PcmklogError(f"The database {path} is open in another program, or was not closed: close it in DuckDB.")
 
-    With `judged` its findings are those of all rules of ours, and can be used again.  Raises PcmklogError when the file
-    cannot be written, or is there already.
+
+def keep(
+    store: Store,
+    bundle: Bundle,
+    path: Path,
+    messages: Sequence[Path] = (),
+    *,
+    judged: bool = False,
+    source: Path | None = None,
+) -> list[str]:
+    """Save the store atomically as the database `path`, and return sentences for the user.
+
+    With `judged` its findings are those of all built-in rules, and can be reused.  `source` is the database that the
+    store was loaded from: all that the user added to it is carried over, and `path` may be the same file.  Raises
+    PcmklogError, and changes nothing, if the file cannot be written or is any other existing file.
     """
+    check_target(path, [source] if source else [])
+    meta = fingerprints.marks(messages) | ({} if judged else {"findings": ""})
+    meta |= {"own": "yes" if messages else "", "pcmklog": __version__, "format": str(FORMAT)}
+    meta |= {"name": bundle.name, "kind": bundle.kind, "links": json.dumps(bundle.links)}
+    target = Path(os.path.realpath(path))
     try:
-        whole.tidy(path.absolute().parent)
-        known = fingerprints.marks(messages) | ({} if judged else {"findings": ""}) | {"own": "yes" if messages else ""}
-        with tempfile.TemporaryDirectory(prefix=f".{whole.prefix()}", dir=path.absolute().parent) as folder:
-            part = Path(folder) / "part.duckdb"
+        replaced = target.stat() if source and target.exists() else None
+        with atomic_write.staging_folder(target.parent) as folder:
+            part = folder / "part.duckdb"
             try:
-                # Large blocks cost less time, small ones less room where tables have few rows.
-                size = LARGE_BLOCK if store.rows("from raw_event limit 1 offset ?", MANY_EVENTS) else SMALL_BLOCK
-                store.execute(f"attach {quoted(part)} as part (block_size {size}, storage_version '{SHELL}')")
-                write_tables(store, bundle, known)
-                store.execute("detach part")
-                write_text(store, part, f", storage_version '{SHELL}'")
+                remarks = _write_upgraded(store, part, meta, source) if source else _write_new(store, part, meta)
             finally:
-                with suppress(duckdb.Error):  # what is full now was full before
-                    store.execute("detach database if exists part")
-            _publish(part, path)
+                with suppress(duckdb.Error):  # the disk may still be full
+                    store.execute(f"detach database if exists {PART}")
+            part.chmod(atomic_write.PRIVATE)
+            if replaced:
+                _replace(part, target, replaced)
+            else:
+                _publish(part, target)
     except FileExistsError as error:
-        raise PcmklogError(f"The file {path} already exists; --database needs the name of a new file.") from error
+        raise _already_exists(path) from error
     except (OSError, duckdb.Error) as error:
-        place = path.absolute().parent
-        why = whole.reason(error, place) if isinstance(error, OSError) else str(error).splitlines()[0]
-        raise PcmklogError(f"The database {path} cannot be written: {why}.") from error
+        why = atomic_write.describe_error(error, target.parent) if isinstance(error, OSError) else str(error)
+        raise PcmklogError(f"The database {path} cannot be written: {why.splitlines()[0]}.") from error
+    return remarks
 
 
-def write_tables(store: Store, bundle: Bundle, known: dict[str, str]) -> None:
-    """Puts the tables of the store into the database `part`, and what it says of itself."""
-    for table in _tables(store, "memory"):
-        if table not in PASSING:
-            # Not those of the same name that are temporary, with times in the zone of display.
-            store.execute(f'create or replace table part."{table}" as from memory.main."{table}"')
-    store.execute("create or replace table part.meta (key varchar, value varchar)")
-    known |= {"pcmklog": __version__, "format": str(FORMAT)}
-    known |= {"name": bundle.name, "kind": bundle.kind, "links": json.dumps(bundle.links)}
-    store.insert("part.meta", {"key": [*known], "value": [*known.values()]})
-    if {*_tables(store, "part")} >= JUDGED:
-        with store.connection.cursor() as apart:
-            views.create(apart, "part")
+def _already_exists(path: Path) -> PcmklogError:
+    return PcmklogError(f"The file {path} already exists; --database needs the name of a new file.")
 
 
-def write_text(store: Store, part: Path, more: str = "") -> None:
-    """Puts the raw text into a database that has none; `more` are further options of a new one."""
-    # Row groups of one batch each are written at once and never again.
-    store.execute(f"attach {quoted(part)} as part (row_group_size {PAGES}{more})")
-    store.execute("create table part.page (number integer, bytes blob using compression uncompressed)")
+def _journal(database: Path) -> Path:
+    """Return the path of DuckDB's write-ahead log, which exists while changes are not yet in the file itself."""
+    return Path(f"{os.path.realpath(database)}.wal")
+
+
+def _write_new(store: Store, part: Path, meta: Mapping[str, str]) -> list[str]:
+    # Large blocks are faster; small ones take less space when tables have few rows.
+    size = LARGE_BLOCK if store.rows("from raw_event limit 1 offset ?", MANY_EVENTS) else SMALL_BLOCK
+    store.execute(f"attach {quoted(part)} as {PART} (block_size {size}, storage_version '{SHELL}')")
+    _write_tables(store, meta, taken=set())
+    _write_text(store, part, f", storage_version '{SHELL}'")
+    store.execute(f"detach {PART}")
+    return []
+
+
+def _write_upgraded(store: Store, part: Path, meta: Mapping[str, str], source: Path) -> list[str]:
+    """Copy the source database and replace our tables in the copy."""
+    shutil.copyfile(source, part)
+    if _journal(source).exists():
+        shutil.copyfile(_journal(source), _journal(part))
+    store.execute(f"attach {quoted(part)} as {PART}")
+    present, old_meta = layout.list_relations(store, PART), _read_meta(store, PART)
+    own = layout.select_own(present, old_meta)
+    had_backups = bool(store.rows("from duckdb_schemas() where database_name = ? and schema_name = ?", PART, BACKUP))
+    has_new_text = not isinstance(store.frames, Pages)
+    replaced = {*_tables_to_save(store), "meta", *(["page"] if has_new_text else [])}
+    tables = [table for table in own.values() if not table.is_view and table.name in replaced]
+    additions = {table.name: TableAdditions(store, table, present[table.key]) for table in tables}
+    for table in tables:
+        store.execute(f"drop table {table.sql}")
+    store.execute(f"checkpoint {PART}")  # so that their space is reused
+    written = _write_tables(store, {**old_meta, **meta}, taken=present.keys() - own.keys())
+    if has_new_text:
+        _write_text(store, part)
+    remarks = [remark for name, added in additions.items() if (remark := added.restore(written[name]))]
+    if not remarks and not had_backups:
+        store.execute(f"drop schema if exists {PART}.{BACKUP}")
+    store.execute(f"detach {PART}")
+    _pad(part)
+    return remarks
+
+
+def _tables_to_save(store: Store) -> dict[str, Relation]:
+    """Return the tables of the run by name, including views of an attached database; temporary ones are left out."""
+    found = layout.list_relations(store, "memory").values()
+    return {table.name: table for table in found if table.schema == MAIN and table.name != "page"}
+
+
+def _write_tables(store: Store, meta: Mapping[str, str], taken: set[str]) -> dict[str, Relation]:
+    """Write the tables, the views and `meta`, avoiding the `taken` keys; return the tables by name."""
+    written = {"page": Relation(PART, MAIN, "page", {"number": "INTEGER", "bytes": "BLOB"})}
+    written["meta"] = Relation(PART, MAIN, "meta", {"key": "VARCHAR", "value": "VARCHAR"})
+    for name, table in _tables_to_save(store).items():
+        written[name] = Relation(PART, DISPLACED if table.key in taken else MAIN, name, table.columns)
+        if table.key in taken:
+            store.execute(f"create schema if not exists {PART}.{DISPLACED}")
+        store.execute(f"create table {written[name].sql} as from {table.sql}")
+    created = _create_views(store, written, taken) if "finding" in written else []
+    meta = {**meta, "layout": layout.encode_layout([*written.values(), *created])}
+    store.execute(f"create table {PART}.meta (key varchar, value varchar)")
+    store.insert(f"{PART}.meta", {"key": [*meta], "value": [*meta.values()]})
+    return written
+
+
+def _create_views(store: Store, tables: Mapping[str, Relation], taken: set[str]) -> list[Relation]:
+    """Create the views of `pcmklog sql` for DuckDB's own shell, except `log`, whose text is compressed."""
+    scripts = {f"{views.SCHEMA}.{name}": script for name, script in views.scripts().items() if name != views.LOG}
+    keys = [key for key in scripts if key not in taken]
+    with store.connection.cursor() as cursor:
+        cursor.execute(f"create schema if not exists {PART}.{views.SCHEMA}")
+        cursor.execute(f"use {PART}.{views.SCHEMA}")
+        for key in keys:
+            script = re.sub(rf"\b{MAIN}\.(\w+)", lambda name: tables[name[1]].key, scripts[key])
+            cursor.execute(script.replace("create view", "create or replace view", 1))
+    relations = layout.list_relations(store, PART)
+    return [relations[key] for key in keys]
+
+
+def _write_text(store: Store, part: Path, options: str = "") -> None:
+    """Write the raw text, attaching the file anew with row groups of one batch, which are then written only once."""
+    store.execute(f"detach {PART}")
+    store.execute(f"attach {quoted(part)} as {PART} (row_group_size {PAGES}{options})")
+    store.execute(f"create table {PART}.page (number integer, bytes blob using compression uncompressed)")
     last = store.one("select coalesce(max(place + size), 0) as size from chunk")
     assert last is not None
     for first, batch in pages(store.frames, last.size):
-        store.insert("part.page", {"number": range(first, first + len(batch)), "bytes": batch})
-    store.execute("detach part")
+        store.insert(f"{PART}.page", {"number": range(first, first + len(batch)), "bytes": batch})
+
+
+def _pad(part: Path) -> None:
+    """Extend the file to all its blocks: the first releases take it for truncated if free ones are cut off."""
+    with duckdb.connect(str(part), read_only=True) as opened:
+        size = opened.execute("select total_blocks * block_size from pragma_database_size()").fetchall()[0][0]
+    if part.stat().st_size < HEADERS + size:
+        os.truncate(part, HEADERS + size)
+
+
+def _replace(part: Path, target: Path, before: os.stat_result) -> None:
+    """Put the upgraded file in place of the old one, with its owner, and its mode unless everyone could read it."""
+    if target.stat().st_mtime_ns != before.st_mtime_ns or _journal(target).exists():
+        raise PcmklogError(f"The database {target} was changed during the upgrade, and stays as it is: try again.")
+    with suppress(OSError):  # only root can give a file to another user
+        os.chown(part, before.st_uid, before.st_gid)
+    if not before.st_mode & 0o004:
+        part.chmod(before.st_mode & 0o770)
+    part.replace(target)
 
 
 def _publish(part: Path, path: Path) -> None:
@@ -155,43 +273,58 @@ def _publish(part: Path, path: Path) -> None:
 def attach(
     store: Store, path: Path, messages: Sequence[Path] = (), given: Given | None = None, *, anew: bool = False
 ) -> Kept:
-    """Gives the store the tables of a kept file, as views, as far as they are as today's code would make them.
+    """Attach a saved database read-only, and give the store those of its tables that today's code would make too.
 
-    What is derived is left out when `given` says more than was said when it was kept, and with `anew`.  Raises
-    PcmklogError for a database that is not ours, or whose tables are not those of this release.
+    Derived tables are left out if `given` differs from the saved clock options, and with `anew`.  Raises PcmklogError
+    for a database that is damaged, not ours, or of a later format.
     """
     try:
         store.execute(f"attach {quoted(path)} as {KEPT} (read_only)")
     except duckdb.Error as error:
         raise PcmklogError(f"The database {path} cannot be opened: {str(error).splitlines()[0]}") from error
     _check_whole(store, path)
-    tables = _tables(store, KEPT)
-    known = _known(store, path, tables)
-    bundle = Bundle(known["name"], kind=known["kind"], links=json.loads(known["links"]))
+    present = layout.list_relations(store, KEPT)
+    meta = _checked_meta(store, path, present)
+    own = layout.select_own(present, meta)
+    tables = {table.name: table for table in own.values() if not table.is_view}  # a view could do anything
+    bundle = Bundle(meta["name"], kind=meta["kind"], links=json.loads(meta["links"]))
     today = fingerprints.marks(messages)
-    before = _said(store, tables)
+    before = _saved_clock_options(store, tables)
     said = _joined(before, given or Given())
+    is_customised = bool(meta.get("own"))
+    compared = ["code"] if is_customised or messages else [mark for mark in today if meta.get(mark) != ""]
+    found = Kept(bundle, Use.TEXT, said, tables, any(meta.get(mark) != today[mark] for mark in compared), is_customised)
     store.use(Pages(store.connection, KEPT))
-    if known["reading"] != today["reading"] or known["schema"] != today["schema"]:
+    if meta["reading"] != today["reading"] or meta["schema"] != today["schema"]:
         store.begin()
-        return Kept(_reread(store, bundle), Use.TEXT, said)
-    whole = known["deriving"] == today["deriving"] and said == before and not anew
-    if not whole:
+        _reread(store, bundle, tables)
+    elif meta["deriving"] != today["deriving"] or said != before or anew:
+        found.use = Use.EVENTS
         store.begin()
-    old = {"meta", "page"} | (JUDGED if known.get("findings") != today["findings"] else frozenset())
-    shown = {row.name for row in store.rows(VIEWS)}  # the schema has views too
-    there = shown.union(_tables(store, "memory"))
-    for table in {*tables} - old if whole else ("raw_event", "chunk"):
-        if table in there:
-            store.execute(f'drop {"view" if table in shown else "table"} "{table}"')
-        store.execute(f'create {"table" if table == "note" else "view"} "{table}" as from {KEPT}."{table}"')
-    if not whole:
-        _copy_raw(store)
-    return Kept(bundle, Use.ALL if whole else Use.EVENTS, said)
+        _expose(store, [tables["raw_event"], tables["chunk"]])
+        _copy_raw(store, tables)
+    else:
+        found.use = Use.ALL
+        stale = {"meta", "page"} | (JUDGED if meta.get("findings") != today["findings"] else frozenset())
+        _expose(store, [table for name, table in tables.items() if name not in stale])
+        for key, table in present.items():  # the user's tables, for notebooks and the user's rules
+            if key not in own and table.schema == MAIN and not table.is_view and table.name.lower() not in tables:
+                store.execute(f"create temp view {quote_name(table.name)} as from {table.sql}")
+    return found
+
+
+def _expose(store: Store, tables: Sequence[Relation]) -> None:
+    """Make saved tables visible under their names, in place of the store's empty ones."""
+    existing = layout.list_relations(store, "memory")
+    for table in tables:
+        name = quote_name(table.name)
+        if empty := existing.get(f"{MAIN}.{table.name}"):
+            store.execute(f"drop {'view' if empty.is_view else 'table'} {name}")
+        store.execute(f"create {'table' if table.name == 'note' else 'view'} {name} as {table.select}")
 
 
 def note(store: Store, given: Given) -> None:
-    """Fills the table `given`: what the user said of the clocks, so that a kept database says it again."""
+    """Fill the table `given` with the user's clock options, so that a saved database can apply them again."""
     rows = [("year", "", str(given.year))] if given.year is not None else []
     rows += [("zone", node, zone) for node, zone in given.zones.items()]
     rows += [("offset", node, repr(seconds)) for node, seconds in given.offsets.items()]
@@ -199,15 +332,15 @@ def note(store: Store, given: Given) -> None:
     store.insert("given", {name: [row[n] for row in rows] for n, name in enumerate(("what", "node", "value"))})
 
 
-def _said(store: Store, tables: Sequence[str]) -> Given:
-    rows = store.rows(f"select what, node, value from {KEPT}.given") if "given" in tables else []
+def _saved_clock_options(store: Store, tables: Mapping[str, Relation]) -> Given:
+    rows = store.rows(tables["given"].select) if "given" in tables else []
     years = [int(row.value) for row in rows if row.what == "year"]
     zones = {row.node: row.value for row in rows if row.what == "zone"}
     return Given(max(years, default=None), zones, {row.node: float(row.value) for row in rows if row.what == "offset"})
 
 
 def _joined(before: Given, now: Given) -> Given:
-    """Both; what is said today counts for more."""
+    """Merge clock options; those given now win."""
     year = before.year if now.year is None else now.year
     return Given(year, {**before.zones, **now.zones}, {**before.offsets, **now.offsets})
 
@@ -219,13 +352,16 @@ def _check_whole(store: Store, path: Path) -> None:
         raise PcmklogError(f"The database {path} is incomplete: its end is missing.")
 
 
-def _known(store: Store, path: Path, tables: Sequence[str]) -> dict[str, str]:
-    """What the file says of itself."""
-    try:
-        rows = store.rows(f"select key, value from {KEPT}.meta") if {"meta", "page"} <= {*tables} else []
-    except duckdb.Error:
-        rows = []
-    known = {row.key: row.value for row in rows}
+def _read_meta(store: Store, database: str) -> dict[str, str]:
+    return dict(store.connection.execute(f"select key, value from {database}.meta").fetchall())
+
+
+def _checked_meta(store: Store, path: Path, present: Mapping[str, Relation]) -> dict[str, str]:
+    """Return the table `meta`; raises PcmklogError unless the file is ours and of a format that we read."""
+    known: dict[str, str] = {}
+    if all(key in present and not present[key].is_view for key in ("main.meta", "main.page")):
+        with suppress(duckdb.Error):
+            known = _read_meta(store, KEPT)
     if not {"pcmklog", "name", "kind", "links", *fingerprints.MARKS} <= known.keys():
         raise PcmklogError(f"{path} is a DuckDB database, but was not written by pcmklog.")
     number = known.get("format", "1")
@@ -237,22 +373,21 @@ def _known(store: Store, path: Path, tables: Sequence[str]) -> dict[str, str]:
     return known
 
 
-def _copy_raw(store: Store) -> None:
+def _copy_raw(store: Store, tables: Mapping[str, Relation]) -> None:
     for table in RAW:
-        store.execute(f"insert into {table} by name from {KEPT}.{table}")
+        store.execute(f"insert into {table} by name {tables[table].select}")
     store.execute(ANEW)
 
 
-def _reread(store: Store, bundle: Bundle) -> Bundle:
-    """The bundle once more, from its raw text; what was no text has left no more than its name."""
-    sources = store.rows(f"select * from {KEPT}.source order by id")
+def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> None:
+    """Give the bundle its members again, from the saved raw text; of binary files only the names are left."""
+    sources = store.rows(f"{tables['source'].select} order by id")
     chunks: dict[int, list[Row]] = {}
     for row in store.rows(f"select source, place, size from {KEPT}.chunk order by source, first_line"):
         chunks.setdefault(row.source, []).append(row)
-    # Those of the reader come again.
-    bundle.notes = [
-        Note(*row) for row in store.rows(f"from {KEPT}.note where code <> 'LOG004' and text not like '%were cut.'")
-    ]
+    # The reader makes its own notes again.
+    notes = f"select code, path, text from {KEPT}.note where code <> 'LOG004' and text not like '%were cut.'"
+    bundle.notes = [Note(*row) for row in store.rows(notes)]
     frames = store.frames
     bundle.bytes_total = sum(row.bytes or 0 for row in sources)
     bundle.members = (
@@ -260,11 +395,10 @@ def _reread(store: Store, bundle: Bundle) -> Bundle:
         for source in sources
     )
     store.use(None)
-    return bundle
 
 
 def amend(store: Store) -> None:
-    """What only the files themselves could tell, once their text was read again."""
+    """Restore what only the original files could tell, after their saved text was parsed again."""
     store.execute(
         f"update source set bytes = old.bytes, cut_lines = old.cut_lines, digest = old.digest, same_as = old.same_as "
         f"from {KEPT}.source old where old.id = source.id"
@@ -292,16 +426,6 @@ class _Text:
         return data[:size]
 
 
-def _tables(store: Store, database: str) -> list[str]:
-    # Of ours with views: what was attached may be kept again.  Of others tables only: a view may do anything.
-    kinds = "'BASE TABLE'" if database == KEPT else "'BASE TABLE', 'VIEW'"
-    query = (
-        "select table_name as name from information_schema.tables "
-        f"where table_catalog = ? and table_schema = 'main' and table_type in ({kinds}) order by table_name"
-    )
-    return [row.name for row in store.rows(query, database)]
-
-
 def quoted(path: Path) -> str:
-    """A path as a literal of SQL."""
-    return "'" + str(path.absolute()).replace("'", "''") + "'"
+    """Quote a path as a string literal for SQL."""
+    return quote_text(str(path.absolute()))

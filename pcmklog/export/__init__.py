@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from importlib import import_module
 from importlib.resources import files as packaged
+from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.query import Answers
 
 Files = Iterator[tuple[str, Iterator[bytes]]]
@@ -37,10 +38,21 @@ def contents(case: Case, fmt: str) -> Files:
     return found
 
 
-def save(found: Files, target: Path) -> None:
-    """Writes the only file to `target`, or several into a folder of this name; each is there whole or not at all."""
-    for name, pieces in found:
-        path = target / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        with whole.written(path) as stream:
-            stream.writelines(pieces)
+def save(found: Files, target: Path, mode: int | None = None, check: Callable[[Path], None] | None = None) -> None:
+    """Write the only file to `target`, or several into a folder of that name; an error leaves none of them.
+
+    `mode` is that of the files.  `check` is called for each file of an existing folder before any is replaced.
+    """
+    first = next(found)
+    if not first[0]:
+        _write(target, first[1], mode)
+        return
+    with atomic_write.open_folder(target, check) as folder:
+        for name, pieces in chain([first], found):
+            _write(folder / name, pieces, mode)
+
+
+def _write(path: Path, pieces: Iterator[bytes], mode: int | None) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with atomic_write.open_file(path, mode) as stream:
+        stream.writelines(pieces)

@@ -16,7 +16,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from pcmklog.database.whole import temporary_folder
+from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.export import Case, Files
 from pcmklog.query import Answer
 
@@ -34,7 +34,7 @@ def files(case: Case) -> Files:
 
 
 def _pieces(case: Case) -> Iterator[bytes]:
-    folder = Path(temporary_folder())
+    folder = Path(make_temporary_folder())
     try:
         with closing(sqlite3.connect(folder / "case", isolation_level=None)) as made:
             made.execute("pragma journal_mode = off")

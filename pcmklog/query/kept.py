@@ -11,7 +11,6 @@ from pcmklog.database import saved
 from pcmklog.findings.kept import kept
 from pcmklog.model import Bundle, Finding
 from pcmklog.store import Store
-from pcmklog.words import set_display_zone
 
 SAME_FINDINGS = frozenset(("given", "jobs", "progress", "redact", "say", "secrets", "steps"))
 """Options that change nothing about what was found; `given` is compared with what was said before."""
@@ -40,5 +39,5 @@ def reopened(paths: Sequence[Path], options: Mapping[str, Any], *, worded: bool 
     findings = kept(store) if old.use is saved.Use.ALL else None
     if findings is None:
         return None
-    set_display_zone(display.chosen(store, options.get("display_tz")))
+    store.zone = display.chosen(store, options.get("display_tz"))
     return Known(store, old.bundle, findings)

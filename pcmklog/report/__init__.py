@@ -9,7 +9,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 from pcmklog.words import IN_UTC, NODE_TIME, shown_in
 
@@ -68,7 +68,9 @@ def drawn(scene: Scene, fmt: str) -> bytes:
     return picture.encode("utf-8") if isinstance(picture, str) else picture
 
 
-def write(report: Mapping[str, Any], formats: Iterable[str], directory: Path, stem: str) -> list[Path]:
+def write(
+    report: Mapping[str, Any], formats: Iterable[str], directory: Path, stem: str, mode: int | None = None
+) -> list[Path]:
     """Write `directory/stem.<suffix>` for each format, each whole or not at all, and give the paths in that order."""
     rendered = [(directory / f"{stem}.{SUFFIXES.get(fmt, fmt)}", encoded(report, fmt)) for fmt in formats]
     try:
@@ -76,5 +78,5 @@ def write(report: Mapping[str, Any], formats: Iterable[str], directory: Path, st
     except OSError as error:
         raise PcmklogError(f"The folder {directory} cannot be created: {error.strerror}.") from error
     for path, content in rendered:
-        whole.write(path, content)
+        atomic_write.write_file(path, content, mode)
     return [path for path, _ in rendered]

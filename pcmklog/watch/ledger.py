@@ -19,7 +19,7 @@ from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
 from pcmklog.watch.look import Mark, Seen, Told
 
@@ -151,7 +151,7 @@ class Ledger:
             self._path.parent.mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise PcmklogError(f"{self._path.parent} cannot be made: {error.strerror}.") from error
-        whole.write(self._path, text.encode(), 0o600)
+        atomic_write.write_file(self._path, text.encode(), 0o600)
 
     def _load(self, path: Path) -> None:
         try:

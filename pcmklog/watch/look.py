@@ -32,7 +32,7 @@ from pcmklog.reading.workers import forks, threads
 from pcmklog.report.content.incidents import incidents
 from pcmklog.state.lost import unplanned
 from pcmklog.store import Store
-from pcmklog.words import natural
+from pcmklog.words import natural, shown_in
 
 Told = dict[str, Any]
 NICE = 10  # the daemons of the cluster come first
@@ -114,7 +114,8 @@ def _look(logs: Sequence[Recording], options: Options, *, machine: bool) -> list
     with tempfile.TemporaryFile() as file:
         _pack(file, logs, machine=machine)
         done = analyze.examine([Path(f"/dev/fd/{file.fileno()}")], **options)
-    return _seen(done, secrets=options.get("secrets", False))
+    with shown_in(done.store.zone):
+        return _seen(done, secrets=options.get("secrets", False))
 
 
 def _pack(file: Any, logs: Sequence[Recording], *, machine: bool) -> None:

@@ -13,6 +13,7 @@ import typer
 
 from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, chosen_range, reader, sentences
 from pcmklog.cli.options import BundleArgument, ColorOption, Reading, TimeRange, When, check_output, grouped
+from pcmklog.cli.outputs import input_paths, is_input, output_mode
 from pcmklog.cli.terminal import CLOSED, colour, columns, out
 from pcmklog.cli.words import wanted
 from pcmklog.model import PcmklogError
@@ -57,7 +58,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False,
     window: TimeRange,
     database: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle in this new file.")
+        Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
     ] = None,
     select: Annotated[list[str], typer.Option(metavar="CODES", help="Only these rules or families: ORD,FRK2.")] = [],  # noqa: B006 - typer copies it
     ignore: Annotated[list[str], typer.Option(metavar="CODES", help="Not these rules or families.")] = [],  # noqa: B006 - typer copies it
@@ -85,7 +86,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         to_stdout = str(output) == "-"
         chosen = [*dict.fromkeys(formats)] or ([Format.TEXT] if to_stdout else [Format.HTML, Format.JSON])
         chosen += [Format.HTML] if show and Format.HTML not in chosen else []
-        check_output(chosen, database, to_stdout=to_stdout, show=show)
+        check_output(chosen, to_stdout=to_stdout, show=show)
         from pcmklog.analyze import analyze as analysed
         from pcmklog.cli.report_files import check_folder
 
@@ -104,7 +105,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
             if not reading.quiet and not CLOSED:  # first, so that it is there whatever becomes of the reports
                 out(f"{_summary(report, color).rstrip()}\n\n")
-            written = _to_folder(report, chosen, output or REPORTS, stem, quiet=reading.quiet)
+            inputs = input_paths([*bundles, baseline, database], reading)
+            written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
                 _open(written[chosen.index(Format.HTML)])
         return _status(report)
@@ -131,25 +133,32 @@ def _to_stdout(report: dict[str, Any], fmt: Format, color: When) -> None:
     out(f"{_summary(report, color).rstrip()}\n" if fmt is Format.TEXT else encoded(report, fmt))
 
 
-def _to_folder(report: dict[str, Any], formats: list[Format], folder: Path, stem: str, *, quiet: bool) -> list[Path]:
-    """Write the reports, and say where they are."""
+def _to_folder(
+    report: dict[str, Any], formats: list[Format], wanted: Path, inputs: list[Path], reading: Reading
+) -> list[Path]:
+    """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
     from pcmklog.cli.report_files import check_folder, free_name
     from pcmklog.report import SUFFIXES, write
 
+    folder, stem = wanted.parent, wanted.name
     check_folder(folder)
-    name = free_name(report, folder, stem, (SUFFIXES.get(fmt, fmt) for fmt in formats))
-    written = write(report, formats, folder, name)
-    if not quiet and not CLOSED:
-        other = f"{stem}.* there is the report of another bundle" if name != stem else ""
+    suffixes = [SUFFIXES.get(fmt, fmt) for fmt in formats]
+    name = free_name(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
+    written = write(report, formats, folder, name, output_mode(reading))
+    if not reading.quiet and not CLOSED:
+        is_read = any(is_input(folder / f"{stem}.{suffix}", inputs) for suffix in suffixes)
+        owner = "an input of this command" if is_read else "the report of another bundle"
+        other = f"{stem}.* there is {owner}" if name != stem else ""
         out("".join(f"Report: {path}\n" for path in written) + (f"({other})\n" if other else ""))
     return written
 
 
 def _summary(report: dict[str, Any], color: When) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
-    from pcmklog.report import text
+    from pcmklog.report import in_report_zone, text
 
-    told = text.render(report, colour=colour(color), width=columns(text.WIDTH))
+    with in_report_zone(report):
+        told = text.render(report, colour=colour(color), width=columns(text.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"
         told = f"{told.rstrip()}\n\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"

@@ -11,6 +11,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, reader, sentences
 from pcmklog.cli.options import BundleArgument, FileOption, Reading, grouped
+from pcmklog.cli.outputs import input_paths, output_mode, protect_inputs
 from pcmklog.cli.terminal import CLOSED, out
 from pcmklog.model import PcmklogError
 
@@ -67,12 +68,14 @@ def export(
         from pcmklog.export import contents, save
 
         _check(target, output)
+        inputs = input_paths(bundles, reading)
+        protect_inputs(output, inputs)
         with reader(reading) as options:
             found = contents(case(bundles, **options), target)
         if output is None:
             all(out(piece) for _, pieces in found for piece in pieces)
             return FINE
-        save(found, output)
+        save(found, output, output_mode(reading), lambda file: protect_inputs(file, inputs))
         if not reading.quiet and not CLOSED:
             out(NEXT[target].format(quote(str(output))) + "\n")
         return FINE

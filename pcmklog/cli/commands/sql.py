@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import sys
+from contextlib import nullcontext
 from enum import StrEnum
 from itertools import takewhile
 from pathlib import Path
@@ -12,10 +14,12 @@ import typer
 
 from pcmklog.cli.app import FINE, app, reader, sentences
 from pcmklog.cli.options import FileOption, Reading, grouped
+from pcmklog.cli.outputs import input_paths, output_mode, protect_inputs
 from pcmklog.cli.terminal import columns, out, paged
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
+    from pcmklog.fleet.archive import Archive
     from pcmklog.query import Questions
 
 
@@ -53,53 +57,58 @@ def sql(
     """
     with sentences(debug=reading.debug):
         from pcmklog.analyze import answers
+        from pcmklog.query import Questions
 
         bundles, question = _parted(words)
         if fmt is Rows.PARQUET and output is None:
             raise PcmklogError("A terminal cannot show Parquet: write it to a file with --output.")
+        protect_inputs(output, input_paths(bundles, reading))
         if question is None and not sys.stdin.isatty():
             question = sys.stdin.read()
-        known = _archive(bundles[0]) if len(bundles) == 1 else None
-        if known is None:
+        if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
+            known = Questions(archive.connect(), [archive.folder])
+        else:
             with reader(reading) as options:
                 known = answers(bundles, **options)
         if question is None:
             from pcmklog.cli.prompt import talk
 
             talk(known, fmt)
-        elif fmt is Rows.PARQUET and output:
-            known.export(question, output)
-        else:
-            _write(known, question, fmt, output)
+            return FINE
+        with archive.reporting_damage() if archive else nullcontext():
+            _write(known, question, fmt, output, output_mode(reading))
         return FINE
 
 
-def _archive(folder: Path) -> Questions | None:
-    """The archive that `pcmklog fleet` keeps in a folder; None for what is none."""
+def _archive(folder: Path) -> Archive | None:
+    """Return the fleet archive in a folder, or None if there is none."""
     if not folder.is_dir():
         return None
     from pcmklog.fleet.archive import Archive, is_archive
-    from pcmklog.query import Questions
 
-    return Questions(Archive(folder.absolute()).connect(), [folder.absolute()]) if is_archive(folder) else None
+    return Archive(folder.absolute()) if is_archive(folder) else None
 
 
 def _parted(words: list[str]) -> tuple[list[Path], str | None]:
     """The bundles and the question, which stands behind them, or before them if it has blanks and is no file."""
-    if len(words) > 1 and " " in words[0].strip() and not Path(words[0]).exists():
+    if len(words) > 1 and " " in words[0].strip() and not _exists(words[0]):
         words = [*words[1:], words[0]]
     bundles = [Path(words[0]), *(Path(word) for word in takewhile(_is_bundle, words[1:]))]
     question = " ".join(words[len(bundles) :]).strip()
     return bundles, f"from {question}" if question.isidentifier() else question or None
 
 
+def _exists(word: str) -> bool:
+    return os.path.exists(word)  # noqa: PTH110 - `Path.exists` raises for a word that is too long for a file name
+
+
 def _is_bundle(word: str) -> bool:
     """Whether a word names a file, if perhaps one that is not there; questions may come without quotes."""
-    return Path(word).exists() or ("." in word and not any(map(str.isspace, word)))
+    return _exists(word) or ("." in word and not any(map(str.isspace, word)))
 
 
-def _write(known: Questions, question: str, fmt: str, output: Path | None) -> None:
-    from pcmklog.database import whole
+def _write(known: Questions, question: str, fmt: str, output: Path | None, mode: int | None) -> None:
+    from pcmklog.database import atomic_write
     from pcmklog.query import write
 
     if output is None:
@@ -107,7 +116,10 @@ def _write(known: Questions, question: str, fmt: str, output: Path | None) -> No
         with paged():
             all(out(text) for answer in known.ask(question) for text in write(answer, fmt, width))
         return
-    with whole.written(output) as stream:
+    with atomic_write.open_file(output, mode) as stream:
+        if fmt == Rows.PARQUET:
+            stream.writelines(known.parquet(question))
+            return
         for answer in known.ask(question):
             for text in write(answer, fmt):
                 stream.write(text.encode("utf-8", "replace"))

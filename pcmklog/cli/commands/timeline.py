@@ -10,8 +10,9 @@ import typer
 from pcmklog.cli import words
 from pcmklog.cli.app import FINE, app, chosen_lines, reader, sentences
 from pcmklog.cli.options import Chosen, ColorOption, FileOption, NamedArgument, Reading, When, check_output, grouped
+from pcmklog.cli.outputs import input_paths, output_mode, protect_inputs
 from pcmklog.cli.terminal import colour, columns, out, paged
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 
 
 class View(StrEnum):
@@ -54,7 +55,8 @@ def timeline(  # noqa: PLR0913 - one parameter an option
 
         bundles, chosen, names = words.wanted(bundles, chosen)
         wanted = chosen_lines(chosen, names)
-        check_output([fmt], None, to_stdout=output is None)
+        check_output([fmt], to_stdout=output is None)
+        protect_inputs(output, input_paths(bundles, reading))
         with reader(reading) as options:
             if fmt in (View.SVG, View.PNG):
                 content: str | bytes = picture(bundles, wanted, fmt, **options)
@@ -69,5 +71,6 @@ def timeline(  # noqa: PLR0913 - one parameter an option
             with paged():
                 out(content)
         else:
-            whole.write(output, content if isinstance(content, bytes) else content.encode("utf-8", "replace"))
+            encoded = content if isinstance(content, bytes) else content.encode("utf-8", "replace")
+            atomic_write.write_file(output, encoded, output_mode(reading))
         return FINE

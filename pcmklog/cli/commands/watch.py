@@ -13,6 +13,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, sentences, stopped
 from pcmklog.cli.options import ColorOption, DebugOption, RulesOption, When
+from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import colour, out
 
 if TYPE_CHECKING:
@@ -76,10 +77,12 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.watch.ledger import Ledger
         from pcmklog.watch.loop import Watch
         from pcmklog.watch.wish import local_zone, state_file, wished
-        from pcmklog.words import set_display_zone
+        from pcmklog.words import shown_in
 
+        # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
+        protect_inputs(state, [path for path in (*logs, baseline) if path and not path.is_dir()])
         zone = local_zone()
-        set_display_zone(display.zone(display_tz or zone))
+        shown = display.zone(display_tz or zone)
         if baseline:
             load(baseline)  # a mistake in it is an error now, and a complaint later
         speaker = _Speaker(fmt, command, color, quiet=quiet)
@@ -87,17 +90,18 @@ def watch(  # noqa: PLR0913 - one parameter an option
         ledger = Ledger(state or state_file(logs))
         wish = wished(logs, speaker.complain)
         wish.settle = settle
-        wish.since = moment(since, Known(0.0, now, {})) if since else None
+        wish.since = moment(since, Known(0.0, now, {}, shown)) if since else None
         wish.options = {
             "rules": rules, "baseline": baseline, "display_tz": display_tz or zone, "given": given(None, [zone], []),
             "jobs": 1,
         }  # fmt: skip
-        try:
-            Watch(wish, ledger, speaker).run()
-        except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
-            return FINE if stopped() == 128 + signal.SIGTERM else stopped()
-        finally:
-            speaker.finish()
+        with shown_in(shown):
+            try:
+                Watch(wish, ledger, speaker).run()
+            except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
+                return FINE if stopped() == 128 + signal.SIGTERM else stopped()
+            finally:
+                speaker.finish()
     return FINE
 
 

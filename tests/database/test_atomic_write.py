@@ -16,7 +16,7 @@ from contextlib import contextmanager
 import pytest
 
 from pcmklog.bundle import Bundle
-from pcmklog.database import saved, whole
+from pcmklog.database import atomic_write, saved
 from pcmklog.database.store import Store
 from pcmklog.fleet.archive import Archive
 from pcmklog.model import PcmklogError
@@ -28,10 +28,10 @@ SAMPLE = ROOT / "sample_logs" / "rules/ORD101" / "bad"
 WRITER = """
 import sys
 from pathlib import Path
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 print("ready", flush=True)
 while True:
-    whole.write(Path(sys.argv[1]), b"new" * 4_000_000)
+    atomic_write.write_file(Path(sys.argv[1]), b"new" * 4_000_000)
 """
 PUBLISHER = """
 import sys
@@ -61,7 +61,7 @@ def test_a_report_is_whole_after_a_kill_at_any_moment(tmp_path):
     for _ in range(20):
         killed(WRITER, path, moments.uniform(0, 0.05))
         assert path.read_bytes() in (OLD, NEW)
-    whole.write(path, OLD)
+    atomic_write.write_file(path, OLD)
     assert [file.name for file in tmp_path.iterdir()] == ["report.html"]
     assert path.read_bytes() == OLD
 
@@ -74,7 +74,7 @@ def test_databases_are_whole_after_a_kill_at_any_moment(tmp_path):
             assert saved.is_kept(file)
             assert file.stat().st_size > 500_000
             file.unlink()
-    whole.write(tmp_path / "next", OLD)
+    atomic_write.write_file(tmp_path / "next", OLD)
     assert [file.name for file in tmp_path.iterdir()] == ["next"]
 
 
@@ -125,13 +125,13 @@ def test_a_full_disk_leaves_the_archive_of_a_fleet_as_it_was(tmp_path):
 def test_only_what_dead_processes_of_ours_left_is_removed(tmp_path):
     dead = subprocess.Popen(["true"])
     dead.wait()
-    machine = whole.prefix().split("-")[1]
+    machine = atomic_write.temporary_prefix().split("-")[1]
     stay = [f".pcmklog-{machine}-{os.getpid()}-abc", ".pcmklog-other.host-1-abc", "pcmklog-notes", ".pcmklog-x"]
     for name in stay:
         (tmp_path / name).touch()
     (tmp_path / f"pcmklog-{machine}-{dead.pid}-abc").mkdir()
     (tmp_path / f".pcmklog-{machine}-{dead.pid}-abc").touch()
-    whole.tidy(tmp_path)
+    atomic_write.remove_leftovers(tmp_path)
     assert sorted(file.name for file in tmp_path.iterdir()) == sorted(stay)
 
 
@@ -139,9 +139,9 @@ def test_several_processes_can_tidy_one_folder(tmp_path):
     dead = subprocess.Popen(["true"])
     dead.wait()
     for number in range(2000):
-        (tmp_path / f".{whole.prefix().replace(str(os.getpid()), str(dead.pid))}{number}").touch()
+        (tmp_path / f".{atomic_write.temporary_prefix().replace(str(os.getpid()), str(dead.pid))}{number}").touch()
     with ThreadPoolExecutor(4) as several:
-        assert list(several.map(whole.tidy, [tmp_path] * 4)) == [None] * 4
+        assert list(several.map(atomic_write.remove_leftovers, [tmp_path] * 4)) == [None] * 4
     assert not list(tmp_path.iterdir())
 
 
@@ -149,7 +149,7 @@ def test_a_link_stays_and_its_file_is_replaced(tmp_path):
     (tmp_path / "real").write_bytes(OLD)
     (tmp_path / "real").chmod(0o640)
     (tmp_path / "link").symlink_to("real")
-    whole.write(tmp_path / "link", b"new")
+    atomic_write.write_file(tmp_path / "link", b"new")
     assert (tmp_path / "link").is_symlink()
     assert (tmp_path / "real").read_bytes() == b"new"
     assert (tmp_path / "real").stat().st_mode & 0o777 == 0o640

@@ -1,0 +1,59 @@
+"""Checks that all commands apply to their output files: never overwrite an input, and keep passwords private."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from pcmklog.cli.options import Reading
+from pcmklog.database.atomic_write import PRIVATE
+from pcmklog.model import PcmklogError
+
+
+def input_paths(paths: Iterable[Path | None], reading: Reading) -> list[Path]:
+    """Return the given paths and the files that the options make a command read: rules, messages and the name map."""
+    folders = (*reading.rules, *reading.messages)
+    own = [file for folder in folders for pattern in ("*.py", "*.toml") for file in folder.glob(pattern)]
+    return [path for path in (*paths, *own, reading.names) if path]
+
+
+def protect_inputs(output: Path | None, inputs: Sequence[Path]) -> None:
+    """Raise PcmklogError if writing `output` would overwrite an input."""
+    if output and is_input(output, inputs):
+        raise PcmklogError(f"{output} is an input of this command and is not overwritten: name another file.")
+
+
+def is_input(output: Path, inputs: Sequence[Path]) -> bool:
+    """Return whether `output` is an existing file that is read through one of `inputs`, under any name."""
+    if not output.is_file():
+        return False
+    file = Path(os.path.realpath(output))
+    for path in inputs:
+        with suppress(OSError):  # a missing input is reported when it is read
+            if _is_read_through(file, path):
+                return True
+    return False
+
+
+def output_mode(reading: Reading) -> int | None:
+    """Return the mode for output files: private if they show passwords, otherwise None for the default."""
+    return PRIVATE if reading.show_secrets else None
+
+
+def _is_read_through(file: Path, path: Path) -> bool:
+    from pcmklog.bundle import machine, parts
+
+    if str(path) == "-":
+        return os.path.samestat(file.stat(), os.fstat(0))
+    if not path.is_dir():
+        return any(map(file.samefile, [path, *parts.beside(path)] if parts.is_called_part(path.name) else [path]))
+    if not machine.is_root(path):
+        return any(map(path.samefile, file.parents))
+    places = ((Path(os.path.realpath(path / place)), names) for place, names in machine.PLACES)
+    return any(
+        file.is_relative_to(place) and re.fullmatch(names, file.relative_to(place).as_posix())
+        for place, names in places
+    )

@@ -1,0 +1,166 @@
+"""Write files and folders atomically: under a temporary name in the same folder first, then by renaming.
+
+Temporary names contain the host and the process id (`.pcmklog-<host>-<pid>-...`), so the next process that writes into
+the folder can remove what a killed one left behind.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import IO
+
+from pcmklog.model import PcmklogError
+
+NO_TEMPORARY = "no temporary folder can be written; set TMPDIR to one that can"
+PRIVATE = 0o600
+"""The mode of files that may contain passwords."""
+TEMPORARY_NAME = re.compile(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
+
+
+def temporary_prefix() -> str:
+    """Return the prefix of this process's temporary names; it includes the host because folders may be shared."""
+    return f"pcmklog-{re.sub(r'[^a-zA-Z0-9]', '', os.uname().nodename)}-{os.getpid()}-"
+
+
+def remove_leftovers(folder: Path) -> None:
+    """Remove the temporary files that this user's killed pcmklog processes on this host left in a folder."""
+    machine = temporary_prefix().split("-")[1]
+    with suppress(OSError), os.scandir(folder) as entries:
+        for entry in entries:
+            ours = TEMPORARY_NAME.fullmatch(entry.name)
+            with suppress(OSError):  # another process may have removed it
+                if ours and ours[1] == machine and not _is_alive(int(ours[2])) and _is_own(entry):
+                    _remove(Path(entry.path))
+
+
+@contextmanager
+def open_file(path: Path, mode: int | None = None) -> Iterator[IO[bytes]]:
+    """Open a temporary file that replaces `path` when the block ends without an error.
+
+    Raises PcmklogError if it cannot be written.  Anything but a regular file, such as `/dev/stdout` or a pipe, is
+    written directly.
+    """
+    try:
+        if path.exists() and not path.is_file():
+            with path.open("wb") as stream:
+                yield stream
+            return
+        target = Path(os.path.realpath(path))  # the file that a link means
+        remove_leftovers(target.parent)
+        number, name = tempfile.mkstemp(prefix=f".{temporary_prefix()}", dir=target.parent)
+        try:
+            with os.fdopen(number, "wb") as stream:
+                yield stream
+                stream.flush()
+                os.fchmod(number, _mode(target) if mode is None else mode)
+                os.fsync(number)
+            Path(name).replace(target)
+        except BaseException:
+            Path(name).unlink(missing_ok=True)
+            raise
+    except OSError as error:
+        raise PcmklogError(f"{path} cannot be written: {describe_error(error, path.absolute().parent)}.") from error
+
+
+def write_file(path: Path, content: bytes, mode: int | None = None) -> None:
+    """Write a file atomically; raises PcmklogError if it cannot be written."""
+    with open_file(path, mode) as stream:
+        stream.write(content)
+
+
+@contextmanager
+def staging_folder(parent: Path) -> Iterator[Path]:
+    """Create a private temporary folder in `parent`, from which finished files can be renamed into place."""
+    remove_leftovers(parent)
+    with tempfile.TemporaryDirectory(prefix=f".{temporary_prefix()}", dir=parent) as folder:
+        yield Path(folder)
+
+
+@contextmanager
+def open_folder(path: Path, check: Callable[[Path], None] | None = None) -> Iterator[Path]:
+    """Yield an empty folder whose files are moved into `path` when the block ends without an error.
+
+    Other files in `path` stay.  `check` is called with each destination before the first is replaced, and may raise.
+    """
+    target = Path(os.path.realpath(path))
+    try:
+        with staging_folder(next(folder for folder in (target, *target.parents) if folder.is_dir())) as staging:
+            (new := staging / "new").mkdir()
+            yield new
+            if not target.exists():
+                target.parent.mkdir(parents=True, exist_ok=True)
+                new.rename(target)
+                return
+            names = [file.relative_to(new) for file in sorted(new.rglob("*")) if file.is_file()]
+            for name in names:
+                if (target / name).is_dir():
+                    raise PcmklogError(f"{path / name} cannot be written: it is a folder.")
+                if check:
+                    check(path / name)
+            for name in names:
+                (target / name).parent.mkdir(parents=True, exist_ok=True)
+                if (target / name).exists():  # never readable by more users than before
+                    (new / name).chmod(_mode(new / name) & _mode(target / name))
+                shutil.move(new / name, os.path.realpath(target / name))
+    except OSError as error:
+        raise PcmklogError(f"{path} cannot be written: {describe_error(error, target.parent)}.") from error
+
+
+def describe_error(error: OSError, folder: Path) -> str:
+    """Say why a write failed, and in which folder."""
+    return f"{error.strerror or error} (folder {folder})"
+
+
+def describe_temporary_error(error: OSError) -> str:
+    """Say why a write to the system's temporary folder failed, and how to choose another."""
+    try:
+        return f"{describe_error(error, Path(tempfile.gettempdir()))}; set TMPDIR to another folder"
+    except FileNotFoundError:
+        return NO_TEMPORARY
+
+
+def make_temporary_folder() -> str:
+    """Create a private folder in the system's temporary folder; raises PcmklogError if that is impossible."""
+    try:
+        remove_leftovers(Path(tempfile.gettempdir()))
+        return tempfile.mkdtemp(prefix=temporary_prefix())
+    except FileNotFoundError as error:
+        raise PcmklogError(f"{NO_TEMPORARY[0].upper()}{NO_TEMPORARY[1:]}.") from error
+    except OSError as error:
+        raise PcmklogError(f"No temporary folder can be created: {describe_temporary_error(error)}.") from error
+
+
+def _mode(target: Path) -> int:
+    """Return the mode of the file that is replaced, or the default mode of a new file."""
+    with suppress(OSError):
+        return target.stat().st_mode & 0o777
+    mask = os.umask(0o077)
+    os.umask(mask)
+    return 0o666 & ~mask
+
+
+def _is_alive(pid: int) -> bool:
+    try:
+        os.kill(pid, 0)
+    except ProcessLookupError:
+        return False
+    except OSError:
+        return True
+    return True
+
+
+def _is_own(entry: os.DirEntry[str]) -> bool:
+    return entry.stat(follow_symlinks=False).st_uid == os.getuid()
+
+
+def _remove(path: Path) -> None:
+    if path.is_dir() and not path.is_symlink():
+        shutil.rmtree(path, ignore_errors=True)
+    else:
+        path.unlink(missing_ok=True)
