@@ -173,10 +173,12 @@ def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Option
 
     done = _reopened(paths, options, worded=False)
     found = asked(done.store, done.findings, wanted or "last")
-    text = next(filter(None, (content(done.store, plan.source) for plan in reversed(found))), "")
-    if not text:
-        raise PcmklogError(f"The bundle has no scheduler input of transition {found[-1].name}.")
     clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    plan = next((plan for plan in reversed(found) if plan.input), found[-1])
+    text = content(done.store, plan.source)
+    if not text:
+        why = plan.note or f"The bundle has no scheduler input of transition {plan.name}."
+        raise PcmklogError(clean.text(why) if clean else why)
     return clean.text(text) if clean else text
 
 

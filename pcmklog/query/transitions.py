@@ -31,7 +31,10 @@ from event
 where kind in ('transition.action_confirmed', 'transition.action_lost', 'transition.ended') and ts is not null
 order by ts, id
 """
-INPUTS = "select id, node, path from source where path similar to '.*pe-(input|warn|error)-[0-9]+.*' order by id"
+INPUTS = """
+select id, node, path, id in (select source from chunk) as has_text from source
+where path similar to '.*pe-(input|warn|error)-[0-9]+.*' order by id desc
+"""
 SPAN = "select min(ts) as first, max(ts) as last from event"
 FIRST = 120.0  # seconds before the first transition of a node in which its reasons may lie
 ANEW = 2.0  # seconds after a plan in which the next one without reasons of its own has the same
@@ -56,7 +59,7 @@ class Plan:
     """One transition: what the scheduler on `node` planned at `ts`, and what became of it until `until`.
 
     `saved` is the name of the scheduler's input, `input` its file if the bundle has it.  Where it is compared with an
-    `earlier` transition, `since` is what changed.
+    `earlier` transition, `since` is what changed.  `note` says why the input was not read, if it was not.
     """
 
     number: str
@@ -74,6 +77,7 @@ class Plan:
     earlier: str = ""
     since: tuple[Step, ...] = ()
     zone: Zone = IN_UTC  # in which times are shown
+    note: str = ""
 
     @property
     def name(self) -> str:
@@ -142,7 +146,7 @@ def _time(row: Row) -> float:
 
 
 def _all(store: Store) -> list[Plan]:
-    results, inputs = Results(store), store.rows(INPUTS)
+    results, inputs = Results(store), {(row.node, _input_name(row.path)): row for row in store.rows(INPUTS)}
     reasons, steps = _Rows(store.rows(REASONS)), _Rows(store.rows(STEPS))
     by_hand = [change for change in changes(store) if change.by_hand]
     by_node: dict[str, list[Transition]] = {}
@@ -176,12 +180,13 @@ def _all(store: Store) -> list[Plan]:
             operations = tuple(Step(row.ts, _operation(row)) for row in mine if row.kind != "transition.ended")
             said = store.event(one.event).text if one.event is not None else ""
             saved = SAVED.search(said)
-            source = _input(inputs, one, said)
+            source = inputs.get((one.scheduler, saved[0])) if saved else None
             actions = tuple(_actions(one, results, after, planned, store.zone))
             plan = Plan(
                 one.number or "", node, one.ts, tuple(told.values()), actions, operations,
                 _result(mine, after), source.path if source else None, source.id if source else None,
                 saved=saved[0] if saved else "", zone=store.zone,
+                note=_explain_unread(source.path) if source and not source.has_text else "",
                 until=max([one.ts, *(row.ts for row in mine), *(step.ts for step in actions if step.ts)]),
             )  # fmt: skip
             found.append(plan)
@@ -226,10 +231,15 @@ def _result(steps: Sequence[Row], next_own: float) -> str:
     return "replaced by the next plan" if next_own < float("inf") else "no result in these logs"
 
 
-def _input(inputs: Sequence[Row], one: Transition, text: str) -> Row | None:
-    """The file of the bundle that the scheduler worked on, which the text names."""
-    for row in inputs:
-        name = row.path.replace("!", "/").rpartition("/")[2].removesuffix(".bz2").removesuffix(".xml")
-        if row.node == one.scheduler and f"/{name}." in f"{text}.":
-            return row
-    return None
+def _input_name(path: str) -> str:
+    """Return the name by which the scheduler logs the input in a file."""
+    return path.replace("!", "/").rpartition("/")[2].removesuffix(".bz2").removesuffix(".xml")
+
+
+def _explain_unread(path: str) -> str:
+    from pcmklog.reading.ingest import MOST_INPUTS  # noqa: PLC0415 - questions to a database do not load the readers
+
+    return (
+        f"The content of {path} was not read: only the first {MOST_INPUTS} scheduler inputs of a bundle are, and "
+        f"{MOST_INPUTS} more with another configuration. Take the file from the bundle itself."
+    )

@@ -87,6 +87,7 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
             mine = [f"{score.node} {score.score}" for score in plan.scores if score.resource == resource]
             lines.append(f"  {one_line(resource)}: {one_line(', '.join(mine))}")
     lines += ["", f"Input: {one_line(plan.input)}"] if plan.input else []
+    lines += wrap(one_line(plan.note), width, break_long_words=False, break_on_hyphens=False)
     since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
     command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
     lines += ["", "Its log:", *pasted(one_line(command), width)]
@@ -116,5 +117,6 @@ def _document(plan: Plan) -> dict[str, Any]:
         "operations": _steps(plan.operations),
         "scores": [score._asdict() for score in plan.scores],
         "input": plan.input,
+        **({"note": plan.note} if plan.note else {}),
         **({"compared_with": plan.earlier, "since": _steps(plan.since)} if plan.earlier else {}),
     }

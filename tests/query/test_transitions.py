@@ -1,10 +1,12 @@
 """`pcmklog transition` tells what the scheduler planned, why, and what came of it."""
 
+import bz2
 import json
+import shutil
 
 import pytest
 
-from pcmklog.analyze import examine
+from pcmklog.analyze import examine, scheduler_input, transitions
 from pcmklog.model import PcmklogError
 from pcmklog.query import differences, transitions_text
 from pcmklog.query.scores import Score, read
@@ -135,3 +137,17 @@ def test_the_command_takes_a_number_or_a_time(run):
     assert f"pcmklog lines {bundle} --since" in run("transition", bundle, "last").stdout.replace(" \\\n     ", "")
     assert "Since transition 1 (pe-input-1)" in run("transition", bundle, "1", "pe-input-5").stdout
     assert run("transition", bundle, "around", "nonsense").stderr.count("\n") == 1
+
+
+def test_an_input_beyond_the_limit_is_named_with_the_limit(tmp_path):
+    shutil.unpack_archive(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2", tmp_path / "case", filter="data")
+    folder = tmp_path / "case/web-report/pcmk-2/pengine"
+    begin = bz2.decompress((folder / "pe-input-5.bz2").read_bytes()).partition(b">")[0]
+    for number in range(200):  # of the same epoch, and read before it
+        (folder / f"pe-input-{1000 + number}").write_bytes(begin + b"></cib>\n")
+    examine([tmp_path / "case"], database=tmp_path / "db")
+    with pytest.raises(PcmklogError, match=r"pengine/pe-input-5\.bz2 was not read: only the first 200 "):
+        scheduler_input([tmp_path / "db"], "pe-input-5")
+    plans = transitions([tmp_path / "db"], "pe-input-5")
+    assert "only the first 200" in transitions_text.as_text(plans, 300)
+    assert "only the first 200" in json.loads(transitions_text.as_json(plans))[0]["note"]
