@@ -21,12 +21,13 @@ from uuid import uuid4
 
 import duckdb
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.fleet.rows import Tables
 from pcmklog.model import PcmklogError
 
 FORMAT = 1
 LIST = "archive.json"
+QUERY_MISTAKES = (duckdb.ParserException, duckdb.BinderException, duckdb.CatalogException, duckdb.ConversionException)
 MANY = 16  # parts of like size that become one
 
 
@@ -47,6 +48,10 @@ class Part(NamedTuple):
         while rest >= MANY:
             size, rest = size + 1, rest // MANY
         return self.month, size
+
+
+def _new_part(month: str, bundles: int) -> Part:
+    return Part(f"{month}/{uuid4().hex[:12]}", bundles)
 
 
 @cache
@@ -91,7 +96,9 @@ class Archive:
 
     @staticmethod
     def _list(folder: Path, parts: Sequence[Part]) -> None:
-        whole.write(folder / LIST, json.dumps({"format": FORMAT, "parts": parts}, indent=1).encode() + b"\n")
+        atomic_write.write_file(
+            folder / LIST, json.dumps({"format": FORMAT, "parts": parts}, indent=1).encode() + b"\n"
+        )
 
     @contextmanager
     def writing(self) -> Iterator[None]:
@@ -121,16 +128,60 @@ class Archive:
                 named = ", ".join(_quoted(self.file(table, part)) for part in self.parts)
                 read += f""" union all by name select * from read_parquet([{named}], union_by_name = true)
                     where bundle not in (select bundle from memory.main.bundles)"""
-            database.execute(f"create view archive.{table} as {read}")
+            with self.reporting_damage():
+                database.execute(f"create view archive.{table} as {read}")
         database.execute("use archive")
         return database
 
+    @contextmanager
+    def reporting_damage(self) -> Iterator[None]:
+        """Replace an error of a query by a PcmklogError that names the damaged file, if there is one."""
+        try:
+            yield
+        except (duckdb.Error, UnicodeDecodeError, PcmklogError) as error:
+            cause = error.__cause__ if isinstance(error, PcmklogError) else error
+            if isinstance(cause, duckdb.Error | UnicodeDecodeError) and not isinstance(cause, QUERY_MISTAKES):
+                self._check_files()
+            raise
+
+    def _check_files(self) -> None:
+        names = tables(_new({}))
+        for part in self.parts:
+            for file in (self.file(table, part) for table in names):
+                try:
+                    with duckdb.connect() as database:
+                        database.execute(f"select max(hash(columns(*))) from read_parquet({_quoted(file)})").fetchall()
+                except (duckdb.Error, UnicodeDecodeError):
+                    raise PcmklogError(
+                        f"{file} is {'damaged' if file.exists() else 'missing'}: restore it from a backup, or remove "
+                        f"the part {part.name} from {self.folder / LIST} and add its {part.bundles} bundles again."
+                    ) from None
+
     def add(self, found: Tables, month: str) -> None:
         """Writes the rows of some bundles as a new part."""
-        part = Part(f"{month}/{uuid4().hex[:12]}", len(found["bundles"]))
+        part = _new_part(month, len(found["bundles"]))
         database = _new(found)
         self._publish(database, part, ())
-        self._merge()
+        with self.reporting_damage():
+            self._merge()
+
+    def remove_failures(self, failures: Sequence[Mapping[str, Any]]) -> None:
+        """Remove the records of failed bundles, each given by its `bundle` and `path`; they have no other rows."""
+        values = [[row["bundle"], row["path"]] for row in failures]
+        is_named = "failure is not null and list_contains(?::text[][], [bundle, path])"
+        with self.reporting_damage(), duckdb.connect() as reader:
+            for part in self.parts:
+                file = _quoted(self.file("bundles", part))
+                if found := reader.execute(f"select 1 from read_parquet({file}) where {is_named}", [values]).fetchall():
+                    database = self._connect_parts([part])
+                    database.execute(f"create table rest as from bundles where not ({is_named})", [values])
+                    database.execute("create or replace view archive.bundles as from archive.rest")
+                    self._publish(database, _new_part(part.month, part.bundles - len(found)), [part])
+
+    def _connect_parts(self, parts: Sequence[Part]) -> duckdb.DuckDBPyConnection:
+        some = Archive(self.folder)
+        some.parts = tuple(parts)
+        return some.connect()
 
     def _publish(self, database: duckdb.DuckDBPyConnection, part: Part, gone: Sequence[Part]) -> None:
         """Writes the tables of a database as a part, which takes the place of others."""
@@ -153,10 +204,8 @@ class Archive:
             full = next((parts for parts in tiers.values() if len(parts) >= MANY), None)
             if full is None:
                 return
-            some = Archive(self.folder)
-            some.parts = tuple(full)
-            whole_part = Part(f"{full[0].month}/{uuid4().hex[:12]}", sum(part.bundles for part in full))
-            self._publish(some.connect(), whole_part, full)
+            merged = _new_part(full[0].month, sum(part.bundles for part in full))
+            self._publish(self._connect_parts(full), merged, full)
 
     def file(self, table: str, part: Part) -> Path:
         """Where a table of a part is."""
@@ -178,7 +227,7 @@ def _new(found: Tables) -> duckdb.DuckDBPyConnection:
     """The tables of an archive in memory, with some rows."""
     database = duckdb.connect()
     database.execute(shape())
-    with TemporaryDirectory(prefix=whole.prefix()) as folder:
+    with TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
         for table, columns in tables(database).items():
             if rows_of := found.get(table):
                 given = Path(folder) / f"{table}.json"

@@ -36,7 +36,7 @@ def alike(archive: Archive, given: Tables, bundle: str, incident: str = "i1", mo
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
     question = files("pcmklog.fleet").joinpath("like.sql").read_text("utf-8")
-    with archive.connect(given) as database:
+    with archive.reporting_damage(), archive.connect(given) as database:
         found = rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
     return [_alike(row) for row in found]
 

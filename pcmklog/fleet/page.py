@@ -38,7 +38,7 @@ def sections() -> tuple[Section, ...]:
 
 def figures(archive: Archive) -> dict[str, Any]:
     """What the page tells: an overview, and the rows of each section."""
-    with archive.connect() as database:
+    with archive.reporting_damage(), archive.connect() as database:
         overview = rows(database, OVERVIEW)[0]
         return {"overview": overview, "sections": {part["id"]: rows(database, part["question"]) for part in sections()}}
 

@@ -1,8 +1,7 @@
-"""What is one bundle each: files and folders, here or at any address that fsspec knows; their content as a number."""
+"""List the bundles in files and folders, local or at any address that fsspec knows, and fetch them."""
 
 from __future__ import annotations
 
-import hashlib
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -91,19 +90,13 @@ def _copy(place: str, folder: Path) -> Path:
     return target
 
 
-def digest(paths: Sequence[Path]) -> str:
-    """A number for the content: of a file its bytes, of a folder also the names in it."""
-    if len(paths) == 1 and paths[0].is_file():
-        return _digest(paths[0])
-    whole = hashlib.sha256()
-    for path in paths:
-        for file in sorted(path.rglob("*")) if path.is_dir() else [path]:
-            if file.is_file():
-                name = file.relative_to(path) if path.is_dir() else file.name
-                whole.update(f"{name}\0{_digest(file)}\n".encode("utf-8", "surrogateescape"))
-    return whole.hexdigest()
-
-
-def _digest(path: Path) -> str:
-    with path.open("rb") as stream:
-        return hashlib.file_digest(stream, "sha256").hexdigest()
+def check_visible(source: Source) -> None:
+    """Raise PcmklogError unless this process sees the same files as the one that listed them."""
+    size = 0
+    for place in source.places:
+        files, path = url_to_fs(place)
+        if not files.exists(path):
+            raise PcmklogError(f"The worker cannot see {place}: bundles must be on storage that all workers share.")
+        size += _source(files, [path]).size
+    if size != source.size:
+        raise PcmklogError(f"The worker sees {size:,} of its {source.size:,} bytes: it is not shared, or has changed.")

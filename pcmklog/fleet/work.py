@@ -1,42 +1,44 @@
-"""Bundles through the processes of Dask, which has the queue, the retries and the limits of memory."""
+"""Analyse bundles on Dask workers and add the results to an archive; Dask has the queue and the memory limits."""
 
 from __future__ import annotations
 
-import logging
 import time
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from itertools import islice
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
-from distributed import Client, Future, LocalCluster, as_completed
-from distributed.scheduler import KilledWorker
-
+from pcmklog.fleet import cluster
 from pcmklog.fleet.archive import Archive, rows
-from pcmklog.fleet.rows import Tables, owned
+from pcmklog.fleet.digest import EMPTY, digest
+from pcmklog.fleet.rows import Row, Tables, owned
 from pcmklog.fleet.rows import rows as rows_of
-from pcmklog.fleet.sources import Source, digest, here
+from pcmklog.fleet.sources import Source, check_visible, here
 from pcmklog.model import PcmklogError, interrupted
 
-AHEAD = 500  # bundles that Dask knows of before their turn
 BATCH, PATIENCE = 200, 60.0  # bundles, and seconds, after which what was found is written
-Known = defaultdict[int, set[str]]  # by the size of bundles, the numbers of their contents
+Known = defaultdict[int, set[str]]  # by the size of bundles, the digests of their contents
 ENDED = "its process ended each time, as happens when memory is short"
+# Archives store only the text of a failure, so that has to tell whether another try can give anything else.
+NO_CONTENT = ("There is no cluster log in it", "There is no file in", "Nothing could be read from")
+ENVIRONMENT = ("libarchive", "no journalctl", "could be read: ", "cannot be read", "Permission denied", "TMPDIR")
 
 
 @dataclass(frozen=True)
 class Wish:
-    """What the user says for all bundles of a run; `scheduler` is the address of one, `jobs` how many processes."""
+    """What the user says for all bundles of a run; `scheduler` is the address of one, `jobs` how many processes.
+
+    `timeout` is how many seconds the scheduler may be silent, or without workers.
+    """
 
     customer: str | None = None
     scheduler: str | None = None
     jobs: int | None = None
     rules: tuple[Path, ...] = ()
     messages: tuple[Path, ...] = ()
+    timeout: float = 30
 
 
 @dataclass(frozen=True)
@@ -63,17 +65,25 @@ def analysed(source: Source, known: Collection[str], wish: Wish) -> Answer:
 
     number = ""
     try:
+        check_visible(source)
         with here(source) as paths:
             number = digest(paths)
             if number in known:
                 return Answer(number)
             return Answer(number, rows_of(analyze(paths, jobs=1, rules=wish.rules, messages=wish.messages, page=False)))
     except PcmklogError as error:
-        return Answer(number, {"bundles": [{"failure": str(error)}]}, str(error))
+        record = {"bundles": [{"failure": str(error)}]} if is_final(str(error), number, source.size) else None
+        return Answer(number, record, str(error))
     except Exception as error:
         if interrupted(error):
             raise
         return Answer(number, None, f"{type(error).__name__}: {error}")
+
+
+def is_final(failure: str, bundle: str, size: int) -> bool:
+    """Return whether a failure lies in the bundle's content, and not in what the worker could see or had installed."""
+    was_seen = bundle != EMPTY or size == 0
+    return was_seen and failure.startswith(NO_CONTENT) and not any(sign in failure for sign in ENVIRONMENT)
 
 
 def add(
@@ -84,74 +94,42 @@ def add(
 ) -> Added:
     """Analyse the bundles that the archive does not have, and add what was found.
 
-    What cannot be analysed is kept with the reason and not tried again; what failed for another reason is tried by the
-    next run.
+    A bundle without cluster logs is recorded with the reason and not tried again; the next run retries any other
+    failure.  Raises PcmklogError if the scheduler is lost or has no workers; the results until then are saved.
     """
     wish = wish or Wish()
     with archive.writing():
-        known, places = _known(archive)
+        known, places, unsettled = _read_bundles(archive)
         todo = [source for source in found if (_text(source.path), source.size, source.modified) not in places]
         done = Added(known=len(found) - len(todo))
-        if todo:
-            with _client(wish) as client, _Batch(archive) as batch:
-                for count, (source, answer) in enumerate(_answers(client, todo, known, wish), 1):
-                    _take(source, answer, known, batch, done, wish)
-                    if progress:
-                        progress(count, len(todo))
+        if not todo:
+            return done
+        with cluster.connect(wish.scheduler, wish.jobs, wish.timeout) as client, _Batch(archive, unsettled) as batch:
+            calls = ((source, tuple(known[source.size]), wish) for source in todo)
+            for count, (call, answer) in enumerate(cluster.run_all(client, analysed, calls, wish.timeout), 1):
+                _take(call[0], answer or Answer("", None, ENDED), known, batch, done, wish)
+                if progress:
+                    progress(count, len(todo))
     return done
 
 
-def _known(archive: Archive) -> tuple[Known, set[tuple[str, int, float]]]:
-    """The contents that the archive has, and where each was, so that it need not be read again."""
+def _read_bundles(archive: Archive) -> tuple[Known, set[tuple[str, int, float]], list[Row]]:
+    """Return the digests that the archive has, where those bundles were, and recorded failures that are not final."""
     known: Known = defaultdict(set)
-    with archive.connect() as database:
-        had = rows(database, "select bundle, path, size, modified from bundles")
-    for row in had:
-        known[row["size"]].add(row["bundle"])
-    return known, {(row["path"], row["size"], row["modified"]) for row in had}
+    places, unsettled = set(), []
+    with archive.reporting_damage(), archive.connect() as database:
+        for row in rows(database, "select bundle, name, path, size, modified, failure from bundles"):
+            if row["failure"] is None or is_final(row["failure"], row["bundle"], row["size"]):
+                known[row["size"]].add(row["bundle"])
+                places.add((row["path"], row["size"], row["modified"]))
+            else:
+                unsettled.append(row)
+    return known, places, unsettled
 
 
-@contextmanager
-def _client(wish: Wish) -> Iterator[Client]:
-    """The scheduler at an address, or one of our own with a process for each core."""
-    if wish.scheduler:
-        try:
-            client = Client(wish.scheduler, timeout="10s")
-        except (OSError, ValueError) as error:
-            raise PcmklogError(f"No Dask scheduler answers at {wish.scheduler}: {error}.") from error
-        with client:
-            yield client
-        return
-    with (
-        LocalCluster(
-            n_workers=wish.jobs, threads_per_worker=1, dashboard_address="127.0.0.1:0", silence_logs=logging.CRITICAL
-        ) as cluster,
-        Client(cluster) as client,
-    ):
-        yield client
-
-
-def _answers(client: Client, todo: Sequence[Source], known: Known, wish: Wish) -> Iterator[tuple[Source, Answer]]:
-    """Each bundle with its answer, as they come."""
-    waiting = iter(todo)
-    asked: dict[Future, Source] = {}
-
-    def ask(count: int) -> list[Future]:
-        new = {
-            client.submit(analysed, source, tuple(known[source.size]), wish, pure=False): source
-            for source in islice(waiting, count)
-        }
-        asked.update(new)
-        return [*new]
-
-    coming = as_completed(ask(AHEAD))
-    for future in coming:
-        try:
-            answer = future.result()
-        except KilledWorker:
-            answer = Answer("", None, ENDED)
-        yield asked.pop(future), answer
-        coming.update(ask(1))
+def _identities(bundle: Mapping[str, Any]) -> set[object]:
+    """Return what identifies a row of `bundles`; a bundle that no worker saw has no digest of its own."""
+    return {bundle["path"], (bundle["name"], bundle["size"]), bundle["bundle"]} - {EMPTY}
 
 
 def _take(source: Source, answer: Answer, known: Known, batch: _Batch, done: Added, wish: Wish) -> None:
@@ -170,10 +148,13 @@ def _take(source: Source, answer: Answer, known: Known, batch: _Batch, done: Add
 
 
 class _Batch:
-    """Rows of several bundles that are written together; also when a run is ended."""
+    """Rows of several bundles that are written together; also when a run is ended.
 
-    def __init__(self, archive: Archive) -> None:
-        self.archive = archive
+    They replace the `unsettled` failures that earlier releases recorded for the same bundles.
+    """
+
+    def __init__(self, archive: Archive, unsettled: list[Row]) -> None:
+        self.archive, self.unsettled = archive, unsettled
         self.clear()
 
     def clear(self) -> None:
@@ -190,6 +171,10 @@ class _Batch:
 
     def write(self) -> None:
         if self.rows:
+            added = set().union(*map(_identities, self.rows["bundles"]))
+            if settled := [row for row in self.unsettled if _identities(row) & added]:
+                self.archive.remove_failures(settled)
+                self.unsettled = [row for row in self.unsettled if not _identities(row) & added]
             self.archive.add(self.rows, self.rows["bundles"][0]["added"][:7])
         self.clear()
 

@@ -163,7 +163,7 @@ def test_without_dask_it_says_what_to_install(tmp_path):
     command = [sys.executable, "-c", hidden, "fleet", "add", str(SAMPLES / FENCED), "--into", str(tmp_path / "a")]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 2
-    assert "pcmklog[fleet]" in done.stderr
+    assert "'.[fleet]'" in done.stderr
     assert done.stderr.count("\n") == 1
 
 

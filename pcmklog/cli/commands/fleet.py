@@ -12,6 +12,7 @@ import typer
 from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, sentences
 from pcmklog.cli.arguments import Commands
 from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, grouped
+from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import columns, out, progress_bar
 from pcmklog.model import PcmklogError
 
@@ -20,7 +21,8 @@ app.add_typer(fleet, name="fleet")
 
 ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="The folder of the archive.")]
 MISSING = (
-    "This needs Dask, which comes with the extra `fleet`: pipx install 'pcmklog[fleet]', or pip install distributed."
+    "This needs Dask, which comes with the extra `fleet`: run `pipx install --force '.[fleet]'` in the source folder "
+    "of pcmklog, or `pip install distributed` in its environment."
 )
 SHOWN = 20  # failures on the terminal; the page has all
 
@@ -42,6 +44,9 @@ class Adding:
     jobs: Annotated[
         int | None, typer.Option("--jobs", "-j", min=1, metavar="N", help="Processes.  [default: one a core]")
     ] = None
+    timeout: Annotated[
+        int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for a scheduler or workers.")
+    ] = 30
     rules: RulesOption = field(default_factory=list)
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="No progress bar and no summary.")] = False
     debug: DebugOption = False
@@ -76,7 +81,7 @@ def add(
         from pcmklog.fleet.work import add as added
 
         found, others = sources(bundles, by_folder=adding.by_folder)
-        wish = Wish(adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules))
+        wish = Wish(adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout)
         with progress_bar(quiet=adding.quiet) as bars:
             done = added(Archive.made(into), found, wish, bars and bars[0])
         if not adding.quiet:
@@ -115,9 +120,9 @@ def like(
     with sentences(debug=debug):
         from pcmklog.analyze import analyze
         from pcmklog.fleet.archive import Archive
+        from pcmklog.fleet.digest import digest
         from pcmklog.fleet.like import alike, text
         from pcmklog.fleet.rows import owned, rows
-        from pcmklog.fleet.sources import digest
 
         known = Archive(archive)
         number = digest(bundles)
@@ -142,12 +147,13 @@ def report(
     Exit status: 0 done, 2 not done.
     """
     with sentences(debug=debug):
-        from pcmklog.database import whole
+        from pcmklog.database import atomic_write
         from pcmklog.fleet.archive import Archive
         from pcmklog.fleet.page import page
 
         found = page(Archive(archive))
         target = output or archive.resolve().with_name(f"{archive.resolve().name}.html")
-        whole.write(target, found.encode("utf-8", "replace"))
+        protect_inputs(target, [archive])
+        atomic_write.write_file(target, found.encode("utf-8", "replace"))
         out(f"Page: {target}\n")
         return FINE
