@@ -271,7 +271,7 @@ def reopen(
 
 def derive(store: Store, catalog: Catalog, given: Given = NOTHING, step: Step = unseen) -> None:
     """Raw events -> nodes -> years -> facts -> one clock -> releases -> sequences -> states and operations."""
-    store.roomy()
+    store.tune_for_queries()
     saved.note(store, given)
     stages: tuple[Callable[[], object], ...] = (
         lambda: snapshots.read(store),

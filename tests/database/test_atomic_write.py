@@ -178,6 +178,7 @@ def shell(command, **variables):
         ("ulimit -v 300000; $PCMKLOG analyze $SAMPLE -o -", 2, "Not enough memory"),
     ],
 )
+@pytest.mark.needs("bash")
 def test_closed_streams_and_limits_are_one_sentence(command, status, said):
     done = shell(command)
     assert done.returncode == status, done.stderr

@@ -15,6 +15,7 @@ from pcmklog.notebook import Analysis
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
+pytestmark = pytest.mark.slow
 RELEASED = ["fencing", "findings"]  # without and with the tables of findings
 ADDITIONS = """
 create table mine (id integer primary key, note varchar default 'none');

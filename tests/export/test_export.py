@@ -3,7 +3,6 @@
 import json
 import os
 import pty
-import shutil
 import sqlite3
 import subprocess
 import sys
@@ -78,7 +77,7 @@ def test_timesketch_takes_every_line(run, kept, tmp_path):
     }
 
 
-@pytest.mark.skipif(not shutil.which("lnav"), reason="lnav is not installed")
+@pytest.mark.needs("lnav")
 def test_lnav_opens_the_merged_log_with_its_levels_and_columns(run, kept, tmp_path):
     folder = exported(run, kept[0], "lnav", tmp_path / "a case")
     question = (

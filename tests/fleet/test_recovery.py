@@ -17,6 +17,7 @@ from tests.support.paths import ROOT
 
 STORED = ROOT / "sample_logs/stored"
 FAILURES = "select name from bundles where failure is not null order by all"
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture

@@ -242,6 +242,7 @@ def test_a_log_that_comes_later_is_followed(tmp_path, watcher):
     assert codes(one.events(1)) == [("new", "RSC802")]
 
 
+@pytest.mark.needs("journalctl")
 def test_the_journal_is_followed(tmp_path, watcher):
     (tmp_path / "journal").mkdir()
     (tmp_path / "journal/system.journal").write_bytes(gzip.decompress(JOURNAL.read_bytes()))
