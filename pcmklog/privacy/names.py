@@ -71,12 +71,21 @@ CONFIGURATION_PATTERNS = {
     "id": re.compile(rb"^\tUUID: (%s)" % UUID.encode(), re.MULTILINE),  # dmidecode
 }
 """Searched in all files but logs. A group holds one name, or several with blanks between them."""
-USERS = re.compile(
-    rb"/home/([\w.-]+)|\bsudo(?:\[\d+\])?: +([\w.-]+) :|\buid=\d+\(([\w.-]+)\)|\bAccepted \S+ for ([\w.-]+) from"
-    rb"|\bsession (?:opened|closed) for user ([\w.-]+)|\bUSER=([\w.-]+)|\blog(?:in|name)=[\"']?([\w.-]+)"
-    rb"|\bFailed \S+ for (?:invalid user )?([\w.-]+) from|\bfor user [\"']([\w.-]+)[\"']"
-)
 # Separate expressions that begin with a literal are many times faster than one alternation.
+USERS = tuple(
+    re.compile(before + rb"([\w.-]+)" + after)
+    for before, after in (
+        (rb"/home/", b""),
+        (rb"sudo(?<!\wsudo)(?:\[\d+\])?: +", b" :"),
+        (rb"uid=(?<!\wuid=)\d+\(", rb"\)"),
+        (rb"Accepted \S+ for ", b" from"),
+        (rb"Failed \S+ for (?:invalid user )?", b" from"),
+        (rb"session (?:opened|closed) for user ", b""),
+        (rb"USER=(?<!\wUSER=)", b""),
+        (rb"log(?<!\wlog)(?:in|name)=[\"']?", b""),
+        (rb"for user [\"']", rb"[\"']"),
+    )
+)
 IDENTIFIERS = tuple(
     re.compile(pattern)
     for pattern in (
@@ -171,13 +180,12 @@ def find_bundle_labels(store: Store, bundle: str) -> list[str]:
 
 def _find_names(text: bytes, *, is_log: bool) -> Iterator[tuple[str, str]]:
     """Yield (kind, name) for the names that their context or their shape identifies."""
-    patterns = {"user": USERS} if is_log else {"user": USERS, **CONFIGURATION_PATTERNS}
-    for kind, pattern in patterns.items():
+    for kind, pattern in () if is_log else CONFIGURATION_PATTERNS.items():
         for groups in {match.groups(b"") for match in pattern.finditer(text)}:
             for name in b" ".join(groups).decode("utf-8", "replace").split():
                 yield kind, INSTANCE.sub("", name).rstrip(".")
-    for pattern in IDENTIFIERS:
-        yield from (("id", identifier.decode()) for identifier in set(pattern.findall(text)))
+    for kind, patterns in (("user", USERS), ("id", IDENTIFIERS)):
+        yield from ((kind, name.decode().rstrip(".")) for pattern in patterns for name in set(pattern.findall(text)))
 
 
 def _split_domains(hosts: set[str], domains: set[str]) -> set[str]:
