@@ -5,6 +5,7 @@
 
 The docstring of the module says what the rule finds, why it matters and what to do, under the headings
 `## What it finds`, `## Why it matters` and `## What to do`; reports take explanation and advice from it.
+Commands in the advice are references to one table, see `advice/render.py`.
 Nodes of a stack with commands of its own get theirs from `rules/advice/<stack>.toml`.
 """
 
@@ -17,14 +18,17 @@ import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
+from pcmklog import packaged
+from pcmklog.advice.arguments import Arguments, Proofs
+from pcmklog.advice.environment import Environment, stack_environment
+from pcmklog.advice.render import lay_out_template, render_advice, render_for_finding
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
-from pcmklog.state import advice, crmsh
-from pcmklog.state.placeholders import Proofs, known_names
+from pcmklog.state.stacks import WITHOUT_PACEMAKER, has_pacemaker, stack_of
 from pcmklog.store import Store
-from pcmklog.words import clock, dated, day, hosted, laid_out
+from pcmklog.words import clock, dated, day, hosted
 
 Find = Callable[[Store], Iterator[Finding]]
 SECTION = re.compile(r"^## (.+?)\n", re.MULTILINE)
@@ -52,7 +56,7 @@ class Rule:
     @cached_property
     def _sections(self) -> dict[str, str]:
         parts = SECTION.split(self.doc)
-        return {title: laid_out(text) for title, text in zip(parts[1::2], parts[2::2], strict=True)}
+        return {title: lay_out_template(text) for title, text in zip(parts[1::2], parts[2::2], strict=True)}
 
     @property
     def what(self) -> str:
@@ -64,10 +68,16 @@ class Rule:
         """Why it matters."""
         return self._sections.get(WHY, "")
 
-    @property
+    @cached_property
     def remedy(self) -> str:
-        """What to do."""
-        return self._sections.get(REMEDY, "")
+        """What to do, on a node of which nothing is known."""
+        return render_advice(self._sections.get(REMEDY, ""), Environment())
+
+    @property
+    def page(self) -> str:
+        """The manual page, with the commands that its advice refers to."""
+        head, heading, _ = self.doc.partition(f"## {REMEDY}\n")
+        return f"{head}{heading}{self.remedy}\n" if heading and "`@" in self._sections[REMEDY] else self.doc
 
     def findings(self, store: Store) -> Iterator[Finding]:
         """The findings with code, name, default severity, explanation and advice filled in."""
@@ -77,13 +87,10 @@ class Rule:
 
     def complete(self, store: Store, found: Finding, proofs: Proofs | None = None) -> Finding:
         """The finding with what the rule says of it, for the stack of its nodes; `proofs` are its own and others'."""
-        stack = advice.stack_of(store, found)
-        managed = advice.has_pacemaker(store, stack)
-        own = {} if managed and self.code.startswith(("RSC", "FEN")) else self.on(stack)
-        remedy = own.get("advice") or found.advice or self.remedy
-        remedy = advice.without_pacemaker(remedy, stack) if stack and not managed else remedy
-        remedy = crmsh.spoken(remedy) if "pcs " in remedy and crmsh.is_used(store) else remedy
-        names = known_names(proofs or Proofs(store, [found]), found, remedy)
+        stack = stack_of(store, found)
+        by_pacemaker = has_pacemaker(store, stack) and self.code.startswith(("RSC", "FEN"))
+        own = {} if by_pacemaker else self._templates_on(stack)
+        template = own.get("advice") or found.advice or self._sections.get(REMEDY, "")
         return replace(
             found,
             title=TWO_ENDS.sub("", hosted(dated(found.title))),
@@ -91,12 +98,24 @@ class Rule:
             name=self.name,
             severity=found.severity or self.severity,
             explanation=own.get("why") or found.explanation or self.why,
-            advice=advice.for_node(remedy, replace(found, extra=names), stack),
+            advice=render_for_finding(template, Arguments(proofs or Proofs(store, [found]), found)),
         )
 
     def on(self, stack: str | None) -> Mapping[str, str]:
         """What the rule says on nodes of a stack instead of its page: `why`, `advice`, or neither."""
-        return advice.on_stack(stack, self.code)
+        texts = self._templates_on(stack)
+        environment = stack_environment(stack, pacemaker=False)
+        return {key: render_advice(text, environment) if key == "advice" else text for key, text in texts.items()}
+
+    def _templates_on(self, stack: str | None) -> Mapping[str, str]:
+        return _load_stack_texts(stack).get(self.code, {}) if stack in WITHOUT_PACEMAKER else {}
+
+
+@cache
+def _load_stack_texts(stack: str) -> Mapping[str, Mapping[str, str]]:
+    """Return the texts of `rules/advice/<stack>.toml`, by code."""
+    table = packaged.table("pcmklog.rules", f"advice/{stack}.toml")
+    return {code: {name: lay_out_template(text) for name, text in texts.items()} for code, texts in table.items()}
 
 
 def bounded(findings: Sequence[Finding]) -> list[Finding]:
@@ -194,7 +213,6 @@ def _load_folder(folder: Path) -> None:
     if not folder.is_dir():
         message = f"The folder of rules {folder} does not exist."
         raise PcmklogError(message)
-    importlib.import_module("duckdb")  # what its connection offers beyond the engine, see `database/engine.py`
     for path in sorted(folder.glob("*.py")):
         name = f"{USERS}{path.stem}"
         spec = importlib.util.spec_from_file_location(name, path)

@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from pcmklog.advice.next_step import first_safe_step
 from pcmklog.report import wording
-from pcmklog.words import first_step
 
 Report = Mapping[str, Any]
 Row = Mapping[str, Any]
@@ -176,7 +176,7 @@ def urgent(report: Report) -> Row | None:
     """The headline of the first incident, if the next step is its own."""
     step, first = inner(report, "verdict").get("next"), rows(report, "incidents")[:1]
     headlines = (row for one in first for row in rows(report, "findings") if row.get("id") == one.get("headline"))
-    return next((row for row in headlines if first_step(str(row.get("advice") or "")) == step), None)
+    return next((row for row in headlines if first_safe_step(str(row.get("advice") or "")) == step), None)
 
 
 def next_step(report: Report) -> str:
@@ -186,7 +186,7 @@ def next_step(report: Report) -> str:
         return str(named or "")
     for row in rows(report, "findings"):
         if severity(row) != "info" and row.get("advice"):
-            return first_step(str(row["advice"]))
+            return first_safe_step(str(row["advice"]))
     bundle = str(inner(report, "bundle").get("name") or "")
     bundle = shlex.quote(bundle) if bundle.isprintable() and bundle and "`" not in bundle else "<bundle>"
     errors = rows(report, "open_lines")

@@ -78,15 +78,15 @@ def _incident(row: Row) -> str:
 
 
 def _needed(report: Report) -> Iterator[str]:
-    """Tell what the customer still has to send, as one command to paste."""
+    """Tell what the customer still has to send, with the commands to paste."""
     lacking = facts.rows(report, "lacks")
     if not lacking:
         return
     named = "; ".join(str(row.get("what")) for row in lacking[:SEVERAL])
     more = f"; and {len(lacking) - SEVERAL} more" if len(lacking) > SEVERAL else ""
-    command = str(report.get("collect") or "")
     yield f"**Still needed:** {short(named, 600)}{more}".rstrip(".") + "." * (not named.endswith("?") or bool(more))
-    yield f"{commands.where(command)}\n\n{block([command], 'sh')}" if command else ""
+    for sentence, lines in commands.collect_steps(report):
+        yield f"{plain(sentence)}\n\n{block(lines, 'sh')}"
 
 
 def _services(report: Report) -> Iterator[str]:

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.report import facts, order, wording
 from pcmklog.report.cells import fitting, padded, taken
-from pcmklog.report.commands import pasted, where
+from pcmklog.report.commands import collect_steps, pasted
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.told_incidents import Told, has_incidents, remarks, told_incidents
 from pcmklog.words import COMMAND
@@ -226,23 +226,28 @@ def _next(report: Report, width: int) -> Iterator[Block]:
     first, *rest = phrases(f"Next: {wording.one_line(text)}", width, STEP, "")
     lines: list[Line] = [(), (Piece("Next:", "head"), Piece(first.removeprefix("Next:")))]
     lines += [(Piece(line),) for line in rest]
-    for command in commands[:STEP]:
+    for command in commands:
         if COMMAND.fullmatch(command.strip()):
             lines += [(Piece(line, "command"),) for line in pasted(command.strip().strip("`"), width)]
         else:
-            lines += [(Piece(line),) for line in phrases(command, width, STEP)]
+            lines += [(Piece(line),) for line in phrases(command, width, STEP, "")]
     yield Block(0, tuple(lines))
 
 
 def _send(report: Report, width: int) -> Iterator[Block]:
     """Give what the customer still has to send, and the command that collects it."""
-    lacking, command = facts.rows(report, "lacks"), str(report.get("collect") or "")
-    if lacking and command:
-        named = "; ".join(str(row.get("what")) for row in lacking)
-        said = phrases(f"Still needed: {wording.one_line(named)}", width, SENTENCE)
-        head = (Piece("Still needed:", "head"), Piece(said[0].removeprefix("Still needed:")))
-        lines = [(Piece(line, "command"),) for line in pasted(command, width)]
-        yield Block(0, ((), head, *((Piece(line),) for line in (*said[1:], where(command))), *lines))
+    lacking, steps = facts.rows(report, "lacks"), collect_steps(report)
+    if not lacking or not steps:
+        return
+    named = "; ".join(str(row.get("what")) for row in lacking)
+    said = phrases(f"Still needed: {wording.one_line(named)}", width, SENTENCE)
+    head = (Piece("Still needed:", "head"), Piece(said[0].removeprefix("Still needed:")))
+    lines: list[Line] = [(), head, *((Piece(line),) for line in said[1:])]
+    for at, (sentence, commands) in enumerate(steps):
+        lines += [(Piece(line),) for line in phrases(wording.one_line(sentence), width, SENTENCE, "")]
+        lines += [(Piece(line, "command"),) for command in commands for line in pasted(command, width)]
+        yield Block(0 if at == 0 else 3, tuple(lines))
+        lines = []
 
 
 def _notes(report: Report, width: int, *, errors: bool) -> Iterator[Block]:

@@ -53,41 +53,42 @@ FAILED = {
 CALLED = {"probe": "first check", "migrate_to": "migration", "migrate_from": "migration"}
 PLACES = {"migrate_to": "from", "migrate_from": "to"}
 MISSING = """1. Install on <node> what is missing: the agent, or the program that it calls:
-   `crm_resource --list-agents ocf:<provider>`
+   @list-agents
 2. If the service is never to run there, add a location constraint with `resource-discovery=never`.
 3. Clean up the failure:
-   `crm_resource --cleanup -r <resource>`"""
+   @clean-up"""
 WRONG = """1. Correct the parameters of <resource> that its agent refused. The metadata of the agent describe them:
-   `crm_resource --show-metadata ocf:<provider>:<agent>`
+   @show-agent
 2. Clean up the failure:
-   `crm_resource --cleanup -r <resource>`"""
+   @clean-up"""
 PROMOTING = """1. Read the log of the service itself on <node> for that time: its data may not be fit for this role.
-2. See which node is promoted now. Do not change a role by hand: two promoted copies can destroy data.
-   `crm_mon -1rfA`
+2. Do not change a role by hand: two promoted copies can destroy data. See which node is promoted now:
+   @show-attributes
 3. Clean up the failure, so that the cluster tries again:
-   `crm_resource --cleanup -r <resource> -N <node>`"""
+   @clean-up-on-node"""
 MOVING = """1. Read what the agent said, if anything. A virtual machine moves only if <node> can log in to the other:
-   `virsh -c qemu+ssh://<other node>/system list`
+   @test-libvirt
 2. Check that both nodes reach the same storage and networks, and that their CPUs are compatible.
 3. Clean up the failure:
-   `crm_resource --cleanup -r <resource>`"""
-BUSY = """1. Find out what keeps <resource> busy, on <node>; `mount` shows the mount points:
-   `fuser -vm <mount point>`
-2. Run the stop by hand and read the agent's output (Pacemaker 1.1.8 and later):
-   `crm_resource --force-stop -r <resource> -V`
+   @clean-up"""
+BUSY = """1. Find out what keeps <resource> busy (`mount` shows the mount points):
+   @list-mount-users
+2. End those processes. If it is still not stopped, run the stop by hand and read the agent's output:
+   @force-stop
 3. Once it is really stopped, clean up the failure:
-   `crm_resource --cleanup -r <resource> -N <node>`
+   @clean-up-on-node
 4. Make sure that fencing works: only fencing recovers from a failed stop automatically."""
 WAITED = """1. Correct what the agent of <resource> complained about before its time was up, on <node>.
 2. If the service was only slow, raise the timeout of its start.
 3. Clean up the failure:
-   `crm_resource --cleanup -r <resource> -N <node>`"""
+   @clean-up-on-node"""
 # `crm_resource --force-start` runs no fence agent.
-DEVICE = """1. On <node>, run the fence agent with what `pcs stonith config` (with crmsh `crm configure show`) has:
-   `<agent> -o status <options>`
+DEVICE = """1. Look up the parameters of the device, and run its agent by hand with them:
+   @show-fence-devices on=node
+   @query-fence-agent
 2. Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
 3. Clean up the failure:
-   `crm_resource --cleanup -r <resource>`"""
+   @clean-up"""
 
 
 class Episode(NamedTuple):

@@ -2,30 +2,52 @@
 
 from __future__ import annotations
 
-import re
-from dataclasses import dataclass
-from datetime import UTC, datetime
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from pcmklog.model import Line
 from pcmklog.words import duration
 
 YES, NO, UNKNOWN = "yes", "no", "unknown"
 THE_DC, OTHER_NODES = "<DC>", "<other nodes>"
-"""Placeholders in commands, where the bundle does not tell a node's name."""
-PLAIN = re.compile(r"""[^"$`\\!]+""")
-"""A name that stays text between double quotes of a shell."""
+"""Stand for nodes in a request, where the bundle does not tell a node's name."""
 LEAD, TRAIL = 600, 300  # seconds before and after that a report should cover
 
 
 @dataclass(frozen=True)
+class CommandRequest:
+    """Asks for the output of an entry in the table of commands; `on` overrides the place that the table gives."""
+
+    command: str
+    arguments: Mapping[str, str] = field(default_factory=dict)
+    on: str = ""
+
+
+@dataclass(frozen=True)
+class LogRequest:
+    """Asks for the logs of some nodes, between two times on the cluster's clock where these are known."""
+
+    nodes: tuple[str, ...]
+    since: float | None = None
+    until: float | None = None
+
+    @property
+    def names_all_nodes(self) -> bool:
+        return not {THE_DC, OTHER_NODES} & {*self.nodes}
+
+
+Request = CommandRequest | LogRequest
+
+
+@dataclass(frozen=True)
 class Answer:
-    """`collect` is the command that fetches what would tell, where the bundle cannot say."""
+    """`collect` is the request that fetches what would tell, where the bundle cannot say."""
 
     question: str
     verdict: str
     text: str
     proofs: tuple[int | Line, ...] = ()
-    collect: str = ""
+    collect: Request | None = None
 
 
 @dataclass(frozen=True)
@@ -40,22 +62,17 @@ class Case:
     answers: tuple[Answer, ...]
 
 
-def cannot_say(question: str, missing: str, collect: str) -> Answer:
-    """What is missing in the bundle, and the command that collects it."""
+def cannot_say(question: str, missing: str, collect: Request) -> Answer:
+    """What is missing in the bundle, and how to collect it."""
     return Answer(question, UNKNOWN, f"Not in this log: there is no {missing}.", (), collect)
 
 
-def ends_too_soon(question: str, seconds: float | None, collect: str) -> Answer:
+def ends_too_soon(question: str, seconds: float | None, collect: Request) -> Answer:
     """What would be logged later than the logs go on."""
     ends = f"it ends {duration(seconds)} after that" if seconds is not None and seconds >= 0 else "it ends before that"
     return Answer(question, UNKNOWN, f"Not in this log: {ends}.", (), collect)
 
 
-def report_of(nodes: str, ts: float | None, until: float | None = None) -> str:
-    """The command that collects the logs of some nodes around a time; its times are those of the node that runs it."""
-    span = ""
-    if ts is not None:
-        begin, end = (datetime.fromtimestamp(at, UTC) for at in (ts - LEAD, (until or ts) + TRAIL))
-        span = f' --from "{begin:%Y-%m-%d %H:%M:%S}" --to "{end:%Y-%m-%d %H:%M:%S}"'
-    named = " ".join(name for name in nodes.split() if PLAIN.fullmatch(name)) or "<nodes>"
-    return f'TZ=UTC crm_report{span} --nodes "{named}"'
+def report_of(node: str, ts: float | None) -> LogRequest:
+    """Ask for the logs of a node around a time."""
+    return LogRequest((node,)) if ts is None else LogRequest((node,), ts - LEAD, ts + TRAIL)

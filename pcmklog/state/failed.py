@@ -6,13 +6,11 @@ Which operation?  On which node?  When?  With what result?  What did the agent p
 from __future__ import annotations
 
 import re
-from shlex import quote
 
 from pcmklog.sequences.coverage import coverage
-from pcmklog.state.advice import stack_of
-from pcmklog.state.answers import NO, THE_DC, UNKNOWN, YES, Answer, Case, cannot_say, report_of
+from pcmklog.state.answers import NO, THE_DC, UNKNOWN, YES, Answer, Case, CommandRequest, cannot_say, report_of
 from pcmklog.state.failures import Failure, failures
-from pcmklog.state.fence_agents import is_device
+from pcmklog.state.stacks import stack_of
 from pcmklog.state.transitions import Move, Results, Transition, transitions
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, dated, listing, times
@@ -52,7 +50,6 @@ select id, ts, node, text, fields->>'text' as said,
   coalesce(fields->>'op_key', (fields->>'rsc') || '_' || (fields->>'action') || '_0') as op_key
 from event where kind = 'process.said' and ts is not null order by ts, id
 """
-SYSLOGS = "/var/log/messages /var/log/syslog"
 FENCED = "select id, target, wanted, outcome, reason, events from fencing where wanted is not null order by id"
 BANNED = """
 select id, ts, fields->>'rsc' as rsc, fields->>'node' as node from event where kind = 'resource.banned' order by ts, id
@@ -147,20 +144,11 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
     """Where the output would be, on this stack."""
     missing, stack = "output of the agent", stack_of(facts.store)
     if stack == "proxmox":
-        return cannot_say(question, "task log of the guest", "pvenode task list --errors")
-    if stack == "rgmanager":
-        logs = f"{SYSLOGS} /var/log/cluster/rgmanager.log"
-        return cannot_say(question, missing, f"grep -shE 'rgmanager|clurgmgrd' {logs}")
-    if stack in ("heartbeat", "plugin-v0"):  # the lrmd of that time logged it
-        said = quote(f"RA output: .{failure.rsc}:{task}:")
-        return cannot_say(question, missing, f"grep -sh {said} {SYSLOGS} /var/log/ha-log")
-    missing += f"; pacemaker.log of {failure.node} has it, at the level info"
-    said = quote(f"{failure.rsc}_{task}_.*(stderr|error output)")
-    search = f"grep -shE {said} /var/log/pacemaker/pacemaker.log /var/log/pacemaker.log"
-    if is_device(facts.store, failure.rsc):  # crm_resource runs no fence agent
-        return cannot_say(question, missing, search)
-    check = f"crm_resource --resource {quote(failure.rsc)} --force-check --verbose"
-    return cannot_say(question, missing, f"{search}; {check}")
+        missing = "task log of the guest"
+    elif stack not in ("rgmanager", "heartbeat", "plugin-v0"):
+        missing += f"; pacemaker.log of {failure.node} has it, at the level info"
+    arguments = {"node": failure.node, "resource": failure.rsc, "task": task}
+    return cannot_say(question, missing, CommandRequest("read-agent-output", arguments))
 
 
 def _done(facts: Facts, failure: Failure) -> Answer:

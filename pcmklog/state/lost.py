@@ -9,12 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
-from shlex import quote
 
 from pcmklog.database.rows import coalesce, hole, ordered
 from pcmklog.model import Line
 from pcmklog.sequences.coverage import coverage
-from pcmklog.state.advice import has_pacemaker, stack_of
 from pcmklog.state.answers import (
     NO,
     OTHER_NODES,
@@ -23,12 +21,14 @@ from pcmklog.state.answers import (
     YES,
     Answer,
     Case,
+    CommandRequest,
     cannot_say,
     ends_too_soon,
     report_of,
 )
 from pcmklog.state.members import names
 from pcmklog.state.properties import fencing_disabled
+from pcmklog.state.stacks import has_pacemaker, stack_of
 from pcmklog.state.transitions import Transition, transitions
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
@@ -214,7 +214,7 @@ def _planned(store: Store, lost: Lost, plans: list[Transition], plan: Transition
         return cannot_say(
             question,
             "transition of a scheduler after the loss",
-            f"{report_of(THE_DC, lost.ts)}; then crm_simulate -S -x PE-INPUT",
+            report_of(THE_DC, lost.ts),
         )
     why = " The scheduler logged that it cannot fence." if blocked else ""
     why += " Fencing is disabled." if off else ""
@@ -273,8 +273,8 @@ def _worked(lost: Lost, tried: Answer) -> Answer:
             tuple(failed[0].events[:3]),
         )
     if any(row.outcome == "no result" for row in lost.fencing):
-        return Answer(question, UNKNOWN, "Not in this log: no result is logged.", (),
-                      f"stonith_admin --history {quote(lost.node)} --verbose")  # fmt: skip
+        history = CommandRequest("show-fencing-history", {"node": lost.node})
+        return Answer(question, UNKNOWN, "Not in this log: no result is logged.", (), history)
     if tried.verdict == UNKNOWN:
         return Answer(question, UNKNOWN, tried.text, (), tried.collect)
     return Answer(question, NO, "It was not attempted.")

@@ -63,7 +63,7 @@ def _expected(node: Row | None) -> tuple[int | None, str]:
     if node.moving or node.weighted:
         return None, "the configuration lets the votes change (last_man_standing, auto_tie_breaker or unequal votes)"
     if node.stack and node.stack.startswith("plugin"):
-        return node.plugin, "no cib.xml with expected-quorum-votes (collect it: cibadmin --query)"
+        return node.plugin, "no cib.xml with expected-quorum-votes"
     expected = node.expected if node.expected is not None and not node.two_node else node.named
     return (
         expected or None

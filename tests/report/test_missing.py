@@ -1,4 +1,4 @@
-"""What the customer is asked to send: each thing once, and one command for all of it."""
+"""What the customer is asked to send: each thing once, one command a line, with the node to run it on."""
 
 import re
 
@@ -6,9 +6,9 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import facts
-from pcmklog.report.commands import where
-from pcmklog.report.content.missing_files import lacks, request
-from pcmklog.state.answers import report_of
+from pcmklog.report.content.collecting import spell_requests
+from pcmklog.report.content.missing_files import lacks
+from pcmklog.state.answers import LogRequest, report_of
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
 AT = 1793613600.0  # 2026-11-02 10:00:00 UTC
@@ -28,14 +28,33 @@ def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
     (row,) = lacks(store, [], asked)
     assert row["what"] == "the logs of all nodes from 2026-11-02 09:50:00 to 10:05:00"
     assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"
-    command = request([row["collect"]], ["node1", "node2"])
-    assert command == 'TZ=UTC crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 10:05:00" --nodes "node1 node2"'
-    assert where(command) == "Run this on one of the nodes and send the result:"
+    assert spell_requests(store, [row], [], ["node1", "node2"])["collect_steps"] == [
+        {
+            "on": "any node",
+            "commands": ['crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 10:05:00" --nodes "node1 node2"'],
+        }
+    ]
 
 
-def test_a_name_from_a_log_runs_nothing_in_a_command():
-    assert report_of("node1 $(reboot) `reboot`", None) == 'TZ=UTC crm_report --nodes "node1"'
-    assert report_of('a";reboot;"', None) == 'TZ=UTC crm_report --nodes "<nodes>"'
+@pytest.mark.parametrize(
+    ("names", "asked"), [(("node1", "$(reboot)", "`reboot`"), "node1"), (('a";reboot;"',), "<nodes>")]
+)
+def test_a_name_from_a_log_runs_nothing_in_a_command(tmp_path, names, asked):
+    store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
+    assert spell_requests(store, [{"collect": LogRequest(names)}], [], [])["collect"].endswith(f'--nodes "{asked}"')
+
+
+def test_each_command_has_a_line_and_the_node_where_the_failure_was(tmp_path):
+    (tmp_path / "log").write_text(
+        "".join(
+            f"Nov 22 10:{minute}:05 a pacemaker-controld[2]: notice: Result of start operation for {name} on a: error\n"
+            for minute, name in ((10, "db"), (30, "db"), (50, "web"))
+        )
+    )
+    report = analyze([tmp_path / "log"])
+    (commands,) = (step["commands"] for step in report["collect_steps"] if step["on"] == "a")
+    assert [re.search(r"'(\w+)_start", command)[1] for command in commands] == ["db", "web"]
+    assert not re.search(";|--force", report["collect"])
 
 
 def collected(tmp_path, **logs):
@@ -72,7 +91,7 @@ def test_a_node_without_a_name_is_not_asked_for(tmp_path):
 
 def test_without_a_time_crm_report_is_given_the_beginning_that_it_needs(tmp_path):
     (tmp_path / "status").write_text("Node node2 (2): UNCLEAN (offline)\n")
-    assert analyze([tmp_path])["collect"].startswith("""crm_report --from "$(date -d '7 days ago' '+%F %T')" --nodes""")
+    assert analyze([tmp_path])["collect"].startswith("""crm_report --from "$(date -d '7 days ago' '+%F %T')" --to""")
 
 
 @pytest.mark.parametrize("name", ["x;reboot", "$(reboot)", "`reboot`"])
@@ -95,7 +114,7 @@ def test_a_resource_or_node_of_any_name_runs_nothing_in_a_command(tmp_path, name
 def test_the_logs_of_proxmox_ve_come_from_its_journal(root):
     report = analyze([root / "sample_logs" / "rules/SYS955" / "bad-proxmox" / "pve3"])
     assert report["collect"].startswith("journalctl --since ")
-    assert where(report["collect"]).startswith("Run this on each of the nodes")
+    assert report["collect_steps"][0]["on"] == "each node"
     assert "crm_report" not in str([report["lacks"], report["questions"]])
 
 

@@ -22,19 +22,18 @@ from pcmklog.reading.catalog import Catalog
 from pcmklog.report.content.changes import told_changes
 from pcmklog.report.content.chart import chart
 from pcmklog.report.content.clusters import side_by_side, verdict_rows
-from pcmklog.report.content.collecting import in_place
+from pcmklog.report.content.collecting import spell_requests
 from pcmklog.report.content.coverage import coverage, releases
 from pcmklog.report.content.event_log import events
 from pcmklog.report.content.file_list import sources
 from pcmklog.report.content.incidents import incidents
-from pcmklog.report.content.missing_files import lacks, request
+from pcmklog.report.content.missing_files import lacks
 from pcmklog.report.content.processes import processes
 from pcmklog.report.content.sections import sections
 from pcmklog.report.content.services import services
 from pcmklog.report.content.settings_matrix import settings
 from pcmklog.report.content.snapshots import snapshots
 from pcmklog.rule import Rule
-from pcmklog.state import advice
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, in_utc, listing, natural
 
@@ -77,11 +76,8 @@ def report(  # noqa: PLR0913 - all that was found
         doings["settings"] = settings(store)
         doings["services"] = services(store)
     lacking = lacks(store, findings, doings["questions"])
-    asked = {
-        "collect": request([str(row["collect"]) for row in lacking if row["collect"]], [node["name"] for node in nodes])
-    }
     answers = (answer for case in doings["questions"] for answer in case["answers"])
-    in_place([asked, *lacking, *answers], store, advice.stack_of(store))
+    asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
     return {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},

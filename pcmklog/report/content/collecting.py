@@ -5,59 +5,97 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
+from pcmklog.advice.arguments import is_valid
+from pcmklog.advice.environment import Environment, detect_environment
+from pcmklog.advice.render import describe_place, fill_command
+from pcmklog.advice.table import load_commands
 from pcmklog.clock.local_time import LocalTimes
+from pcmklog.state.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
+from pcmklog.words import natural
 
-Report = dict[str, Any]
-REPORT = re.compile(
-    r'TZ=UTC crm_report(?: --from "(?P<begin>[^"]+)" --to "(?P<end>[^"]+)")? --nodes "(?P<nodes>[^"]+)"(; then .*)?'
-)
-"""What `report_of` gives; what is done with it then is not the customer's task."""
-ANY_TIME = "$(date -d '7 days ago' '+%F %T')"  # crm_report asks for a beginning
-ARCHIVE = 'tar czf "$(hostname).tar.gz" {} /var/log/messages* /var/log/syslog*'
-ARCHIVES = {
-    "heartbeat": ARCHIVE.format("/etc/ha.d/ha.cf /etc/ha.d/haresources /var/log/ha-*"),
-    "rgmanager": ARCHIVE.format("/etc/cluster/cluster.conf /var/log/cluster"),
-}
-"""Stacks that may have no Pacemaker and no journal: whole logs."""
-APART = timedelta(minutes=5)  # between clocks that one command cannot serve
+# crm_report needs a range
+ANY_TIME = {"from": "$(date -d '7 days ago' '+%F %T')", "until": "$(date -d 'now' '+%F %T')"}
+MAX_CLOCK_DIFFERENCE = timedelta(minutes=5)  # between clocks that one command can serve
 
 
-def in_place(rows: Sequence[Report], store: Store, stack: str | None) -> None:
-    """Puts what runs on the nodes in place of what `report_of` gives, in the keys `collect`."""
-    asked = {found.group(): found for row in rows for found in REPORT.finditer(row["collect"] or "")}
-    if not asked:
-        return
-    shown = _shown(store, sorted({found[key] for found in asked.values() for key in ("begin", "end") if found[key]}))
-    runs = {text: _run(found, shown, stack) for text, found in asked.items()}
+class Step(NamedTuple):
+    """Commands, and where to run them."""
+
+    on: str
+    commands: tuple[str, ...]
+
+
+def spell_requests(
+    store: Store, lacks: Sequence[dict[str, Any]], answers: Iterable[dict[str, Any]], members: Sequence[str]
+) -> dict[str, Any]:
+    """Replace the request in the key `collect` of each row by its commands, with their place in `collect_on`.
+
+    Returns the keys `collect` and `collect_steps` of the report, which ask for all that is in `lacks`, each thing once.
+    """
+    merged = merge_requests([row["collect"] for row in lacks if row["collect"]], members)
+    rows = [*lacks, *answers]
+    requests = [*merged, *(row["collect"] for row in rows if row["collect"])]
+    environment = detect_environment(store) if requests else Environment()
+    times = _format_node_times(store, requests)
     for row in rows:
-        row["collect"] = row["collect"] and REPORT.sub(lambda found: runs[found.group()], row["collect"])
+        step = _spell(row["collect"], environment, times, members) if row["collect"] else None
+        row["collect"], row["collect_on"] = ("\n".join(step.commands), step.on) if step else (None, None)
+    places: dict[str, dict[str, None]] = {}
+    for step in filter(None, (_spell(request, environment, times, members) for request in merged)):
+        places.setdefault(step.on, {}).update(dict.fromkeys(step.commands))
+    return {
+        "collect": "\n".join({command: None for commands in places.values() for command in commands}) or None,
+        "collect_steps": [{"on": on, "commands": [*commands]} for on, commands in places.items()],
+    }
 
 
-def _run(asked: re.Match[str], shown: Mapping[str, str], stack: str | None) -> str:
-    if stack in ARCHIVES:
-        return ARCHIVES[stack]
-    begin, end = (shown.get(asked[key] or "", "") for key in ("begin", "end"))
-    if stack == "proxmox":  # which has no crm_report
-        span = f'--since "{begin}" --until "{end}"' if begin else "-b"
-        return f'journalctl {span} > "$(hostname).log"'
-    span = f'--from "{begin}" --to "{end}"' if begin else f'--from "{ANY_TIME}"'
-    return f'crm_report {span} --nodes "{asked["nodes"]}"{asked[4] or ""}'
+def merge_requests(requests: Sequence[Request], members: Sequence[str]) -> list[Request]:
+    """Return the requests with those for logs as one, over all their nodes and times."""
+    logs = [request for request in requests if isinstance(request, LogRequest)]
+    others: list[Request] = [request for request in requests if not isinstance(request, LogRequest)]
+    if not logs:
+        return others
+    nodes = tuple(name for request in logs for name in _resolve_nodes(request, members))
+    begins, ends = [one.since for one in logs if one.since], [one.until for one in logs if one.until]
+    return [LogRequest(nodes, min(begins), max(ends)) if len(begins) == len(logs) else LogRequest(nodes), *others]
 
 
-def _shown(store: Store, times: Sequence[str]) -> dict[str, str]:
-    """What the clocks of the nodes showed at these times; where they differ `date` tells it to the node that asks."""
-    moments = [datetime.fromisoformat(time).replace(tzinfo=UTC) for time in times]
+def _resolve_nodes(request: LogRequest, members: Sequence[str]) -> Sequence[str]:
+    """Return the nodes of a request; all members where it cannot name them."""
+    return request.nodes if request.names_all_nodes else members
+
+
+def _spell(
+    request: Request, environment: Environment, times: Mapping[float, str], members: Sequence[str]
+) -> Step | None:
+    """Return the commands of a request; None if the nodes have none for it."""
+    if isinstance(request, LogRequest):
+        names = sorted({name for name in _resolve_nodes(request, members) if is_valid("node", name)}, key=natural)
+        span = {"from": times[request.since], "until": times[request.until]} if request.since and request.until else {}
+        request = CommandRequest("collect-report", {"nodes": " ".join(names), **(span or ANY_TIME)})
+    choice = load_commands()[request.command].choose(environment)
+    if choice is None:
+        return None
+    place = request.on or describe_place(choice.spelling.on, request.arguments.get("node"))
+    return Step(place, tuple(fill_command(command, request.arguments.get) for command in choice.spelling.run))
+
+
+def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[float, str]:
+    """Return what the clocks of the nodes showed at the times of the requests; where they differ, `date` converts."""
+    times = sorted({at for one in requests if isinstance(one, LogRequest) for at in (one.since, one.until) if at})
+    if not times:
+        return {}
     names = [row.name for row in store.rows("select name from node where has_logs order by name")]
-    faces = iter(LocalTimes(store).at([(name, moment.timestamp()) for moment in moments for name in names]))
+    faces = iter(LocalTimes(store).at([(name, int(at)) for at in times for name in names]))
     shown = {}
-    for time in times:
+    for at in times:
+        utc = f"{datetime.fromtimestamp(at, UTC):%F %T}"
         there = [datetime.fromisoformat(face).replace(tzinfo=None) for _ in names if (face := next(faces))]
-        apart = bool(there) and max(there) - min(there) > APART
-        shown[time] = f"$(date -d '{time} UTC' '+%F %T')" if apart else f"{min(there):%F %T}" if there else time
+        apart = bool(there) and max(there) - min(there) > MAX_CLOCK_DIFFERENCE
+        shown[at] = f"$(date -d '{utc} UTC' '+%F %T')" if apart else f"{min(there):%F %T}" if there else utc
     return shown

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Sequence
-from datetime import datetime
 from typing import Any
 
 from pcmklog.model import Finding
-from pcmklog.report.content.collecting import REPORT
-from pcmklog.state.advice import SYSV, stack_of
-from pcmklog.state.answers import LEAD, PLAIN, TRAIL, report_of
+from pcmklog.state.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import clock, day, listing, natural
 
@@ -27,37 +23,18 @@ order by c.node
 
 
 def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Report]) -> list[Report]:
-    """The key `lacks`: `what` is missing, `why` it matters, and the command to `collect` it, where there is one."""
+    """The key `lacks`: `what` is missing, `why` it matters, and the request to `collect` it."""
     found: dict[str, Report] = {}
     for row in (
         *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(questions)
     ):  # fmt: skip
-        known = found.setdefault(row["what"], row)
-        known["collect"] = known["collect"] or row["collect"]
+        found.setdefault(row["what"], row)
     covered = {what.removeprefix(ALL) for what in found if what.startswith(ALL)}
     needed = (row for what, row in found.items() if what.startswith(ALL) or what.partition(" from ")[2] not in covered)
     return [*needed][:MOST]
 
 
-def request(commands: Sequence[str], members: Sequence[str]) -> str | None:
-    """The key `collect`: all of that as one command to paste; `members` stand in for a node that is not known."""
-    asked = [found for found in map(REPORT.fullmatch, commands) if found]
-    others = dict.fromkeys(command for command in commands if not REPORT.fullmatch(command))
-    if not asked:
-        return "; ".join(others) or None
-    named = [name for found in asked for name in found["nodes"].split()]
-    if any("<" in found["nodes"] for found in asked):
-        named = [
-            *members,
-            *(name for found in asked if "<" not in found["nodes"] for name in found["nodes"].split()),
-        ] or named
-    begins, ends = ([found[key] for found in asked] for key in ("begin", "end"))
-    span = f' --from "{min(begins)}" --to "{max(ends)}"' if all(begins) else ""
-    nodes = " ".join(sorted({name for name in named if PLAIN.fullmatch(name)}, key=natural))
-    return "; ".join((f'TZ=UTC crm_report{span} --nodes "{nodes}"', *others))
-
-
-def _lack(what: str, why: str, collect: str | None) -> Report:
+def _lack(what: str, why: str, collect: Request) -> Report:
     return {"what": what, "why": why, "collect": collect}
 
 
@@ -73,7 +50,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Report]:
     yield _lack(
         f"the logs of {listing(mute)}",
         "what happened on these nodes is known only from the logs of others",
-        report_of(" ".join(mute), min(grave, default=None), max(grave, default=None)),
+        LogRequest(tuple(mute), min(grave) - LEAD, max(grave) + TRAIL) if grave else LogRequest(tuple(mute)),
     )
 
 
@@ -86,7 +63,7 @@ def _holes(store: Store) -> Iterator[Report]:
         yield _lack(
             f"{files} between {row.older_path} and {row.newer_path}",
             f"nothing shows what happened on {row.node} from {day(row.began)} {clock(row.began)} to {clock(row.until)}",
-            report_of(row.node, row.began + LEAD, row.until - TRAIL),
+            LogRequest((row.node,), row.began, row.until),
         )
 
 
@@ -96,7 +73,7 @@ def _spans(findings: Sequence[Finding]) -> Iterator[Report]:
             yield _lack(
                 f"logs of {listing(finding.nodes)} that cover the same time",
                 "no event can be compared on both nodes",
-                report_of(" ".join(finding.nodes), finding.at, finding.until),
+                LogRequest(finding.nodes, (finding.at or finding.until) - LEAD, finding.until + TRAIL),
             )
 
 
@@ -104,12 +81,11 @@ def _clocks(store: Store) -> Iterator[Report]:
     """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
     adrift = [row.node for row in store.rows(ADRIFT)]
     if adrift:
-        asked = "ntpq -pn" if stack_of(store) in SYSV else "chronyc -n tracking"
         whose = "its clock was" if len(adrift) == 1 else "their clocks were"
         yield _lack(
             f"the clock offset of {listing(adrift)}",
             f"how far {whose} off is unknown, and so is the order of lines from different nodes (set it with --offset)",
-            "; ".join(f"ssh {shlex.quote(name)} {asked}" for name in adrift),
+            CommandRequest("show-time-sync", on=listing(adrift)),
         )
 
 
@@ -128,12 +104,11 @@ def _answers(questions: Sequence[Report]) -> Iterator[Report]:
 
 def _source(answer: Report) -> str:
     """Name what answers a question: the logs that its command collects, else what the answer misses."""
-    asked = REPORT.fullmatch(answer["collect"])
-    if not asked:
+    asked = answer["collect"]
+    if not isinstance(asked, LogRequest):
         missing = str(answer["text"]).partition("there is no ")[2].partition(";")[0].rstrip(".")
         return f"the {missing}" if missing else f"an answer to the question: {answer['question']}"
-    whose = "all nodes" if "<" in asked["nodes"] else asked["nodes"]
-    if not asked["begin"]:
+    whose = " ".join(asked.nodes) if asked.names_all_nodes else "all nodes"
+    if asked.since is None:
         return f"the logs of {whose}"
-    begin, end = (datetime.fromisoformat(f"{asked[key]}+00:00").timestamp() for key in ("begin", "end"))
-    return f"the logs of {whose} from {day(begin)} {clock(begin)} to {clock(end)}"
+    return f"the logs of {whose} from {day(asked.since)} {clock(asked.since)} to {clock(asked.until)}"

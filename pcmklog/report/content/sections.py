@@ -193,7 +193,7 @@ def _case(case: Case, prove: Prove) -> Report:
                 "verdict": answer.verdict,
                 "text": answer.text,
                 "evidence": prove(answer.proofs, 3),
-                "collect": answer.collect or None,
+                "collect": answer.collect,  # a request, until collecting.py spells it out
             }
             for answer in case.answers
         ],

@@ -10,10 +10,11 @@ Pacemaker's failure timeouts, date rules and fencing history are wrong too.
 
 ## What to do
 1. Check time synchronisation on <node>:
-   `chronyc tracking; timedatectl`
-2. Start it, and enable it at boot:
-   `systemctl enable --now chronyd`
-3. Start the cluster only after the clock is synchronised (`After=time-sync.target` in a systemd drop-in).
+   @show-time-sync
+2. If it is off, switch it on:
+   @enable-time-sync
+3. Start the cluster only after the clock is synchronised. With systemd, pacemaker.service is ordered after
+   time-sync.target, which takes effect only if a service such as chrony-wait is enabled.
 """
 
 from __future__ import annotations

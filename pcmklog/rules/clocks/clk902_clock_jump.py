@@ -12,7 +12,7 @@ releases, timeouts may expire at once or far too late.
 ## What to do
 1. Find out what set the clock of <node>: chrony or ntpd long after boot, the hypervisor after a resume or migration, or
    `date -s`:
-   `journalctl -u chronyd -u systemd-timedated | grep -i -E 'step|changed'`
+   @search-log pattern='clock|chrony|ntp|time.*change'
 2. Set the time before the cluster starts, and only slew it afterwards (`makestep 1.0 3` in chrony.conf).
 """
 

@@ -9,7 +9,7 @@ The cluster is not affected, but logs side by side show different times. This re
 
 ## What to do
 1. If you want the same times in all logs, set all nodes to one time zone:
-   `timedatectl set-timezone UTC`
+   @set-time-zone
 """
 
 from __future__ import annotations

@@ -9,9 +9,9 @@ correct the clock with a jump.
 
 ## What to do
 1. Check time synchronisation on <node>:
-   `chronyc sources -v; chronyc tracking`
+   @show-time-sync
 2. On a virtual machine check the clock source, and stop a second time service such as that of the guest tools:
-   `cat /sys/devices/system/clocksource/clocksource0/current_clocksource`
+   @show-clock-source
 """
 
 from __future__ import annotations

@@ -10,17 +10,15 @@ its next startup. Names are CFG702, node ids CFG703, permissions CFG706, an old 
 The node runs no resources: Corosync does not start, and Pacemaker needs it.
 
 ## What to do
-1. Read the error on <node>; it names the file and the line:
-   `journalctl -u corosync -b`
-2. Check the file without starting Corosync (2.3.4 and later):
-   `corosync -t`
-   For cluster.conf of CMAN:
-   `ccs_config_validate`
-3. If you do not find the error, copy the file from a working node, and adapt what is specific to this node:
-   `scp <working node>:/etc/corosync/corosync.conf /etc/corosync/corosync.conf`
-4. If the key is missing, copy it from another node as well (/etc/corosync/authkey, owner root, mode 0400).
+1. Read the error; it names the file and the line:
+   @read-cluster-log
+2. Check the file without starting Corosync:
+   @check-corosync-conf
+3. If you do not find the error, compare the file with that of a working node:
+   @fetch-corosync-conf
+4. If the key is missing, copy it from another node (/etc/corosync/authkey, owner root, mode 0400).
 5. Start the cluster:
-   `systemctl start corosync pacemaker`
+   @start-cluster
 """
 
 from __future__ import annotations
@@ -73,10 +71,11 @@ order by c.node nulls first, c.source, c.line
 NOT_YET = "The cluster may still run, but this node will not come back after its next restart or fencing."
 NO_KEY = """1. Copy /etc/corosync/authkey to <node> from a node that has it (owner root, mode 0400).
 2. If no node has one, make it on one of them and copy it to all others:
-   `corosync-keygen`"""
-CHECK = """1. Correct the line, and check the file without starting Corosync (2.3.4 and later):
-   `corosync -t`
-2. If you do not find the error, compare the file with that of another node."""
+   @make-authkey"""
+CHECK = """1. Correct the line, on every node that has it.
+2. Check the file without starting Corosync:
+   @check-corosync-conf
+3. If you do not find the error, compare the file with that of another node."""
 
 
 @rule("CFG701", "parse-error", "critical", reads=("corosync.started", "cman.started", *REFUSALS))

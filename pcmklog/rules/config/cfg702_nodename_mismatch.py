@@ -13,13 +13,16 @@ host; with a copied name two nodes share one name and one node id.
 
 ## What to do
 1. Compare the host name of <node> with its configuration:
-   `uname -n; grep -n -E 'nodename|name|nodeid|ring0_addr' /etc/corosync/corosync.conf /etc/cluster/cluster.conf`
+   @show-host-name
+   @show-node-list
 2. With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host separately. In
    cluster.conf the `name` of the clusternode must be the name of the host.
 3. In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
 4. Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
-   `getent hosts $(uname -n); ip -brief addr`
-5. Restart the cluster on <node>.
+   @resolve-own-name
+   @show-addresses
+5. Restart the cluster:
+   @restart-cluster
 """
 
 from __future__ import annotations

@@ -10,14 +10,14 @@ Corosync and Pacemaker identify a node by its id.
 
 ## What to do
 1. Compare the ids of the nodes:
-   `grep -n -E 'name|nodeid|ring0_addr' /etc/corosync/corosync.conf`
+   @show-node-list on=each
 2. Give each node its own `nodeid` in `nodelist` (with CMAN in cluster.conf), and use the same file on all nodes.
-3. Restart the cluster on the node that had the wrong id:
-   `systemctl restart corosync`
+3. Restart the cluster:
+   @restart-cluster on='the node that had the wrong id'
 4. If the machine is a clone, change its host name, address and corosync.conf before its first startup, and remove
    /var/lib/corosync/ringid_*.
 5. Remove an entry that is left of the wrong node in Pacemaker:
-   `crm_node --remove <name> --force`
+   @remove-node node=<other> on=any
 """
 
 from __future__ import annotations
@@ -50,8 +50,10 @@ EXITED = "select id from event where node = ? and kind = 'corosync.failed' and t
 CMAN = "select 1 from node where name = ? and stack = 'cman'"
 COPIED = """1. Set `nodename` in the `cman` section of corosync.conf to the name of the host, on each node. CMAN uses
    the node id that belongs to this name, so a copied `nodename` gives two nodes the same id:
-   `grep -n nodename /etc/corosync/corosync.conf; uname -n`
-2. Restart the cluster on the node that had the wrong name."""
+   @show-node-list on=each
+   @show-host-name on=each
+2. Restart the cluster:
+   @restart-cluster on='the node that had the wrong name'"""
 
 
 @rule(

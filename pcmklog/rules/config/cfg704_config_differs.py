@@ -11,13 +11,16 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. Compare the files of all nodes:
-   `md5sum /etc/corosync/corosync.conf`
-2. Copy the right one to all nodes; without pcs use `csync2 -xv`, `ccs_sync` or scp:
-   `pcs cluster sync`
-3. Load it (Corosync 2.3.2 and later):
-   `corosync-cfgtool -R`
-4. If encryption, transport or addresses were changed, restart the cluster on all nodes.
+1. Compare the files:
+   @hash-corosync-conf
+2. Copy the right one to all nodes:
+   @copy-corosync-conf
+3. Load it:
+   @reload-corosync-conf
+4. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
+   @stop-all-nodes
+   When it is stopped everywhere, start it again:
+   @start-all-nodes
 """
 
 from __future__ import annotations

@@ -10,13 +10,13 @@ The nodes cannot form one cluster. Without quorum no resource starts; if both si
 resources or fence each other.
 
 ## What to do
-1. Compare the keys of all nodes (with CMAN the file that `keyfile` in cluster.conf names):
-   `sha256sum /etc/corosync/authkey`
-2. Copy the key of a working node to the one that differs (owner root, mode 0400):
-   `scp -p /etc/corosync/authkey <node>:/etc/corosync/authkey`
+1. Compare the keys (with CMAN the file that `keyfile` in cluster.conf names):
+   @hash-files files=/etc/corosync/authkey on=each
+2. Copy the right key to the node that differs:
+   @copy-authkey
 3. If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
-4. Restart the cluster on the node whose key was changed:
-   `systemctl restart corosync`
+4. Restart the cluster:
+   @restart-cluster on='the node whose key was changed'
 5. In future, run `corosync-keygen` on one node only, and copy the new key to all others.
 """
 

@@ -12,16 +12,17 @@ daemons run as hacluster, not as root.
 
 ## What to do
 1. On <node>, check owner and mode of the path in the log line:
-   `ls -lZ /etc/corosync /var/lib/pacemaker /var/lib/pacemaker/cib`
+   @list-files files='/etc/corosync /var/lib/pacemaker /var/lib/pacemaker/cib'
    Expected: corosync.conf root 0644, authkey root 0400, /var/lib/pacemaker/* hacluster:haclient 0750 (before 1.1.8
    /var/lib/heartbeat/crm).
-2. With SELinux, restore the labels, and check what was denied:
-   `restorecon -Rv /var/lib/pacemaker /etc/corosync; ausearch -m avc -ts recent`
+2. With SELinux, check what was denied, and restore the labels:
+   @list-denials
+   @restore-labels
 3. If a connection to Corosync was refused, allow the user and group in a file in /etc/corosync/uidgid.d (Pacemaker
-   1.1.10 and later do this themselves), and restart Pacemaker:
-   `man corosync.conf`
+   1.1.10 and later do this themselves). Then restart Pacemaker:
+   @restart-pacemaker
 4. For `not authentic`, find out who runs that process, especially in containers:
-   `ps -fp <pid>`
+   @show-process
 """
 
 from __future__ import annotations

@@ -8,10 +8,11 @@ one by a letter or two. Other unknown options may belong to a service or build a
 The setting has no effect: Corosync ignores unknown options and uses the default, for example a shorter token timeout.
 
 ## What to do
-1. Correct the option on all nodes; the title names the likely one:
-   `man corosync.conf`
-2. Load the file, and check the current values:
-   `corosync-cfgtool -R; corosync-cmapctl | grep totem`
+1. Correct the option on all nodes; the title names the likely one.
+2. Load the file:
+   @reload-corosync-conf
+3. Check the values in use:
+   @show-totem-settings
 """
 
 from __future__ import annotations

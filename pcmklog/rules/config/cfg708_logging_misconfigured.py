@@ -13,8 +13,10 @@ The next failure may leave no usable log; without timestamps the events of sever
    `to_logfile: yes`
    `logfile: /var/log/cluster/corosync.log`
    `timestamp: hires`
-2. Check that the directory exists and has free space, and load the file:
-   `df -h /var/log/cluster; corosync-cfgtool -R`
+2. Check that the directory exists and has free space:
+   @show-free-space-of files=/var/log/cluster on=each
+3. Load the file:
+   @reload-corosync-conf
 """
 
 from __future__ import annotations

@@ -9,12 +9,13 @@ Pacemaker does not start on this node, because most of its daemons run as haclus
 
 ## What to do
 1. Check whether the user and the group exist on <node>:
-   `getent passwd hacluster; getent group haclient`
-2. If they are missing, create them with the ids that the other nodes use (packages use 189):
-   `groupadd -r -g 189 haclient; useradd -r -u 189 -g haclient -s /sbin/nologin -d / hacluster`
+   @show-cluster-user
+2. If they are missing, create them with the ids that the other nodes use (189 on RHEL):
+   @create-cluster-user
 3. If they come from LDAP or NIS, create them locally: the cluster starts before the directory can be reached.
 4. Correct the owner of Pacemaker's files, and start it:
-   `chown -R hacluster:haclient /var/lib/pacemaker && systemctl start pacemaker`
+   @own-pacemaker-files
+   @start-pacemaker
 """
 
 from __future__ import annotations

@@ -10,17 +10,18 @@ Pacemaker ignores a cib.xml that it cannot trust and continues with a backup or 
 starts first, the whole cluster runs with that: resources stop, constraints and fencing devices are missing.
 
 ## What to do
-1. If another node has the right configuration, stop Pacemaker on <node>:
-   `systemctl stop pacemaker`
-2. Move its copy away (before 1.1.8 it is in /var/lib/heartbeat/crm):
-   `mkdir /var/lib/pacemaker/cib.old && mv /var/lib/pacemaker/cib/* /var/lib/pacemaker/cib.old/`
-3. Start Pacemaker again; the node gets the current configuration when it joins:
-   `systemctl start pacemaker`
-4. If no node has the right configuration, stop Pacemaker on all nodes and list the backups:
-   `ls -lt /var/lib/pacemaker/cib/cib-*.raw`
-   Copy the newest good one to cib.xml, remove cib.xml.sig, and make hacluster:haclient the owner of cib.xml.
-5. Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
-6. Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
+1. Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
+   @list-cib-files
+2. If one does, stop Pacemaker:
+   @stop-pacemaker
+3. Move the damaged copy away:
+   @set-cib-aside
+4. Start Pacemaker again; the node gets the current configuration when it joins:
+   @start-pacemaker
+5. If no node has the right configuration, plan to stop the whole cluster. Then copy the newest good backup
+   (cib-*.raw) to cib.xml, remove cib.xml.sig, and make hacluster:haclient the owner of cib.xml.
+6. Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
+7. Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
 """
 
 from __future__ import annotations

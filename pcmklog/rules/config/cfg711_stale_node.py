@@ -8,9 +8,10 @@ two ids, and Pacemaker's messages about a node whose id has changed.
 Services may start late: Pacemaker treats the old entry as an offline node and may fence it before it starts anything.
 
 ## What to do
-1. Make sure that no host named <node> can come back, then remove the node (`pcs cluster node clear <node>` and `crm
-   node delete <node>` do the same):
-   `crm_node --remove <node> --force`
+1. Check that <node> is not one of the nodes that Corosync is configured for:
+   @show-node-list on=any
+2. Remove its entry:
+   @remove-node
 """
 
 from __future__ import annotations
@@ -32,10 +33,9 @@ order by ts nulls first, id
 """
 KNOWN = "select name from node where has_logs"
 TWO_IDS = """1. Find the id that <node> uses now:
-   `crm_node --list`
+   @list-node-ids
 2. Remove the old id from both sections of the CIB:
-   `cibadmin --delete --scope nodes --xml-text '<node id="<old id>"/>'`
-   `cibadmin --delete --scope status --xml-text '<node_state id="<old id>"/>'`"""
+   @remove-node-id"""
 
 
 @rule(

@@ -9,12 +9,15 @@ Pacemaker may fence the wrong machine: it identifies nodes by name and mixes up 
 releases shut down instead.
 
 ## What to do
-1. Stop the cluster on the host that has the wrong name.
-2. Give it its own name:
-   `hostnamectl set-hostname <new name>`
-3. Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
-4. Start the cluster, and check the name on each node:
-   `crm_node -n`
+1. Find out which host has the wrong name:
+   @show-host-name on=each
+2. Stop the cluster:
+   @stop-cluster on='the host with the wrong name'
+3. Give it its own name:
+   @set-host-name
+4. Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
+5. Start the cluster there, and check the names:
+   @show-node-name
 """
 
 from __future__ import annotations

@@ -11,9 +11,9 @@ way to recover it.
 
 ## What to do
 1. Check the configuration of <resource>, and restore the old value:
-   `cibadmin --query --xpath "//primitive[@id='<resource>']"`
+   @show-resource
 2. Clean up the failure, so that the cluster tries again:
-   `crm_resource --cleanup -r <resource>`
+   @clean-up
 """
 
 from __future__ import annotations

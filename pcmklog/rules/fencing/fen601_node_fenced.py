@@ -12,10 +12,10 @@ data, and the node's last log lines may be missing.
 ## What to do
 1. Find out why <node> had to be fenced: read its findings of the minute before, such as a lost token
    (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
-2. See which reason the scheduler gave, on the node that was the DC:
-   `grep "will be fenced" /var/log/pacemaker/pacemaker.log`
+2. See which reason the scheduler gave:
+   @search-detail-log pattern='will be fenced|Scheduling [Nn]ode' on='the node that was the DC'
 3. Check that the node is back and runs its resources:
-   `crm_mon -1`
+   @show-status
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ UNSEEN = """
 BY_HAND = """
 1. Find out who requested the fencing, and why: it was done with a command, not by the cluster.
 2. Check that the node is back and runs its resources:
-   `crm_mon -1`
+   @show-status
 """.strip()
 
 

@@ -12,12 +12,14 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
 ## What to do
 1. Correct what the agent complained about: login, address, plug, permission, or a time limit that is too short
    (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
-2. Test the device by hand, from the node that tried it. This powers the node off and on:
-   `stonith_admin --reboot <node>`
-3. Only if you have made sure that the node is off, confirm this to the cluster:
-   `stonith_admin --confirm <node>`
-   With CMAN:
-   `fence_ack_manual <node>`
+2. Check that the device answers, with the parameters of its configuration:
+   @query-fence-agent on='the node that tried it'
+3. Fence the node by hand:
+   @reboot-node
+4. If the device cannot work, power the node off yourself, and confirm this to the cluster:
+   @confirm-fencing
+5. With CMAN, confirm it to its fence daemon as well:
+   @confirm-fencing-to-cman
 """
 
 from __future__ import annotations
@@ -35,15 +37,15 @@ PROOFS = 30
 ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
 NO_DEVICE = """
 1. See which devices can fence <node>:
-   `stonith_admin --list <node>`
+   @list-fence-devices
 2. If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
-3. Only if you have made sure that the node is off, confirm this to the cluster:
-   `stonith_admin --confirm <node>`
+3. If no device can do it, power the node off yourself, and confirm this to the cluster:
+   @confirm-fencing
 """.strip()
 NOT_TOLD = """
 1. Upgrade Pacemaker to 1.1.6 or later: older controllers are not permitted to connect to CMAN.
-2. Until then, confirm the fencing to CMAN by hand, after you have made sure that the node is off:
-   `fence_ack_manual <target>`
+2. Until then, confirm the fencing to CMAN by hand:
+   @confirm-fencing-to-cman node=<target> on=any
 """.strip()
 
 

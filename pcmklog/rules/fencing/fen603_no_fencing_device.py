@@ -11,15 +11,15 @@ Without fencing Pacemaker assumes that a lost node is off and starts its resourc
 run there, which can destroy data. After a failed stop the resource stays blocked and a shutdown hangs.
 
 ## What to do
-1. Configure a fencing device for every node; `stonith_admin --list-installed` shows the agents:
-   `pcs stonith create <name> <agent> <options>`
-   With crmsh:
-   `crm configure primitive <name> stonith:<agent> params <options>`
-2. Test it. This reboots the node:
-   `stonith_admin --reboot <node>`
-3. Enable fencing (before Pacemaker 3.0.2 the property is `stonith-enabled`):
-   `crm_attribute --name fencing-enabled --update true`
-4. Without power switches or management boards use sbd with a watchdog.
+1. Choose a fence agent for the power switches or management boards of the nodes:
+   @list-fence-agents on=any
+2. Configure a fencing device for every node:
+   @create-fence-device
+3. Test it:
+   @reboot-node
+4. Enable fencing:
+   @enable-fencing
+5. Without power switches or management boards use sbd with a watchdog.
 """
 
 from __future__ import annotations

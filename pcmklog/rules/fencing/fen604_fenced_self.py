@@ -12,11 +12,11 @@ The node went down without stopping its resources. If it kept running although i
 two nodes may have run the same resources, which can destroy data.
 
 ## What to do
-1. Read what sbd and the kernel of <node> logged before the reset:
-   `journalctl -b -1 -u sbd -u corosync -u pacemaker -n 100`
+1. Read what sbd and the kernel logged before the reset:
+   @read-log
 2. With sbd on a shared disk, check the disk and its timeouts; the watchdog timeout must be longer than a failover of
    the storage's paths:
-   `sbd -d <device> dump`
+   @show-sbd-timeouts
 3. If the node was cut off from the cluster, repair its network; the reset was intended then.
 """
 
@@ -75,9 +75,9 @@ _starts = near("select id, node, ts from event where kind = 'pacemakerd.started'
 YOUNG = 30.0  # seconds
 TOO_EARLY = """
 1. Check whether <node> had just been rebooted: then it was back before the device reported success:
-   `last -x reboot | head`
+   @list-boots
 2. If so, let the cluster start later after a boot (with sbd: `SBD_DELAY_START`), and start it now:
-   `systemctl start pacemaker`
+   @start-pacemaker
 3. If not, check that the device switches this node and no other, and that no resource runs on two nodes.
 """.strip()
 MOST_TROUBLE = 8
@@ -91,9 +91,9 @@ WORDS = {
 }
 STILL_ALIVE = """
 1. Make sure that no resource runs on two nodes:
-   `crm_mon -1r`
-2. Check that the device switches this node and no other, and look at `pcmk_host_map` for a wrong plug:
-   `stonith_admin --reboot <node>`
+   @show-status
+2. Compare `pcmk_host_map` and the plug of the device with the cabling; it may switch another machine:
+   @show-fence-devices
 3. If it is fabric fencing (SCSI reservations, a switch port), the machine keeps running by design.
 """.strip()
 

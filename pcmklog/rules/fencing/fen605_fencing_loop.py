@@ -9,13 +9,15 @@ If both nodes are fenced, all services are down, and it can happen again after e
 cluster whose link failed: with `two_node` each side keeps quorum.
 
 ## What to do
-1. Delay the fencing of one node, so that it survives. On the device that fences it:
-   `pcs stonith update <device> pcmk_delay_base=5s`
-   Since Pacemaker 2.0.4 the node with the more important resources can survive instead:
-   `pcs property set priority-fencing-delay=15s`
-2. To prevent loops, keep `wait_for_all: 1` in corosync.conf (the default with `two_node: 1`): a node that boots alone
+1. Delay the fencing of one node, so that it survives: give the device that fences it a delay (most agents take
+   `delay`).
+2. Or let Pacemaker wait before it uses that device:
+   @delay-fence-device
+3. Or let the node with the more important resources (meta attribute `priority`) survive:
+   @prefer-busy-node
+4. To prevent loops, keep `wait_for_all: 1` in corosync.conf (the default with `two_node: 1`): a node that boots alone
    then does not fence its peer. With CMAN use a quorum disk, or do not start the cluster at boot.
-3. Repair the link between the nodes, and add a second one or a quorum device.
+5. Repair the link between the nodes, and add a second one or a quorum device.
 """
 
 from __future__ import annotations

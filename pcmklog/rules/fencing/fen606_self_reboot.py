@@ -13,7 +13,7 @@ the cause is on this node.
 1. Find out which daemon failed on <node> just before (FRK203, FRK204).
 2. Check whether `PCMK_fail_fast` is set. With working fencing it is not needed; without it Pacemaker restarts the
    failed daemon instead:
-   `grep PCMK_fail_fast /etc/sysconfig/pacemaker /etc/default/pacemaker`
+   @show-fail-fast
 """
 
 from __future__ import annotations

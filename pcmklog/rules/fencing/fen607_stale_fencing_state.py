@@ -11,11 +11,11 @@ result answers a new request, a node keeps running that should be off.
 
 ## What to do
 1. Check where the resources are really running:
-   `crm_mon -1r`
+   @show-status
 2. Make Pacemaker check all nodes again:
-   `crm_resource --refresh`
-3. Delete the old record (Pacemaker 1.1.20, 2.0.1 and later):
-   `stonith_admin --cleanup --history <node>`
+   @probe-resources
+3. Delete the old record:
+   @clear-fencing-history
 4. Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes when another node becomes DC.
 """
 

@@ -15,11 +15,12 @@ What an agent wrote while a node was being fenced is the reason given in FEN602.
 If a node fails while the device cannot be used, it cannot be fenced, and its services stay down.
 
 ## What to do
-1. On <node>, run the agent by hand with the parameters in `pcs stonith config` (with crmsh `crm configure show`):
-   `<agent> -o status <options>`
+1. Look up the parameters of the device, and run its agent by hand with them:
+   @show-fence-devices on=node
+   @query-fence-agent
 2. Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
 3. Clean up the failure, and check that the device stays started:
-   `crm_resource --cleanup -r <device>`
+   @clean-up-fence-device
 """
 
 from __future__ import annotations
@@ -43,15 +44,17 @@ NEEDED_THEN = (
 DISK = "its sbd disk"
 DISK_ADVICE = """
 1. Check that the node sees the disk, and all paths to it:
-   `sbd -d <device> list`
-   `multipath -ll`
-2. If the disk is back, restart the cluster services of the node: sbd is started with them.
+   @list-sbd-slots
+   @show-paths
+2. If the disk is back, restart the cluster, with which sbd is started:
+   @stop-cluster
+   @start-cluster
 3. Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
 """.strip()
 WATCHDOG = "the watchdog of sbd"
 WATCHDOG_ADVICE = """
 1. See which watchdogs <node> has, and whether another program holds them:
-   `sbd query-watchdog`
+   @list-watchdogs
 2. If there is none, load the module of the machine's watchdog at each boot (/etc/modules-load.d).
 3. Name the device in `SBD_WATCHDOG_DEV`, and start the cluster again.
 """.strip()

@@ -12,13 +12,15 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 
 ## What to do
 1. On <node>, compare the number of processes with the limits, and check the memory:
-   `systemctl show pacemaker -p TasksMax -p TasksCurrent; ulimit -u; free -m`
+   @show-task-limit
+   @show-process-limit
+   @show-memory
 2. Find out which user has the most processes:
-   `ps -eo user= | sort | uniq -c | sort -rn | head`
-3. For Pacemaker before 2.0.0 set `TasksMax=infinity` in a drop-in:
-   `systemctl edit pacemaker`
+   @count-processes
+3. For Pacemaker before 1.1.18 set `TasksMax=infinity` in a drop-in:
+   @edit-unit unit=pacemaker
 4. Restart Pacemaker; until then the configuration is not written to disk:
-   `systemctl restart pacemaker`
+   @restart-pacemaker
 5. If Corosync itself starts the daemons (plugin with `ver: 0`), change to `ver: 1` with pacemakerd, to CMAN, or to a
    current Corosync.
 """

@@ -11,14 +11,12 @@ plugin's `ver: 0` the node continues without that daemon.
 
 ## What to do
 1. Check the installed files of the packages on <node>:
-   `rpm -V pacemaker corosync`
-   On Debian and Ubuntu:
-   `dpkg -V pacemaker corosync`
+   @verify-packages
 2. `No such file`: install the missing package. `Permission denied`: check for mode 0755, SELinux or AppArmor, and a
    `noexec` mount. `Exec format error`: wrong architecture, or a script without `#!`.
 3. `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
 4. Start Pacemaker again:
-   `systemctl start pacemaker`
+   @start-pacemaker
 """
 
 from __future__ import annotations

@@ -12,11 +12,11 @@ restarted within a second.
 
 ## What to do
 1. On <node>, after signal 9 look for the OOM killer, then for scripts and operators who used `kill`:
-   `journalctl -k | grep -iE 'oom|killed process'`
+   @search-kernel-log pattern='oom|killed process'
 2. After signal 6, 7, 8 or 11 the daemon crashed. Save the core dump and report it with the exact release:
-   `coredumpctl info`
+   @show-core-dump
 3. After signal 7 check whether /dev/shm is full:
-   `df -h /dev/shm`
+   @show-free-space-of files=/dev/shm
 4. pacemakerd with signal 6 and `child->pid != -1` could not create a process: see FRK201.
 5. With the plugin's `ver: 0` such crashes are common because Corosync itself forks: change to `ver: 1`, CMAN or a
    current Corosync.
@@ -36,14 +36,14 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
 CRASH = """1. On <node>, save the core dump, and note the exact release:
-   `coredumpctl info`
+   @show-core-dump
 2. Look for a known bug in the change log of later releases, and report it with the backtrace.
 3. SIGBUS often means that /dev/shm is full:
-   `df -h /dev/shm`"""
+   @show-free-space-of files=/dev/shm"""
 SILENT = """1. On <node>, look for the OOM killer, then for scripts and operators who sent a SIGKILL:
-   `journalctl -k | grep -iE 'oom|killed process'`
+   @search-kernel-log pattern='oom|killed process'
 2. Look for a core dump:
-   `coredumpctl list`"""
+   @list-core-dumps"""
 LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
 supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""
 CRASHES = (4, 6, 7, 8, 11)

@@ -13,11 +13,12 @@ remains a member and may hold resources.
 
 ## What to do
 1. Read the first errors of <node>, before the daemon ended for the first time:
-   `journalctl -b -u pacemaker | grep -m 40 -E 'error|crit'`
+   @read-cluster-errors
 2. Status 126 or 127: the file cannot be executed; reinstall the package (FRK202). Status 1 of the controller: check
    the executor and the CIB manager.
-3. When the cause is fixed, restart Pacemaker; with the plugin's `ver: 0` restart Corosync instead:
-   `systemctl reset-failed pacemaker; systemctl restart pacemaker`
+3. When the cause is fixed, restart Pacemaker:
+   @reset-failed-services
+   @restart-pacemaker
 """
 
 from __future__ import annotations

@@ -11,12 +11,12 @@ Nothing supervises these daemons: they are not restarted if they fail, and not s
 
 ## What to do
 1. With Pacemaker 1.1.9 or later, start it again on <node>; it adopts the running daemons:
-   `systemctl start pacemaker`
-2. With an older release, put the node into standby on another node, then find and end the remaining daemons, and
-   check the resources:
-   `pgrep -l 'crmd|cib|stonithd|lrmd|attrd|pengine'`
+   @start-pacemaker
+2. With an older release, put the node into standby first, because ending its daemons can get it fenced. Then find and
+   end the remaining daemons, and check the resources:
+   @list-daemons
 3. After `Blocked by foreign process` find the process that holds the socket, in containers too, and end it:
-   `ss -xlp | grep -E 'cib|attrd|crmd|stonith'`
+   @list-ipc-sockets
 4. Find out what killed the parent: see FRK203, FRK201 and ORD109.
 """
 

@@ -11,12 +11,13 @@ was the CIB manager.
 
 ## What to do
 1. Check that no daemon is left on <node> before you start the cluster there again:
-   `pgrep -l 'pacemaker|crmd|lrmd|cib|attrd'`
+   @list-daemons
 2. Read the last lines of the daemon: usually it waited for a disk or NFS below /var, or for another node, or it was
    itself stopped (state T).
 3. Look for its core dump:
-   `coredumpctl list; ls -l /var/lib/pacemaker/cores`
-4. If somebody else killed it, wait next time: Pacemaker kills its daemons itself after three minutes each.
+   @list-core-dumps
+4. If somebody else killed it, wait next time: pacemakerd kills its daemons itself after three minutes each, but
+   never the controller, which first has to stop the resources.
 """
 
 from __future__ import annotations

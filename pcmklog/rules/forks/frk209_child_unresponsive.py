@@ -11,12 +11,13 @@ it after the fifth try, and the daemons that depend on it exit too.
 
 ## What to do
 1. Check the state of the daemons on <node> (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
-   `ps -eo pid,stat,wchan,args | grep pacemaker`
+   @list-daemons
 2. Look for a hanging disk (SYS954) or high load (SYS956):
-   `dmesg -T | tail -50; uptime`
+   @read-kernel-log
+   @show-load
 3. If the controller hangs at startup, check the quorum provider (QRM505) and the executor (FRK205).
 4. If it happens again, save a core dump while the daemon hangs:
-   `gcore <pid>`
+   @dump-process
 """
 
 from __future__ import annotations

@@ -8,10 +8,10 @@ What happened on that node, and why it failed, is known only from the logs of th
 
 ## What to do
 1. Collect the logs of <node> for the same time:
-   `crm_report --nodes <node> --from "<YYYY-MM-DD HH:MM:SS>" /tmp/<node>`
+   @collect-report nodes=<node>
    Alternatively use `sos report`, or copy /var/log/messages, corosync.log and pacemaker.log.
 2. Analyse both bundles together:
-   `pcmklog analyze <bundle> <bundle of the node>`
+   @analyze-together
 """
 
 from __future__ import annotations

@@ -10,12 +10,14 @@
 Events of that time may be missing in the log, so the absence of a line proves nothing.
 
 ## What to do
-1. Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog:
-   `less /var/log/pacemaker/pacemaker.log /var/log/cluster/corosync.log`
+1. Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog. See
+   which there are:
+   @list-logs
 2. If lines were dropped, find out which program logs so much, and raise the limit: `RateLimitBurst=` in
    journald.conf, `SysSock.RateLimit.Burst` for rsyslog's imuxsock.
 3. If the log service was not running or the disk was full, find out why:
-   `systemctl status rsyslog systemd-journald; df -h /var/log`
+   @show-service unit=rsyslog
+   @show-free-space-of files=/var/log
 4. Add the missing rotated files to the bundle.
 """
 

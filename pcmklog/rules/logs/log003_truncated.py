@@ -8,9 +8,9 @@ Everything after that point is missing: the log seems to end there, although the
 
 ## What to do
 1. Copy the bundle again, and compare its size and checksum with the original:
-   `sha256sum <bundle>`
+   @hash-files on='both machines'
 2. Check the original itself; with xz use `xz -t`, for an archive `tar -tf`:
-   `gzip -t <bundle>`
+   @test-archive
 3. Look for a full disk or an upload limit on the way.
 """
 

@@ -9,7 +9,7 @@ The file was not read: the report may miss a fault that it shows.
 ## What to do
 1. Check whether the file belongs to the cluster. If not, ignore this finding.
 2. If it does, export the log in a known format (syslog, journal, Corosync or Pacemaker), for example:
-   `journalctl -o short-iso-precise > <node>.log`
+   @export-journal
 """
 
 from __future__ import annotations

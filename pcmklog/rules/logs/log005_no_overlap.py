@@ -9,9 +9,9 @@ one log was rotated.
 
 ## What to do
 1. Collect the rotated logs of the node whose logs begin late:
-   `ls -l /var/log/messages* /var/log/syslog* /var/log/cluster/corosync.log* /var/log/pacemaker/pacemaker.log*`
-2. If you use crm_report, choose an earlier start time:
-   `crm_report --from "<YYYY-MM-DD HH:MM:SS>" /tmp/<name>`
+   @list-logs on='that node'
+2. Or collect the logs of all nodes again, for the same time:
+   @collect-report
 3. Check whether the clock or the year of one node is wrong.
 """
 

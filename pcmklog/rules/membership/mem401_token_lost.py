@@ -12,11 +12,13 @@ fenced, and its resources are recovered on another node.
 ## What to do
 1. Find out why the token timed out on the node that dropped out: a crash (MEM407), a pause of the host (MEM405),
    or the network (MEM404, MEM402):
-   `corosync-cfgtool -s; ip -s link`
+   @show-links on='the node that dropped out'
+   @show-interface-counters on='the node that dropped out'
 2. If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes (for
-   example to 5000 ms), and reload it (Corosync 2.3.2 and later):
-   `corosync-cfgtool -R`
-3. Add a second knet link over other hardware if there is only one.
+   example to 5000 ms).
+3. Load the changed file:
+   @reload-corosync-conf
+4. Add a second knet link over other hardware if there is only one.
 """
 
 from __future__ import annotations

@@ -13,10 +13,12 @@ In a two-node cluster both keep quorum, so only fencing decides.
 ## What to do
 1. Find out what separated the nodes at that time: switch, VLAN, bond, a firewall rule for UDP 5405 and the ports of the
    links:
-   `corosync-cfgtool -s; ip -s link`
+   @show-links on=each
+   @show-interface-counters on=each
 2. Check that no resource runs on both sides:
-   `crm_mon -1rf`
-3. Restart the cluster on a node that came back with its old state (CMAN stops such a node itself).
+   @show-status
+3. If a node came back with its old state, restart the cluster there (CMAN stops such a node itself):
+   @restart-cluster on='that node'
 4. Add a second knet link over other hardware, and a quorum device or a third vote. In a two-node cluster give one
    fencing device a delay (`pcmk_delay_base`), so that the nodes do not fence each other.
 """

@@ -11,10 +11,9 @@ fencing is decided on outdated information.
 ## What to do
 1. Look for what breaks the membership each time: token timeouts (MEM401), a link that flaps (MEM404), a node that is
    paused (MEM405):
-   `corosync-cfgtool -s`
-2. Compare the totem settings of all nodes; `token`, `consensus` and encryption must be equal (with Corosync 1.x use
-   `corosync-objctl`):
-   `corosync-cmapctl | grep ^totem`
+   @show-links
+2. Compare the totem settings; `token`, `consensus` and encryption must be equal:
+   @show-totem-settings
 3. Give each cluster in the same network its own multicast address, port and `cluster_name`.
 """
 

@@ -11,16 +11,16 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. Check which links are down, on both nodes:
-   `corosync-cfgtool -s`
+1. Check which links are down:
+   @show-links on='both nodes'
 2. Look at the interface that has the address of that link, at its cable, switch port and bond:
-   `ip -s link; ethtool <interface>`
+   @show-interface-counters
+   @show-interface
 3. If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of 1500):
-   `ping -M do -s 1472 <address of the other node>`
+   @test-mtu
 4. Check firewall rules for its UDP port, and what was changed in the network at that time.
-5. Corosync before 3: put a ring marked FAULTY back in service, and never take the interface down with `ifdown` while
-   Corosync runs:
-   `corosync-cfgtool -r`
+5. Never take the interface down with `ifdown` while Corosync runs. Put a ring marked FAULTY back in service:
+   @reenable-ring
 """
 
 from __future__ import annotations

@@ -11,9 +11,10 @@ If the pause is longer than the token timeout, the other nodes drop the node fro
 ## What to do
 1. Find out what paused <node> at that time: a snapshot, backup or live migration of the virtual machine, maintenance
    by the cloud provider, memory pressure, a disk that hung:
-   `journalctl -t kernel --since <day before>; sar -u ALL`
+   @read-kernel-log
+   @show-past-cpu
 2. Check that Corosync runs with real-time priority (CFG712):
-   `chrt -p $(pidof corosync)`
+   @show-corosync-priority
 3. If such pauses cannot be avoided, raise `totem.token` above them on all nodes (Azure recommends 30000 ms).
 """
 

@@ -10,10 +10,11 @@ not be the one with the fault. If it gets worse, the token times out or the node
 cluster.
 
 ## What to do
-1. Look for packet loss on all nodes: errors and drops of the interfaces, and of the switch ports:
-   `ip -s link; netstat -su`
+1. Look for packet loss: errors and drops of the switch ports, and of the interfaces:
+   @show-interface-counters on=each
+   @show-udp-counters on=each
 2. Test the MTU between the nodes (1472 for an MTU of 1500):
-   `ping -M do -s 1472 <address of the other node>`
+   @test-mtu
 3. With multicast, check IGMP snooping on the switch, or change to `transport: knet` or `udpu`.
 4. If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
 """

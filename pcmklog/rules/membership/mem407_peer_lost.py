@@ -13,14 +13,15 @@ the other nodes wait, or risk running them twice.
 
 ## What to do
 1. Check whether <node> was fenced:
-   `stonith_admin --history '*' --verbose`
+   @show-fencing-history
 2. Find out why <node> was lost: read the minute before in its log (reset, power failure, crash of Corosync, memory,
    network card):
-   `journalctl -b -1 -n 200; last -x reboot | head`
+   @read-log
+   @list-boots
 3. If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
    machine (MEM405).
 4. When the cause is known, start the cluster on <node> again:
-   `systemctl start pacemaker`
+   @start-pacemaker
 """
 
 from __future__ import annotations

@@ -10,13 +10,14 @@ Without quorum no resource starts; nodes that have quorum alone start the same r
 
 ## What to do
 1. Compare the configuration of the nodes: addresses, transport, port, `cluster_name`, encryption, and the authkey:
-   `sha256sum /etc/corosync/corosync.conf /etc/corosync/authkey`
+   @hash-files files='/etc/corosync/corosync.conf /etc/corosync/authkey' on=each
 2. Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
-   `ip -brief addr`
-3. Open UDP 5405 (before 3.0: 5404 and 5405) in the firewall of all nodes:
-   `firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload`
-4. With multicast, test it between the nodes:
-   `omping <node1> <node2>`
+   @show-addresses
+3. Open UDP 5405 (before 3.0: 5404 and 5405) in the firewall of all nodes.
+4. With firewalld:
+   @open-firewall
+5. With multicast, test it between the nodes:
+   @test-multicast on='all nodes at the same time'
 """
 
 from __future__ import annotations
@@ -35,12 +36,13 @@ from pcmklog.state.members import listed, names
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 
-BLOCKED = """1. Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes; with firewalld:
-   `firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload`
-2. Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
-   `ip -brief addr`
-3. With multicast, test it between the nodes:
-   `omping <node1> <node2>`"""
+BLOCKED = """1. Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes.
+2. With firewalld:
+   @open-firewall
+3. Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
+   @show-addresses
+4. With multicast, test it between the nodes:
+   @test-multicast on='all nodes at the same time'"""
 LEAST = 15.0  # seconds both ran
 ROUNDS = 4  # times that a node gathers members without a membership
 FORMED = ("totem.membership_formed", "clm.membership_changed", "quorum.members", "corosync.synced")

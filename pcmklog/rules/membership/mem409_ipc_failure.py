@@ -12,11 +12,12 @@ configuration.
 ## What to do
 1. Look for a Corosync that is slow: pauses (MEM405), retransmissions (MEM406), a membership that changes all the time
    (MEM403):
-   `corosync-cfgtool -s; uptime`
+   @show-links
+   @show-load
 2. Check the free space for the daemons' message buffers:
-   `df -h /dev/shm`
-3. If the connection is gone (`Bad handle`, `Bad file descriptor`), restart Pacemaker on that node:
-   `systemctl restart pacemaker`
+   @show-free-space-of files=/dev/shm
+3. If the connection is gone (`Bad handle`, `Bad file descriptor`), restart Pacemaker:
+   @restart-pacemaker
 4. If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can
    buffer more with the property `cluster-ipc-limit`; later releases ignore it.
 """

@@ -11,10 +11,11 @@ fencing requests are lost.
 ## What to do
 1. Compare releases and stacks of the two nodes (VER302, VER304, VER305), and look for a node that was renamed
    (CFG711):
-   `pacemakerd --version; corosync -v`
+   @show-pacemaker-release
+   @show-corosync-release
 2. Bring all nodes to one release and one way of starting Pacemaker.
-3. Restart Pacemaker on the node whose messages are discarded, then on the one that discards them:
-   `systemctl restart pacemaker`
+3. Restart Pacemaker:
+   @restart-pacemaker on='the node whose messages are discarded, then on the one that discards them'
 """
 
 from __future__ import annotations

@@ -11,12 +11,12 @@ down.
 
 ## What to do
 1. Check whether <node> was running at that time, and why it went down:
-   `last -x reboot shutdown | head`
+   @list-boots
 2. Check the service on <node>:
-   `systemctl status pacemaker_remote`
+   @show-service unit=pacemaker_remote
 3. Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
 4. When <node> is up again, clean up its connection:
-   `crm_resource --cleanup -r <resource>`
+   @clean-up
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ EPISODE = 60.0  # seconds in which several members report one loss
 PROOFS = 20
 GUEST = """1. Read the log of the container or virtual machine <node>, and that of its host, for that time.
 2. Check that the cluster has started it again:
-   `crm_mon -1rf`"""
+   @show-status"""
 FOREVER = float("inf")
 LOST = """
 -- needs controller.remote_lost, remote.taken_over, fencing.scheduled

@@ -12,13 +12,14 @@ the cluster does not react to failures at all.
 
 ## What to do
 1. Check whether somebody stopped the cluster or set standby or maintenance mode on purpose.
-2. To let a node in standby run resources again (with crmsh `crm node online <node>`):
-   `pcs node unstandby <node>`
-3. To end maintenance mode of a node (with crmsh `crm node ready <node>`) or of the whole cluster:
-   `pcs node unmaintenance <node>`
-   `crm_attribute --name maintenance-mode --update false`
-4. If the cluster is not running on a node, start it:
-   `pcs cluster start <node>`
+2. Let a node in standby run resources again:
+   @end-standby
+3. End the maintenance mode of the node:
+   @end-node-maintenance
+4. End the maintenance mode of the whole cluster:
+   @set-property property=maintenance-mode value=false
+5. If the cluster is not running there, start it:
+   @start-cluster
 """
 
 from __future__ import annotations

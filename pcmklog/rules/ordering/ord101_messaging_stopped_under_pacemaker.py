@@ -12,13 +12,13 @@ other nodes fence it, or start the same resources a second time if fencing is no
 
 ## What to do
 1. Check which services run, and where:
-   `crm_mon -1rf`
+   @show-status
 2. Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
-   `journalctl -b -u corosync; journalctl -k | grep -i oom`
-3. Start the cluster on this node again; systemd starts Corosync first:
-   `systemctl start pacemaker`
+   @read-log
+3. Start the cluster again:
+   @start-cluster
 4. In future, stop Pacemaker before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong order:
-   `systemctl stop pacemaker && systemctl stop corosync`
+   @stop-cluster
 """
 
 from __future__ import annotations

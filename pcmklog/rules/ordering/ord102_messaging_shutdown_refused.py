@@ -14,7 +14,7 @@ soon as Pacemaker does.
 
 ## What to do
 1. On <node>, stop Pacemaker first, wait until it has exited, then stop Corosync or CMAN:
-   `systemctl stop pacemaker && systemctl stop corosync`
+   @stop-cluster
 2. Correct the script or runbook that stops Corosync first.
 3. Do not force the shutdown with `kill` or `--force`: the node would be fenced.
 """

@@ -12,11 +12,10 @@ later.
 
 ## What to do
 1. Check whether Corosync or CMAN is running on <node>, and if not, why:
-   `systemctl status corosync; journalctl -b -u corosync`
+   @show-cluster-services
+   @read-cluster-log
 2. Start Corosync first, then Pacemaker:
-   `systemctl start corosync && systemctl start pacemaker`
-   With CMAN:
-   `service cman start && service pacemaker start`
+   @start-cluster
 3. Make the init system keep this order: `Requires=corosync.service` and `After=corosync.service` for Pacemaker, or on
    SysV start priority 99 for pacemaker and 20 or 21 for corosync or cman.
 """

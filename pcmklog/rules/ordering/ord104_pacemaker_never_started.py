@@ -11,13 +11,11 @@ The node is a member and has a vote, but it runs no resources. The other nodes w
 
 ## What to do
 1. Start Pacemaker on <node>:
-   `systemctl start pacemaker`
+   @start-pacemaker
 2. Enable it at boot:
-   `systemctl enable pacemaker`
-   On SysV:
-   `chkconfig pacemaker on`
+   @enable-service unit=pacemaker
 3. If it was enabled and did not run, check for a failed dependency; Pacemaker itself logs nothing about that:
-   `systemctl status pacemaker`
+   @show-service unit=pacemaker
 4. After a change of the plugin from `ver: 0` to `ver: 1`, Pacemaker is a separate service and must be enabled.
 """
 

@@ -12,11 +12,10 @@ the node then runs no resources. A different order points to a patched or mixed 
 
 ## What to do
 1. Check that all Pacemaker packages on <node> are of one build:
-   `rpm -qa 'pacemaker*' 'corosync*'; rpm -V pacemaker`
-   On Debian and Ubuntu:
-   `dpkg -l 'pacemaker*' 'corosync*'; dpkg -V pacemaker`
-2. Restart Pacemaker on the node; with the plugin's `ver: 0` restart Corosync instead:
-   `systemctl restart pacemaker`
+   @list-packages
+   @verify-packages
+2. Restart Pacemaker:
+   @restart-pacemaker
 3. If the order is wrong again, reinstall the packages.
 """
 

@@ -12,10 +12,11 @@ keep running, the shutdown hangs, or the node is fenced.
 
 ## What to do
 1. Check whether resources or daemons are still running on <node> before you start the cluster there again:
-   `crm_mon -1rf; ps -ef | grep -E 'pacemaker|crmd|lrmd'`
+   @list-daemons
+   @show-status on=other
 2. Look for scripts, monitoring or operators that send signals to single daemons.
 3. Always stop Pacemaker as a whole:
-   `systemctl stop pacemaker`
+   @stop-pacemaker
 """
 
 from __future__ import annotations

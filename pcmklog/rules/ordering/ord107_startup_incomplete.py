@@ -16,12 +16,13 @@ the other nodes.
 
 ## What to do
 1. Read the last errors on <node>: a daemon waits for the CIB manager, the executor, a DC, quorum or memory:
-   `journalctl -b -u pacemaker -u corosync -p err`
+   @read-cluster-errors
 2. Remove the cause, stop Pacemaker and make sure that none of its daemons is left:
-   `systemctl stop pacemaker; pgrep -l 'pacemaker|crmd|lrmd|cib'`
+   @stop-pacemaker
+   @list-daemons
 3. Start it again:
-   `systemctl start pacemaker`
-4. After `found uncontrolled lockspace` reboot the node. If CMAN timed out waiting for quorum, start all nodes
+   @start-pacemaker
+4. After `found uncontrolled lockspace` the node needs a reboot. If CMAN timed out waiting for quorum, start all nodes
    together and raise CMAN_QUORUM_TIMEOUT.
 5. If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
 """
@@ -91,11 +92,12 @@ _around = near(AROUND)
 
 
 UNIT = """1. Read what the daemon itself said:
-   `journalctl -b -u <unit>`
-2. If it said nothing, start it in the foreground:
-   `corosync -f`
+   @read-service-log
+2. If it said nothing, check its configuration:
+   @check-corosync-conf
 3. Remove the cause, then start the node again:
-   `systemctl reset-failed <unit> && systemctl start <unit>`"""
+   @reset-failed-services
+   @start-service"""
 
 
 class Start(NamedTuple):

@@ -13,12 +13,12 @@ killed now, it must be fenced first.
 
 ## What to do
 1. Find the resource or daemon that does not stop on <node>; the log lines of this finding name it:
-   `crm_mon -1rf`
+   @show-status
 2. If a resource does not stop, stop its application by hand, make sure that it is down, and clean up the failure; the
    shutdown then continues:
-   `crm_resource --cleanup -r <resource>`
+   @clean-up
 3. If a daemon hangs, check its state before you kill it (T: stopped, D: waits for a disk):
-   `ps -eo pid,stat,wchan,args | grep -E 'pacemaker|crmd|lrmd'`
+   @list-daemons
 4. Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops automatically.
 5. The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current Corosync.
 """

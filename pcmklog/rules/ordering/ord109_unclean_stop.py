@@ -11,12 +11,13 @@ only after fencing.
 
 ## What to do
 1. Find out what reset <node> or cut its power: fencing, a watchdog, an operator, the hypervisor or a kernel crash:
-   `stonith_admin --history '*' --verbose; last -x | head`
+   @list-boots
+   @show-fencing-history
 2. Read the end of the previous boot on <node>, if its journal is persistent:
-   `journalctl -b -1 -n 200`
+   @read-log
 3. Check file systems and DRBD before the node runs resources again.
-4. Start the cluster on the node:
-   `systemctl start pacemaker`
+4. Start the cluster:
+   @start-cluster
 """
 
 from __future__ import annotations
@@ -30,9 +31,9 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
-   `systemctl start pacemaker`
+   @start-pacemaker
 2. Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
-   `journalctl -k | grep -iE 'oom|killed process'`"""
+   @search-kernel-log pattern='oom|killed process'"""
 MOST_AROUND = 200  # ends whose surroundings are looked up
 # For each end the last lines of each daemon before it and the first ones behind it, and what the peers said.
 AROUND = """

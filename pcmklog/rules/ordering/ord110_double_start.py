@@ -12,9 +12,7 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 
 ## What to do
 1. Find out what starts it twice on <node>:
-   `systemctl list-dependencies --reverse pacemaker corosync`
-   On SysV:
-   `chkconfig --list`
+   @list-starters
 2. Disable one of the two. With CMAN only `service cman start` may start Corosync.
 3. With the plugin, set `ver: 1` on all nodes if pacemakerd is to start the daemons; with `ver: 0` disable the
    pacemaker init script.
@@ -32,9 +30,11 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 BOTH = """1. Disable the one that does not belong on this node; a full member needs no pacemaker_remote:
-   `systemctl disable --now pacemaker_remote`
-2. Start Pacemaker again:
-   `systemctl restart pacemaker`"""
+   @disable-service unit=pacemaker_remote
+2. Stop it:
+   @stop-remote
+3. Restart Pacemaker:
+   @restart-pacemaker"""
 PROOFS = 12
 EPISODE = 120.0  # seconds between attempts of one story
 KINDS = (

@@ -11,7 +11,8 @@ to be restarted.
 
 ## What to do
 1. Check what is running on <node>, and start what is missing:
-   `systemctl status corosync pacemaker; crm_mon -1`
+   @show-cluster-services
+   @show-status on=node
 2. Wait for `Shutdown complete` before you start the cluster again; a restart by systemd waits for it.
 3. If shutdowns are slow, find the resource that takes the time (ORD108).
 4. Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.

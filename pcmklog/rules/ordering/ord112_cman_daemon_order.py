@@ -13,9 +13,9 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
 
 ## What to do
 1. Start the services in this order:
-   `service cman start && service clvmd start && service pacemaker start`
+   @start-cman-stack
 2. Stop them in the reverse order. Since Pacemaker 1.1.9 its init script stops CMAN as well:
-   `service pacemaker stop && service clvmd stop && service cman stop`
+   @stop-cman-stack
 3. If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman and start all nodes together.
 """
 

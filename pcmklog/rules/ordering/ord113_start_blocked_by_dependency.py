@@ -11,11 +11,13 @@ otherwise the network, sbd or a file system.
 
 ## What to do
 1. Find the service that failed first on <node>:
-   `systemctl --failed; journalctl -b -u corosync`
+   @list-failed-services
+   @read-cluster-log
 2. Repair it, then start Pacemaker; systemd does not try again by itself:
-   `systemctl reset-failed corosync pacemaker; systemctl start pacemaker`
+   @reset-failed-services
+   @start-cluster
 3. If sbd found a fencing message, find out why the node was fenced, then clear its slot:
-   `sbd -d <device> message <node> clear`
+   @clear-sbd-slot
 4. With CMAN, stop and disable NetworkManager.
 """
 

@@ -11,15 +11,11 @@ fences no other node. They are down until enough members are back.
 
 ## What to do
 1. Check which members are missing and how many votes are needed:
-   `corosync-quorumtool -s`
-   With CMAN:
-   `cman_tool status`
+   @show-quorum
 2. Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too many nodes
    shut down at once. Bring them back.
-3. Only if the missing nodes are certainly off, lower the number of expected votes:
-   `corosync-quorumtool -e <votes>`
-   With CMAN:
-   `cman_tool expected -e <votes>`
+3. If they cannot come back, lower the number of expected votes:
+   @lower-expected-votes
 """
 
 from __future__ import annotations

@@ -13,15 +13,13 @@ The services stay down: Pacemaker runs, but without quorum it starts no resource
 
 ## What to do
 1. Check which members are missing and how many votes are needed:
-   `corosync-quorumtool -s`
-   With CMAN:
-   `cman_tool status`
+   @show-quorum
 2. Start the missing nodes. If they are running, find out why they are not members: Pacemaker or Corosync not started
    (ORD104), no common membership (MEM408), another node id, key or address (CFG701 to CFG706), or too many expected
    votes (QRM504).
-3. `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set by `two_node`). Only
-   if the other node is certainly off, cancel this:
-   `corosync-cmapctl -s quorum.cancel_wait_for_all u8 1`
+3. `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set by `two_node`). If
+   the other node cannot come back, cancel this:
+   @cancel-wait-for-all
 """
 
 from __future__ import annotations
@@ -65,7 +63,7 @@ BY_HAND = """
 1. Make sure that the missing members are off, or fence them: otherwise both sides may run the same resources.
 2. Find out why they did not join: not started, no common membership, another key or address.
 3. Start all nodes together next time:
-   `pcs cluster start --all`
+   @start-all-nodes
 """.strip()
 # Pacemaker's daemons as they connect to Corosync, of which there is no line.
 CONNECTED = """

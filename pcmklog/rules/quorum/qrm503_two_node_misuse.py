@@ -12,7 +12,8 @@ enough. Only working fencing prevents this.
 
 ## What to do
 1. If the cluster does not have exactly two nodes, remove `two_node` from corosync.conf or cluster.conf on all nodes.
-2. With two nodes remove `expected_votes` from corosync.conf. In cluster.conf it must be 1:
+2. With two nodes, remove `expected_votes` from corosync.conf if that has a `nodelist`; without one keep it at 2, or
+   Corosync refuses to start. In cluster.conf it must be 1:
    `<cman two_node="1" expected_votes="1"/>`
 3. Configure and test fencing, delay it for one of the nodes, and keep `wait_for_all`.
 """

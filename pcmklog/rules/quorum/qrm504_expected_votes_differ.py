@@ -11,14 +11,12 @@ One node with an old file can keep the whole cluster without quorum: the highest
 is more than half of it. If the value is too low, two groups of nodes may have quorum at the same time.
 
 ## What to do
-1. Compare the expected votes of all nodes:
-   `corosync-quorumtool -s`
-   With CMAN:
-   `cman_tool status`
-2. Give all nodes the same file, without `expected_votes`: the number then comes from the node list.
-3. Reload it. With CMAN raise `config_version` first:
-   `corosync-cfgtool -R`
-   `cman_tool version -r`
+1. Compare the expected votes:
+   @show-quorum on=each
+2. Give all nodes the same file. If it lists the nodes (`nodelist`), remove `expected_votes`: the number then comes from
+   that list. Without a list keep it, or Corosync refuses to start.
+3. Load the file:
+   @reload-corosync-conf
 """
 
 from __future__ import annotations

@@ -13,12 +13,12 @@ stop.
 
 ## What to do
 1. Check whether <node> is connected to the device, and whether its vote counts:
-   `corosync-qdevice-tool -sv`
-   `corosync-quorumtool -s`
-2. On the host of the quorum device, check whether the node is connected (TCP port 5403, certificates):
-   `corosync-qnetd-tool -lv`
+   @show-qdevice
+   @show-quorum
+2. Check whether the node is connected (TCP port 5403, certificates):
+   @show-qnetd
 3. With qdiskd, check the paths to the disk; the token timeout must be longer than twice `interval` times `tko`:
-   `multipath -ll`
+   @show-paths
 """
 
 from __future__ import annotations

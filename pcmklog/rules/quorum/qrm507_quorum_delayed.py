@@ -9,10 +9,10 @@ all others once.
 
 ## What to do
 1. If the other nodes were started later on purpose, nothing has to be done.
-2. Otherwise start all nodes together, and enable the cluster at boot on each of them:
-   `pcs cluster start --all`
-3. To start with one node alone, first make sure that the other node is off, then cancel the waiting:
-   `corosync-cmapctl -s quorum.cancel_wait_for_all u8 1`
+2. Otherwise start all nodes together, and enable the cluster at boot:
+   @start-all-nodes
+3. To start with one node alone, cancel the waiting:
+   @cancel-wait-for-all
 """
 
 from __future__ import annotations

@@ -9,11 +9,19 @@ The service is down, or runs on another node. With the default `start-failure-is
 to keep the resource off that node until the failure is cleaned up.
 
 ## What to do
-1. Run the start by hand on <node> and read the agent's output (Pacemaker 1.1.8 and later):
-   `crm_resource --force-start -r <resource> -V`
+1. Read what the agent and the service logged during the start:
+   @read-log
 2. For `not installed` or `not configured`, compare packages, files and parameters with a node where it starts.
-3. Clean up the failure, so that the node may run it again:
-   `crm_resource --cleanup -r <resource> -N <node>`
+3. When the cause is removed, clean up the failure, so that the node may run it again:
+   @clean-up-on-node
+4. If the logs do not show the cause, start it by hand for a test. Disable it first:
+   @disable-resource
+   Then read the agent's output:
+   @force-start
+   Stop it again:
+   @force-stop
+   Give it back to the cluster:
+   @enable-resource
 """
 
 from __future__ import annotations

@@ -10,11 +10,12 @@ The service was down or not usable until the cluster recovered it: stop and star
 monitors fail at once, suspect the node rather than the services.
 
 ## What to do
-1. Read the log of the service itself on <node> for that time.
-2. Check the service by hand on <node> (Pacemaker 1.1.8 and later):
-   `crm_resource --force-check -r <resource> -V`
+1. Read what the service logged at that time, in its own log and in that of the system:
+   @read-log
+2. If it is not clear why the check fails, run it by hand:
+   @force-check
 3. Clean up the failure; it counts towards `migration-threshold`:
-   `crm_resource --cleanup -r <resource> -N <node>`
+   @clean-up-on-node
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ been slow. If several resources time out at once, the cause is the machine: load
 2. Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
 3. If the service is only slow, raise the timeout of that operation to several times its usual run time.
 4. Clean up the failure:
-   `crm_resource --cleanup -r <resource> -N <node>`
+   @clean-up-on-node
 """
 
 from __future__ import annotations

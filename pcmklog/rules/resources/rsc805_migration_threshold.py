@@ -11,7 +11,7 @@ nodes too, the service is down.
 ## What to do
 1. Fix the failure itself; see the findings on this resource.
 2. Clean up the failures, so that the node may run it again:
-   `crm_resource --cleanup -r <resource> -N <node>`
+   @clean-up-on-node
 3. Set the resource's `failure-timeout` if failures are to expire by themselves.
 """
 

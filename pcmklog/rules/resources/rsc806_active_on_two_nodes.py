@@ -13,7 +13,7 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
 ## What to do
 1. Check the data first: file system, replication state, duplicate addresses.
 2. See where the resource is active now:
-   `crm_resource --locate -r <resource>`
+   @locate-resource
 3. Find out why it was started while the other node still ran it: usually a node that was assumed dead and not fenced.
 4. Configure fencing and test it.
 """

@@ -10,7 +10,7 @@ maintenance mode, or with `is-managed=false`, they are left running on purpose; 
 
 ## What to do
 1. Check whether the resources were to keep running, in maintenance mode or unmanaged; if so, leave them alone:
-   `crm_mon -1r`
+   @show-status
 2. Otherwise see what is still running on <node>, and stop it by hand before anything else is started.
 3. Find out why the shutdown did not stop them: a failed stop, `shutdown-escalation`, or no DC to run the stops.
 """

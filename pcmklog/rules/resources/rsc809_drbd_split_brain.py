@@ -10,13 +10,13 @@ lost when it is started again.
 
 ## What to do
 1. Do not start or promote anything. Decide which node has the data to keep, and back up the other copy if in doubt.
-2. On the node whose changes are to be discarded (DRBD 8.4 and later):
-   `drbdadm disconnect <resource>`
-   `drbdadm secondary <resource>`
-   `drbdadm connect --discard-my-data <resource>`
-3. On the node with the data to keep, if it is `StandAlone`:
-   `drbdadm connect <resource>`
-4. Configure fencing in Pacemaker and `fencing resource-and-stonith` in DRBD, so that it cannot happen again.
+2. Overwrite the other copy:
+   @discard-drbd-changes
+3. If the node with the data to keep is `StandAlone`, connect it:
+   @connect-drbd on='that node'
+4. Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with its handlers: `fence-peer`
+   (crm-fence-peer.9.sh) and `unfence-peer` (crm-unfence-peer.9.sh); DRBD 8 has the scripts without `.9`, and
+   `after-resync-target` for the second. Without the handlers, I/O stays frozen after the loss of a link.
 """
 
 from __future__ import annotations
@@ -39,7 +39,8 @@ order by kind = 'drbd.split_brain_handled', ts nulls first, id
 """
 RESOLVED = "Both nodes wrote to their copy while they were disconnected, and the changes of one node are lost."
 LOST_CHANGES = """1. Check whether the services on <resource> miss data that was written before that time.
-2. Configure fencing in Pacemaker and `fencing resource-and-stonith` in DRBD, so that it cannot happen again."""
+2. Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with its `fence-peer` handler; \
+without one, I/O stays frozen after the loss of a link."""
 
 
 @rule(

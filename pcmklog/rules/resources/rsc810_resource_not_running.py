@@ -9,11 +9,13 @@ the same output is RSC801 to RSC804.
 The service is down, and the cluster does not start it by itself.
 
 ## What to do
-1. Ask the cluster why the resource is not running (Pacemaker 1.1.17 and later):
-   `crm_resource --why -r <resource>`
+1. Ask the cluster why the resource is not running:
+   @explain-resource
 2. Usual reasons are lost quorum, no usable fencing device, a constraint that allows no node, or a fail count that
-   reached migration-threshold. To clean up failures:
-   `crm_resource --cleanup -r <resource>`
+   reached migration-threshold. Look for them:
+   @show-status
+3. Once the cause of failures is removed, clean them up:
+   @clean-up
 """
 
 from __future__ import annotations

@@ -10,10 +10,10 @@ until a site has the ticket again.
 
 ## What to do
 1. Check which site has the ticket now:
-   `booth list`
+   @show-tickets
 2. Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
 3. When the sites are connected again, grant the ticket if no site got it automatically:
-   `booth grant -s <site> <ticket>`
+   @grant-ticket
 """
 
 from __future__ import annotations

@@ -12,14 +12,15 @@ Without quorum the resource cannot be written on that node: writes wait or fail 
 become read-only, and services on it hang or stop. Without its local disk a node depends on the copy of another node.
 
 ## What to do
-1. See which connections and disks are missing, on <node>:
-   `drbdadm status`
+1. See which connections and disks are missing:
+   @show-drbd
 2. After lost quorum, restore the replication network or start the missing nodes. DRBD connects again by itself,
-   unless it is `StandAlone`: look for a split brain in the kernel log (RSC809); if there is none:
-   `drbdadm connect <resource>`
-3. After an I/O error, look for errors of the disk, replace it, then attach it again:
-   `journalctl -k | grep -iE 'i/o error|ata|nvme|scsi'`
-   `drbdadm attach <resource>`
+   unless it is `StandAlone`: look for a split brain in the kernel log (RSC809); if there is none, connect it:
+   @connect-drbd
+3. After an I/O error, look for errors of the disk:
+   @search-kernel-log pattern='i/o error|ata|nvme|scsi'
+4. When the disk is replaced, attach it again:
+   @attach-drbd
 """
 
 from __future__ import annotations

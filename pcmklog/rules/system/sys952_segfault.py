@@ -9,7 +9,7 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 
 ## What to do
 1. On <node>, get a backtrace of the core file (install the debug symbols first):
-   `coredumpctl list; coredumpctl info <pid>`
+   @show-core-dump
 2. Compare the release with the change log of newer ones, update, and report the bug if it is still there.
 3. If programs crash at random, test the memory of the machine.
 """

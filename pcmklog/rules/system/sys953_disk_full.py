@@ -10,10 +10,11 @@ daemons cannot communicate with each other.
 
 ## What to do
 1. Check which file system of <node> is full, and whether space or inodes are used up:
-   `df -h / /var /var/log /var/lib/pacemaker /dev/shm /run; df -i`
+   @show-free-space
 2. Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in /dev/shm:
-   `du -xh /var | sort -h | tail -20`
-3. Restart Pacemaker on <node> if it had stopped writing the CIB (SYS957).
+   @list-large-folders
+3. If Pacemaker had stopped writing the CIB (SYS957), restart it:
+   @restart-pacemaker
 """
 
 from __future__ import annotations

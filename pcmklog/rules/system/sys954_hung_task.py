@@ -10,7 +10,8 @@ the CIB and sbd, and a stuck CPU pauses Corosync.
 
 ## What to do
 1. Check the storage of <node>: paths, errors of the device, NFS servers:
-   `multipath -ll; journalctl -k | grep -i -E 'i/o error|timeout|blocked'`
+   @show-paths
+   @search-kernel-log pattern='i/o error|timeout|blocked'
 2. On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs were stuck at the same
    time, the whole machine was paused.
 """
@@ -30,7 +31,7 @@ STUCK = "While a CPU is stuck, Corosync may miss its token, and the node may be 
 STUCK_ADVICE = """1. On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs
    were stuck at the same time, the whole machine was paused.
 2. Read the call trace on <node>: it names the function in which the CPU was stuck, and its module:
-   `journalctl -k | grep -i -A 30 -E 'stall|lockup'`
+   @read-call-trace
 3. On real hardware, look for hardware errors and a newer kernel or firmware."""
 EPISODE = 600.0  # seconds; the kernel looks every 120 s
 PROOFS = 15

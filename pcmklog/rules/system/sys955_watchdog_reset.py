@@ -14,7 +14,8 @@ The machine is reset without stopping its resources as soon as the watchdog time
 
 ## What to do
 1. Find out which program used the watchdog of <node>; only one of sbd, Corosync and systemd (`RuntimeWatchdogSec`) may:
-   `journalctl -b -1 | grep -i watchdog`
+   @search-log pattern=watchdog
+   @list-watchdogs
 2. Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
    warnings of sbd).
 3. Make the timeout longer than the longest pause of the machine, backups and live migration included.

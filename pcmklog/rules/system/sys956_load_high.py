@@ -11,9 +11,9 @@ Recovery takes longer: above the threshold the controller runs fewer operations 
 ## What to do
 1. Find out what caused the load on <node> at that time, and compare it with the number of CPUs. Agents that wait for
    storage count as load too (SYS954):
-   `nproc; sar -q`
+   @show-past-load
 2. Change `load-threshold` (default 80 %) only if the load is normal for this host:
-   `crm_attribute --name load-threshold --update 90%`
+   @set-property property=load-threshold value=90%
 """
 
 from __future__ import annotations

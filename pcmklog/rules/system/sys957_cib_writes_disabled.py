@@ -9,14 +9,16 @@ If this node starts first after a power failure, the cluster gets an old configu
 lasts until Pacemaker is restarted on the node.
 
 ## What to do
-1. Remove the cause on <node>: the process limit (FRK201), or a full disk (SYS953):
-   `df -h /var/lib/pacemaker`
-2. Move the services to another node, and restart Pacemaker on <node>:
-   `crm_standby --node <node> --update on`
-   `systemctl restart pacemaker`
-3. Check that the file is written again, and end standby:
-   `ls -l /var/lib/pacemaker/cib/cib.xml`
-   `crm_standby --node <node> --delete`
+1. Remove the cause: the process limit (FRK201), or a full disk (SYS953). Check the free space:
+   @show-free-space-of files=/var/lib
+2. Move the services to another node:
+   @start-standby
+3. Restart Pacemaker:
+   @restart-pacemaker
+4. Check that the file is written again:
+   @list-cib-files
+5. End standby:
+   @end-standby
 """
 
 from __future__ import annotations

@@ -10,9 +10,9 @@ cut off from the others, loses quorum and is fenced.
 
 ## What to do
 1. Check how often it happened on <node>, and on which interface:
-   `journalctl -k | grep -i -E 'hang|NETDEV WATCHDOG|reset adapter'`
+   @search-all-kernel-logs pattern='hang|NETDEV WATCHDOG|reset adapter'
 2. For e1000e and igb cards, switch off segmentation offload, and make it permanent in the network configuration:
-   `ethtool -K <interface> tso off gso off gro off`
+   @disable-offload
 3. Update the card's firmware and the kernel; replace the card if it happens again.
 4. Give Corosync a second link over another card.
 """

@@ -13,9 +13,10 @@ file system that was withdrawn cannot be used on that node until the node restar
 
 ## What to do
 1. On <node>, look for errors of the disk, the path or the SAN in the minute before:
-   `journalctl -k --since '<date>' | grep -iE 'error|offline|reset'`
-2. Move the services away from <node> and restart it.
-3. Check the file system before it is mounted again, GFS2 on one node only: `fsck`, `xfs_repair` or `fsck.gfs2`.
+   @search-kernel-log pattern='error|offline|reset'
+2. Move the services away from <node>, and plan its reboot.
+3. Check the file system before it is mounted again; after a withdraw of GFS2 the other nodes still have it mounted:
+   @check-file-system
 """
 
 from __future__ import annotations

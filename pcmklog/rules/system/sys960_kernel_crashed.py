@@ -13,7 +13,7 @@ process are never released, so that file systems, DRBD or DLM may hang until the
 ## What to do
 1. Read the call trace on <node>: it names the module that failed. After a panic it is only on the console, in the
    management board's log, or in a dump of kdump:
-   `ls -l /var/crash`
+   @list-kernel-dumps
 2. Look for a newer kernel or driver that corrects it.
 3. Restart the node at the next opportunity, if the kernel went on.
 """

@@ -15,9 +15,11 @@ the node is then fenced.
 
 ## What to do
 1. Check the paths and the disks of <node>:
-   `multipath -ll; lsblk; iscsiadm -m session -P 1`
+   @show-paths
+   @list-disks
+   @show-iscsi-sessions
 2. Find the first error, and ask whoever runs the SAN, the switches or the file server what happened then:
-   `journalctl -k | grep -iE 'i/o error|offline|path|conn error|not responding'`
+   @search-kernel-log pattern='i/o error|offline|path|conn error|not responding'
 3. If only one disk has errors, replace it.
 """
 
@@ -48,7 +50,7 @@ HARMLESS = re.compile(
 )
 OF_SERVER = """1. Check the file server, and the network between it and <node>.
 2. See which file systems depend on it, and their timeouts:
-   `nfsstat -m`"""
+   @show-nfs-mounts"""
 SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd.%' and fields->>'device' is not null"
 
 

@@ -11,10 +11,10 @@ membership looks healthy meanwhile.
 
 ## What to do
 1. Compare the service block of all nodes; without `ver` it is 0:
-   `grep -A3 'service *{' /etc/corosync/corosync.conf /etc/corosync/service.d/*`
-2. Stop the cluster, or put it into maintenance mode, and set `ver: 1` on all nodes.
-3. Start Corosync on all nodes, then Pacemaker:
-   `service corosync start && service pacemaker start`
+   @show-service-block
+2. Stop the cluster, which stops every resource, or put it into maintenance mode, and set `ver: 1` on all nodes.
+3. Start Corosync, then Pacemaker:
+   @start-plugin-v1
 4. If a node with `ver: 1` hangs meanwhile, stop the DC with `ver: 0`.
 """
 

@@ -12,9 +12,10 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
 ## What to do
 1. To use pacemakerd (recommended), set `ver: 1` in the `service { name: pacemaker }` block on all nodes.
 2. Restart Corosync, then start and enable Pacemaker:
-   `service corosync restart && service pacemaker start; chkconfig pacemaker on`
+   @restart-plugin-v1
+   @enable-service unit=pacemaker
 3. To keep `ver: 0` for now, disable the init script of Pacemaker:
-   `chkconfig pacemaker off`
+   @disable-service unit=pacemaker
 """
 
 from __future__ import annotations

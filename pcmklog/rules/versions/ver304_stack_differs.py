@@ -11,16 +11,14 @@ cannot exchange messages with Pacemaker on another stack.
 
 ## What to do
 1. Check which stack each node runs:
-   `corosync -v; corosync-cmapctl | grep -E 'quorum.provider|cluster_name'`
-   With Corosync 1.x:
-   `corosync-objctl | grep -E 'service|quorum'`
-   With CMAN:
-   `cman_tool status`
-2. Stop the smaller group of nodes, change them to the stack of the others, and start them again.
+   @show-corosync-release
+   @show-stack
+2. Stop the smaller group of nodes, which stops their resources, change them to the stack of the others, and start them
+   again.
 3. If they are to be two clusters during a migration, give the new one its own multicast address, port and cluster
    name.
 4. With CMAN remove any `service { name: pacemaker }` block, and disable Corosync's own init script:
-   `chkconfig corosync off`
+   @disable-corosync-for-cman
 """
 
 from __future__ import annotations

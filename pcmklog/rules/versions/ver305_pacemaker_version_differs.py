@@ -11,15 +11,12 @@ rejoin once the last old node has left (VER306), and releases below 1.1.11 with 
 work together at all.
 
 ## What to do
-1. Compare the installed releases of all nodes:
-   `rpm -q pacemaker`
-   On Debian and Ubuntu:
-   `dpkg -l pacemaker`
-2. Complete the upgrade one node at a time: standby, stop, upgrade, start, unstandby:
-   `pcs node standby <node>`
+1. Compare the installed releases:
+   @list-packages on=each
+2. Complete the upgrade one node at a time: standby, stop, upgrade, start, end of standby. Begin with standby:
+   @start-standby
 3. Keep one node of the old release running until all others are upgraded.
-4. From releases below 1.1.11 upgrade to 1.1.24 first, then to 2.x; 3.x accepts only nodes and configurations of 2.0.0
-   or later.
+4. From releases below 1.1.11 upgrade to 1.1.24 first, then to 2.x; 3.x accepts only nodes of 2.0.0 or later.
 """
 
 from __future__ import annotations

@@ -15,9 +15,9 @@ only join a DC whose feature set is not newer than its own.
 
 ## What to do
 1. Compare the releases, and upgrade <node> to the release of the others:
-   `pacemakerd --features`
+   @show-pacemaker-release
 2. Start it again:
-   `systemctl start pacemaker`
+   @start-pacemaker
 3. During an upgrade keep at least one node of the old release running until all are upgraded; after that an old node
    cannot join again.
 """

@@ -11,10 +11,10 @@ Releases of 1.x, 2.0 and 2.1, 2.2, 2.3 and 2.4, and 3.x cannot form a cluster wi
 separate clusters and fence each other. Within one of these groups they work together during an upgrade.
 
 ## What to do
-1. Compare the releases of all nodes:
-   `corosync -v`
+1. Compare the releases:
+   @show-corosync-release
 2. Upgrade all nodes to one release. To change from one of these groups to another, stop the whole cluster first:
-   `pcs cluster stop --all`
+   @stop-all-nodes
 3. If two of the groups must share a network meanwhile, give them different multicast addresses and ports.
 4. With knet, upgrade libknet on all nodes too.
 """

@@ -11,9 +11,10 @@ plugin counts quorum separately, and the two may differ.
 ## What to do
 1. Remove the `service { name: pacemaker }` block on all nodes; nothing depends on it.
 2. Start Pacemaker as a service of its own:
-   `systemctl enable --now corosync pacemaker`
+   @enable-service unit=pacemaker
+   @start-pacemaker
 3. On RHEL 6 and its derivatives convert the cluster to CMAN with /etc/cluster/cluster.conf:
-   `chkconfig corosync off; chkconfig cman on; chkconfig pacemaker on`
+   @enable-cman
 """
 
 from __future__ import annotations

@@ -11,11 +11,11 @@ schema of the cluster cannot join.
 
 ## What to do
 1. Find the error in the configuration, and correct it:
-   `crm_verify --live-check -V`
+   @verify-cib
 2. If a node does not know the schema, its Pacemaker is older: upgrade it (VER305):
-   `pacemakerd --version`
-3. Upgrade the schema only when all nodes run the new release; this cannot be undone:
-   `cibadmin --upgrade`
+   @show-pacemaker-release
+3. At the end of an upgrade, convert the CIB to the new schema:
+   @upgrade-schema
 """
 
 from __future__ import annotations

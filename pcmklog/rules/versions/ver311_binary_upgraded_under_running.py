@@ -10,16 +10,18 @@ A daemon that is restarted after an update runs the new release together with th
 upgrade was planned, an automatic update did this.
 
 ## What to do
-1. Compare the installed release with the running one:
-   `rpm -q pacemaker corosync; pacemakerd --version`
-   On Debian and Ubuntu:
-   `dpkg -l pacemaker corosync`
-2. Restart the whole cluster stack of the node, in standby:
-   `pcs node standby <node>; pcs cluster stop <node> && pcs cluster start <node>`
-3. Exclude the cluster packages from automatic updates:
-   `yum versionlock pacemaker corosync`
-   On Debian and Ubuntu:
-   `apt-mark hold pacemaker corosync`
+1. See which releases are installed, and which daemons still run a program that was replaced:
+   @list-packages
+   @list-replaced-binaries
+2. Move the services away:
+   @start-standby
+3. Restart the whole cluster stack:
+   @stop-cluster
+   @start-cluster
+4. End standby:
+   @end-standby
+5. Exclude the cluster packages from automatic updates:
+   @hold-packages
 """
 
 from __future__ import annotations

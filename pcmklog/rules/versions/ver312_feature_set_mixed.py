@@ -10,7 +10,7 @@ rejoin with its old release (VER306).
 
 ## What to do
 1. Check which nodes have the older feature set; `crm_mon` shows a MIXED-VERSION partition:
-   `crm_attribute --query --type status --node <node> --name '#feature-set'`
+   @show-feature-set
 2. Upgrade the remaining nodes soon, one at a time, and do not stop the last old one for any other reason.
 """
 

@@ -12,9 +12,9 @@ plain Corosync.
 1. Copy corosync.conf and /etc/corosync/service.d from a working node, or add `service { name: pacemaker ver: 1 }`,
    each setting on its own line.
 2. Restart Corosync, then start Pacemaker:
-   `service corosync restart && service pacemaker start`
-3. With CMAN start Corosync only through `service cman start`:
-   `chkconfig corosync off`
+   @restart-plugin-v1
+3. With CMAN start Corosync only through `service cman start`, and disable its own init script:
+   @disable-corosync-for-cman
 """
 
 from __future__ import annotations

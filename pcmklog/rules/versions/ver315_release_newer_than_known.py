@@ -9,10 +9,10 @@ Findings may be missing, and a step of a startup may seem not to be logged.
 
 ## What to do
 1. Update pcmklog:
-   `pip install --upgrade pcmklog`
+   @upgrade-pcmklog
 2. Check the errors that were not recognised in the report.
 3. If messages are still missing, add them in a folder of your own:
-   `pcmklog analyze <bundle> --messages <folder>`
+   @analyze-with-messages
 """
 
 from __future__ import annotations

@@ -1,64 +1,14 @@
-"""Advice has the commands that the node of a finding has."""
+"""The commands of a finding have the names and times that the bundle gives, each of the right type."""
 
 import re
 
 import pytest
 
-from pcmklog.analyze import examine
-from pcmklog.model import Finding
-from pcmklog.rule import rules
-from pcmklog.state.advice import SYSV, for_node
+from pcmklog.analyze import analyze, examine
+from pcmklog.report.text import render
+from tests.support.paths import ROOT
 
-STOP = "1. Stop both:\n   `systemctl stop pacemaker && systemctl stop corosync`"
-VARIANTS = "1. Look:\n   `corosync-quorumtool -s`\n   With CMAN:\n   `cman_tool status`\n2. Wait."
-
-
-def on(stack, advice, **names):
-    return for_node(advice, Finding("node1", "It failed.", extra=names), stack)
-
-
-@pytest.mark.parametrize(
-    ("stack", "command"),
-    [
-        ("corosync", "systemctl stop pacemaker && systemctl stop corosync"),
-        ("cman", "service pacemaker stop && service cman stop"),
-        ("plugin-v1", "service pacemaker stop && service corosync stop"),
-        ("plugin-v0", "service corosync stop"),
-    ],
-)
-def test_services_are_stopped_as_the_stack_stops_them(stack, command):
-    assert on(stack, STOP) == f"1. Stop both:\n   `{command}`"
-
-
-def test_only_the_command_of_the_stack_is_left():
-    assert on("cman", VARIANTS) == "1. Look:\n   `cman_tool status`\n2. Wait."
-    assert on("corosync", VARIANTS) == "1. Look:\n   `corosync-quorumtool -s`\n2. Wait."
-    assert on(None, VARIANTS) == VARIANTS
-
-
-def test_the_log_is_that_of_syslog():
-    assert (
-        on("cman", "`journalctl -k | grep -iE 'oom|killed' | tail`")
-        == "`grep -iE 'oom|killed' /var/log/messages | tail`"
-    )
-    assert on("cman", "`journalctl -o short > <node>.log`") == "`journalctl -o short > node1.log`"
-
-
-@pytest.mark.parametrize("stack", sorted(SYSV))
-def test_no_page_sends_an_old_system_to_systemd(stack):
-    """Commands that read or change units, but for those that only systemd has (limits of a unit, drop-ins)."""
-    for rule in rules():
-        said = on(stack, rule.on(stack).get("advice") or rule.remedy)
-        assert not re.search(r"systemctl (start|stop|restart|status)", said), rule.code
-
-
-def test_names_are_filled_in_unless_a_shell_could_take_them_for_more():
-    assert on(None, "`crm_resource -r <resource> -N <node>`", resource="vip") == "`crm_resource -r vip -N node1`"
-    assert on(None, "`crm_resource -r <resource>`", resource="$(reboot)") == "`crm_resource -r <resource>`"
-    assert on(None, "Start <resource>.", resource="the db") == "Start the db."
-    assert for_node("On <node>: `ssh <node>`", Finding(None, "It failed."), None) == "On the node: `ssh <node>`"
-
-
+SAMPLES = ROOT / "sample_logs" / "rules"
 CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/><resources>
 <primitive id="fs1" class="ocf" provider="heartbeat" type="Filesystem"><instance_attributes id="a">
 <nvpair id="b" name="directory" value="/srv/erp"/></instance_attributes></primitive></resources></configuration></cib>
@@ -129,7 +79,7 @@ def test_commands_have_the_names_that_the_log_and_the_configuration_have(tmp_pat
     [
         ({"messages": HUNG}, "ORD108", "crm_resource --cleanup -r erpdb"),
         ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "crm_resource --cleanup -r f-gce"),
-        ({"messages": REFUSED}, "FEN608", "crm_resource --cleanup -r <device>"),
+        ({"messages": REFUSED}, "FEN608", "crm_resource --cleanup -r <fence device>"),
         ({"messages": ALONE}, "QRM501", "corosync-quorumtool -e 1"),
         (
             {"messages": UNFIT.format("fs1"), "cib.xml": OWN},
@@ -145,3 +95,72 @@ def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, c
         (tmp_path / name).write_text(text)
     (found,) = (finding for finding in examine([tmp_path]).findings if finding.code == code)
     assert f"`{command}`" in found.advice
+
+
+def advice_of(sample):
+    code = sample.partition("/")[0]
+    return "\n".join(finding.advice for finding in examine([SAMPLES / sample]).findings if finding.code == code)
+
+
+def advice_on(tmp_path, code, **files):
+    for name, content in files.items():
+        (tmp_path / name.replace("_", ".")).write_text(content)
+    return "\n".join(finding.advice for finding in examine([tmp_path]).findings if finding.code == code)
+
+
+@pytest.mark.parametrize(
+    ("sample", "right", "wrong"),
+    [
+        ("FEN605/bad", "f-pdu", r"(--resource|update) node\d"),
+        ("RSC809/bad", "drbdadm disconnect <drbd resource>", "drbdadm .*drbd0"),
+        ("RSC812/bad", "drbdadm connect r0", "<drbd resource>"),
+        ("FEN604/bad-ocfs2", "sbd -d <sbd disk> dump", "dm-3"),
+        ("FEN608/bad-sbd-disk", "sbd -d /dev/disk/by-id/", "<sbd disk>"),
+        ("RSC802/bad-proxmox", "ha-manager set vm:104 --state disabled", "<guest>|pct unlock"),
+        ("FEN604/bad", "pcmk_host_map", "--reboot"),
+        ("FEN603/bad", "--name stonith-enabled", "fencing-enabled"),
+        ("QRM504/bad", "corosync-cfgtool -R", "cman_tool"),
+        ("FRK203/bad", "--since '2026-11-22 06:51:00' --until '2026-11-22 06:58:00' -t kernel", r" -[kb]\b"),
+        ("FRK204/bad", "'^(Nov 22 07:2|Nov 22 07:3)' /var/log/messages", "journalctl"),
+    ],
+)
+def test_an_argument_is_of_the_type_that_its_command_takes(sample, right, wrong):
+    advice = advice_of(sample)
+    assert right in advice
+    assert not re.search(wrong, advice)
+
+
+def test_a_failed_start_is_not_forced_in_the_summary():
+    summary = render(analyze([SAMPLES / "RSC802/bad"]))
+    assert "journalctl --since" in summary
+    assert "--force" not in summary
+
+
+def test_a_guest_of_rgmanager_keeps_its_type(tmp_path):
+    log = "Nov 22 09:00:01 db1 rgmanager[4410]: #68: Failed to start vm:guest1; return value: 1\n"
+    assert "`clusvcadm -e vm:guest1 -m db1`" in advice_on(tmp_path, "RSC802", messages=log)
+
+
+def test_the_mtu_is_tested_on_the_link_that_failed(tmp_path):
+    nodes = "".join(
+        f"node {{\nname: node{n}\nnodeid: {n}\nring0_addr: 192.0.2.{n}\nring1_addr: 198.51.100.{n}\n}}\n"
+        for n in (1, 2)
+    )
+    log = "Nov 22 07:10:04 node1 corosync[67]:   [KNET  ] link: host: 2 link: 1 is down\n"
+    advice = advice_on(tmp_path, "MEM404", messages=log, corosync_conf=f"nodelist {{\n{nodes}}}\n")
+    assert "-s 1472 198.51.100.2`" in advice
+
+
+def test_a_property_has_its_new_name_where_the_cib_uses_it(tmp_path):
+    cib = CIB.replace(
+        "<crm_config/>",
+        '<crm_config><cluster_property_set id="o"><nvpair id="p" name="fencing-enabled" value="false"/>'
+        "</cluster_property_set></crm_config>",
+    )
+    log = "Nov 22 07:10:04 node1 pacemaker-schedulerd[67]:  warning: Node node2 is unclean but cannot be fenced\n"
+    assert "--name fencing-enabled" in advice_on(tmp_path, "FEN603", messages=log, cib_xml=cib)
+
+
+def test_logs_are_asked_for_in_the_time_of_the_node(tmp_path):
+    log = "2026-11-02T10:00:30+05:30 a pacemaker-controld[2]:  notice: Result of start operation for db on a: error\n"
+    assert "--since '2026-11-02 09:55:00' --until '2026-11-02 10:02:00'" in advice_on(tmp_path, "RSC802", messages=log)

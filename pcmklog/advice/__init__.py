@@ -1,0 +1,9 @@
+"""Advice: numbered steps whose commands come from one table and are spelled for the node that runs them.
+
+commands/*.toml   the table: purpose, effect, spellings and source of each command
+table.py          loads it, and chooses the spelling for an environment
+environment.py    what the bundle says about a node: stack, init system, shell, releases
+arguments.py      the values for the placeholders of a command, checked by type
+render.py         turns the steps that a rule wrote into the text of a finding
+next_step.py      chooses the step that a summary shows
+"""

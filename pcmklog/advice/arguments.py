@@ -1,0 +1,275 @@
+"""The values for the placeholders of commands, from the evidence of a finding and from the configuration.
+
+An argument has a type: a pattern that its value must match, and a way to find it.  A value of another type, or one that
+could mean more than a name to a shell, is not used, and the placeholder stays visible.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import UTC, datetime
+from functools import cached_property
+from typing import NamedTuple
+
+from pcmklog.clock.local_time import LocalTimes, zone_of
+from pcmklog.model import Event, Finding
+from pcmklog.state.fence_agents import is_device
+from pcmklog.store import Store, once
+from pcmklog.words import NOBODY
+
+NAME = r"[\w/][\w./:-]*"
+TIME = r"(?:\d{4}|<year>)-\d\d-\d\d \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
+SERVICE_TYPE = re.compile(r"^(?:service|vm):")  # rgmanager puts it before the name
+INSTANCE = re.compile(r":\d+$")
+GUEST = re.compile(r"(?:vm|ct):(\d+)")
+OPERATION = re.compile(r"(.+)_[a-z]+_\d+$")  # `fs1_stop_0`
+LOG_BEFORE_S, LOG_AFTER_S = 300, 120
+"""How much of a log is asked for around a finding."""
+MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")  # syslog's, in any locale
+MOUNTED = """
+select d.value from setting i join setting d
+  on d.source = i.source
+  and d.path in (replace(i.path, '.id', '.param.directory'), replace(i.path, '.name', '.mountpoint'))
+where i.value = ? and i.file in ('cib.xml', 'cluster.conf') and d.path <> i.path
+"""
+ADDRESSES = r"""
+select distinct regexp_extract(a.path, 'ring(\d+)_addr$', 1) as link, a.value from setting i join setting a
+  on a.source = i.source and a.path like replace(i.path, '.nodeid', '.ring%_addr')
+where i.value = ? and i.file = 'corosync.conf' and i.path like 'nodelist.node[%].nodeid' order by all
+"""
+# The fencing device that runs an agent, if it is the only one, and the agent of a device.
+CONFIGURED = """
+select min({}.value) as value from setting i join setting t
+  on t.source = i.source and t.path = replace(i.path, '.id', '.type')
+where i.file = 'cib.xml' and i.path like 'primitive[%].id' and {}.value = ?
+having count(distinct {}.value) = 1
+"""
+DEVICE, AGENT = CONFIGURED.format("i", "t", "i"), CONFIGURED.format("t", "i", "t")
+# Who ships the agent of a resource: from the configuration, a status, or its name; most are those of resource-agents.
+PROVIDER = r"""
+select p.value from setting i join setting p on p.source = i.source and p.path = replace(i.path, '.id', '.provider')
+  join setting t on t.source = i.source and t.path = replace(i.path, '.id', '.type')
+where i.file = 'cib.xml' and i.path like 'primitive[%].id' and (i.value = $1 or t.value = $2)
+union all select regexp_extract(action, '^ocf::?(\w+):', 1) from snapshot_fact
+where subject = 'resource' and action like 'ocf:%' and (name = $1 or ends_with(action, ':' || $2))
+"""
+PROVIDERS = {
+    "linbit": ("drbd", "drbd-attr"),
+    "suse": ("SAPHanaController", "SAPHanaFilesystem"),
+    "mssql": ("ag", "fci"),
+    "rabbitmq": ("rabbitmq-server-ha",),
+    "pacemaker": (
+        "ClusterMon", "HealthCPU", "HealthIOWait", "HealthSMART", "Stateful", "SysInfo", "attribute", "controld",
+        "ifspeed", "o2cb", "ping", "pingd", "remote",
+    ),
+}  # fmt: skip
+UNEQUAL = """
+select 1 as one from setting where path like 'quorum.device.%' or path like 'cluster.quorumd.%'
+  or ((path like '%.quorum_votes' or path like '%clusternode[%].votes') and value <> '1')
+"""
+"""Where members are not as many as votes."""
+
+
+class Proofs:
+    """The events that prove some findings; all are looked up when the first is asked for."""
+
+    def __init__(self, store: Store, findings: Sequence[Finding]) -> None:
+        self.store, self._findings = store, findings
+
+    @cached_property
+    def _events(self) -> Mapping[int, Event]:
+        return self.store.known({proof for one in self._findings for proof in one.evidence if isinstance(proof, int)})
+
+    def events_of(self, finding: Finding) -> list[Event]:
+        """Return the events of one of the findings, the strongest proof first."""
+        numbers = (proof for proof in finding.evidence if isinstance(proof, int))
+        return [self._events[number] for number in numbers if number in self._events]
+
+
+class Arguments:
+    """Finds the values for the placeholders in the advice of one finding."""
+
+    def __init__(self, proofs: Proofs, finding: Finding) -> None:
+        self._proofs, self.store, self.finding = proofs, proofs.store, finding
+        self._found: dict[str, str | None] = {}
+
+    def get(self, name: str) -> str | None:
+        """Return the value of an argument; None if it is not known.  The finding's own `extra` comes first."""
+        if name not in self._found:
+            kind = TYPES.get(name)
+            values = [self.finding.extra[name]] if self.finding.extra.get(name) else []
+            if not values and kind and kind.find:
+                values = [value for value in kind.find(self) if value and (name == "node" or is_valid(name, value))]
+            self._found[name] = values[0] if values else None
+        return self._found[name]
+
+    @cached_property
+    def events(self) -> list[Event]:
+        return self._proofs.events_of(self.finding)
+
+    def fields(self, name: str) -> list[str]:
+        """Return the values of a field in the evidence."""
+        return [event.fields[name] for event in self.events if event.fields.get(name)]
+
+    def resources(self) -> Iterator[str]:
+        """Yield the resources that the finding and its evidence name, as they are written there."""
+        if own := self.finding.extra.get("resource"):
+            yield own
+        for event in self.events:
+            operation = OPERATION.match(event.fields.get("op_key", ""))
+            if name := event.fields.get("rsc") or (operation and operation[1]):
+                yield name
+
+    def node_time(self, seconds: float) -> datetime | None:
+        """Return what the clock of the finding's node showed so many seconds after the finding."""
+        node, at = self.finding.node, self.finding.at
+        if at is None:
+            return None
+        own = (one.logged - one.ts for one in self.events if one.node == node and one.logged and one.ts)
+        offsets = (row.offset_s for row in self.store.table("clock") if row.node == node and row.offset_s)
+        moment = at + seconds + (ahead if (ahead := next(own, None)) is not None else next(offsets, 0.0))
+        zones = _local_times(self.store).nodes
+        zone = zones.get(node) or next(iter(zones.values()), None)
+        if zone is None:  # its timestamps were taken as UTC
+            return datetime.fromtimestamp(moment, UTC)
+        return datetime.fromtimestamp(moment - zone.zone_s, zone_of(zone.zone, zone.east))
+
+    def format_time(self, seconds: float) -> list[str]:
+        """Return such a time as journalctl takes it, to the minute; a year that was guessed stays a placeholder."""
+        moment = self.node_time(seconds)
+        guessed = bool(self.events) and all(event.source in _undated_sources(self.store) for event in self.events)
+        return [f"{'<year>' if guessed else moment.year}-{moment:%m-%d %H:%M}:00"] if moment else []
+
+
+def is_valid(name: str, value: str) -> bool:
+    """Return whether a value may stand for an argument in a command."""
+    return re.fullmatch(TYPES[name].pattern if name in TYPES else NAME, value, re.ASCII) is not None
+
+
+@once
+def _local_times(store: Store) -> LocalTimes:
+    return LocalTimes(store)
+
+
+@once
+def _undated_sources(store: Store) -> frozenset[int]:
+    proved = {row.source for row in store.table("year_proof")}
+    return frozenset(row.id for row in store.table("source") if not row.first_year and row.id not in proved)
+
+
+def _find_node(known: Arguments) -> Iterable[str | None]:
+    return [known.finding.node] if known.finding.node != NOBODY else []
+
+
+def _find_resource(known: Arguments) -> Iterable[str]:
+    return (INSTANCE.sub("", SERVICE_TYPE.sub("", name)) for name in known.resources())
+
+
+def _find_service(known: Arguments) -> Iterable[str]:
+    """Find rgmanager's service, which it names after the resource that failed; `service:` is the default type."""
+    names = sorted(known.resources(), key=lambda name: not SERVICE_TYPE.match(name))
+    return (name.removeprefix("service:") for name in names)
+
+
+def _find_service_type(known: Arguments) -> Iterable[str]:
+    return ["vm" if (known.get("service") or "").startswith("vm:") else "service"]
+
+
+def _find_fence_device(known: Arguments) -> Iterator[str]:
+    """Find a fence device; the field `device` of a result often holds the node that did the fencing."""
+    nodes = {row.name for row in known.store.table("node")} | {*known.fields("target"), *known.fields("origin")}
+    for name in (*known.resources(), *known.fields("device")):
+        called = any(f"device '{name}'" in event.text for event in known.events)
+        if called or known.store.rows(AGENT, name) or (name not in nodes and is_device(known.store, name)):
+            yield name
+    for agent in known.fields("agent"):
+        yield from (row.value for row in known.store.rows(DEVICE, agent))
+
+
+def _find_agent(known: Arguments) -> Iterator[str]:
+    yield from known.fields("agent")
+    for name in (*known.fields("device"), *known.resources()):
+        yield from (row.value for row in known.store.rows(AGENT, name))
+
+
+def _find_provider(known: Arguments) -> Iterator[str]:
+    agent = known.get("agent") or ""
+    yield from (row.value for row in known.store.rows(PROVIDER, known.get("resource"), agent))
+    yield next((provider for provider, agents in PROVIDERS.items() if agent in agents), "heartbeat")
+
+
+def _find_mount_point(known: Arguments) -> Iterable[str]:
+    return (row.value for name in _find_resource(known) for row in known.store.rows(MOUNTED, name))
+
+
+def _find_peer_address(known: Arguments) -> Iterator[str]:
+    """Find the address of the other node on the link that failed, or on its only link."""
+    for event in known.events:
+        if host := event.fields.get("host"):
+            rows = known.store.rows(ADDRESSES, host)
+            link = event.fields.get("link")
+            yield from (row.value for row in rows if row.link == link or (link is None and len(rows) == 1))
+
+
+def _find_votes(known: Arguments) -> Iterable[str]:
+    counts = known.fields("count")
+    return counts if counts and not known.store.rows(UNEQUAL) else []
+
+
+def _find_script(known: Arguments) -> Iterator[str]:
+    """Find the command for an entry of haresources: init scripts take no arguments, and an address is IPaddr's."""
+    for resource in [*known.resources()][:1]:
+        words = ["IPaddr", resource] if resource[:1].isdigit() else resource.split("::")
+        if "/" not in words[0] and not any(map(str.isspace, resource)):
+            own = len(words) > 1 or resource[:1].isupper()
+            yield f"{'/etc/ha.d/resource.d' if own else '/etc/init.d'}/{' '.join(words)}"
+
+
+def _find_syslog_times(known: Arguments) -> Iterable[str]:
+    """Return how the lines of syslog around the finding begin: `Nov 22 06:5|Nov 22 07:0`."""
+    moments = filter(None, map(known.node_time, (-LOG_BEFORE_S, LOG_AFTER_S)))
+    return ["|".join(dict.fromkeys(f"{MONTHS[at.month - 1]} {at.day:2} {at:%H:%M}"[:-1] for at in moments))]
+
+
+class ArgumentType(NamedTuple):
+    """What the value of an argument looks like, and where to find candidates."""
+
+    pattern: str = NAME
+    find: Callable[[Arguments], Iterable[str | None]] | None = None
+
+
+TYPES: Mapping[str, ArgumentType] = {
+    "node": ArgumentType(NAME, _find_node),
+    "nodes": ArgumentType(rf"{NAME}(?: {NAME})*"),
+    "peer": ArgumentType(NAME, lambda known: (name for name in known.fields("node") if name != known.finding.node)),
+    "resource": ArgumentType(NAME, _find_resource),
+    "provider": ArgumentType(NAME, _find_provider),
+    "agent": ArgumentType(NAME, _find_agent),
+    "mount point": ArgumentType(r"/[\w./:-]*", _find_mount_point),
+    "fence device": ArgumentType(r"\w[\w.:-]*", _find_fence_device),
+    "fence agent": ArgumentType(r"fence_(?!pcmk$)\w+|external/\w[\w-]*", _find_agent),
+    "sbd disk": ArgumentType(
+        r"/dev/(?!watchdog)[\w./:-]+", lambda known: [known.finding.extra.get("device"), *known.fields("device")]
+    ),
+    # The kernel may name only the device, such as drbd0, which drbdadm does not take.
+    "drbd resource": ArgumentType(r"(?!drbd\d+$)\w[\w.-]*", lambda known: [known.finding.extra.get("resource")]),
+    "interface": ArgumentType(NAME, lambda known: known.fields("interface")),
+    "address of the other node": ArgumentType(NAME, _find_peer_address),
+    "votes": ArgumentType(r"\d+", _find_votes),
+    "seconds": ArgumentType(r"\d+"),
+    "pid": ArgumentType(r"\d+"),
+    "service": ArgumentType(r"(?![\d.]+$)\w[\w.:-]*", _find_service),
+    "service type": ArgumentType(NAME, _find_service_type),
+    "service name": ArgumentType(NAME, lambda known: [SERVICE_TYPE.sub("", known.get("service") or "")]),
+    "script": ArgumentType(rf"{NAME}(?: {NAME})*", _find_script),
+    "guest": ArgumentType(GUEST.pattern, Arguments.resources),
+    "vmid": ArgumentType(r"\d+", lambda known: [(known.get("guest") or "").partition(":")[2]]),
+    "from": ArgumentType(TIME, lambda known: known.format_time(-LOG_BEFORE_S)),
+    "until": ArgumentType(TIME, lambda known: known.format_time(LOG_AFTER_S)),
+    "time": ArgumentType(r"\w{3} [\w :|]+", _find_syslog_times),
+    "pattern": ArgumentType(r"[^'`\n]+"),  # stands between single quotes
+    "files": ArgumentType(r"/[\w./*-]*(?: /[\w./*-]*)*"),
+    "value": ArgumentType(r"\w[\w.%-]*"),
+}
+"""Arguments by the name of their placeholder; any other takes a plain name, from the `extra` of the finding."""

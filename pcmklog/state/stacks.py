@@ -1,0 +1,67 @@
+"""Which stack the nodes run, as far as it decides what their commands are."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pcmklog.model import Finding
+from pcmklog.store import Store, once
+
+PACEMAKER = """
+-- needs node:cman, node:heartbeat
+select distinct node from event join daemon d on d.name = event.daemon where d.family = 'pacemaker'
+"""
+SPOKE = "select distinct d.family from event join daemon d on d.name = event.daemon"
+TOOLS = {
+    "ha-manager status": "proxmox", "ha-manager": "proxmox", "pvecm status": "proxmox",
+    "the task log of Proxmox VE": "proxmox", "clustat": "rgmanager",
+}  # fmt: skip
+"""Status commands that only one stack has."""
+ALONE = {"heartbeat": "corosync", "proxmox": "pacemaker"}  # stacks by the daemons that they have and lack
+CMAN = frozenset({"cman", "rgmanager"})
+PLUGIN = frozenset({"plugin", "plugin-v0", "plugin-v1"})
+SYSV = CMAN | PLUGIN | {"heartbeat"}
+"""Stacks of systems without systemd."""
+WITHOUT_PACEMAKER = frozenset({"proxmox", "rgmanager", "heartbeat"})
+"""Stacks that have a resource manager of their own."""
+
+
+def has_pacemaker(store: Store, stack: str | None) -> bool:
+    """Whether Pacemaker may manage the resources: Heartbeat runs with it and without."""
+    return stack not in WITHOUT_PACEMAKER or (stack == "heartbeat" and bool(_managed(store)))
+
+
+@once
+def _managed(store: Store) -> set[str]:
+    return {row.node for row in store.rows(PACEMAKER)}
+
+
+def stack_of(store: Store, finding: Finding | None = None) -> str | None:
+    """The stack of the nodes concerned, of all nodes if none is named; None where they differ or it is not known."""
+    known = _stacks(store)
+    named = (finding.node, *finding.nodes) if finding else ()
+    found = {known[name] for name in named if name is not None and name in known}
+    found = found or {*known.values()}
+    return found.pop() if len(found) == 1 else None
+
+
+@once
+def _stacks(store: Store) -> Mapping[str, str]:
+    """The stack of each node; of a log that names no host by who wrote it."""
+    known = {
+        row.name: "rgmanager" if row.stack == "cman" and row.name not in _managed(store) else row.stack
+        for row in store.table("node")
+        if row.stack is not None
+    }
+    if known:
+        return known
+    if store.has("plugin.*"):
+        return {"": "plugin"}  # of unknown mode
+    ran = {TOOLS.get(row.tool) for row in store.rows("select distinct tool from snapshot")}
+    if len(ran) == 1 and (stack := ran.pop()):
+        return {"": stack}
+    if store.one("select 1 from node"):
+        return known
+    spoke = {row.family for row in store.rows(SPOKE)}
+    alone = [stack for stack, other in ALONE.items() if stack in spoke and other not in spoke]
+    return {"": alone[0]} if alone else {}

@@ -1,0 +1,38 @@
+"""The advice that the package's rules and tables hold, before it is rendered."""
+
+import ast
+import tomllib
+from functools import cache
+from pathlib import Path
+
+import pcmklog
+
+PACKAGE = Path(pcmklog.__file__).parent
+SOURCES = [
+    path
+    for folder in ("rules", "findings", "state", "report/content")
+    for path in sorted((PACKAGE / folder).rglob("*"))
+    if path.suffix in (".py", ".toml")
+]
+
+
+def _strings(value):
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, (dict, list)):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _strings(item)
+
+
+@cache
+def templates():
+    """Return every text of numbered steps, of a page its section `What to do`."""
+    texts = []
+    for path in SOURCES:
+        source = path.read_text("utf-8")
+        if path.suffix == ".toml":
+            texts += _strings(tomllib.loads(source))
+        elif "1. " in source:
+            texts += (n.value for n in ast.walk(ast.parse(source)) if isinstance(n, ast.Constant))
+    steps = (text.rpartition("## What to do\n")[2].strip() for text in texts if isinstance(text, str))
+    return [text for text in steps if text.startswith("1. ")]
