@@ -10,18 +10,18 @@ from typing import Any
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.report import html
 from tests.support.browser import Browser
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
-from tests.support.report_samples import EVIL, Report, evil, healthy, minimal, rich
+from tests.support.report_samples import EVIL, Report, drawn, evil, healthy, minimal, rich
+from tests.support.reports import sample_report
 
 MOST_DRAWN = 5000
 SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 
 
-def asked(browser: Browser, report: Report, script: str, **options: Any) -> Any:
+def asked(browser: Browser, page: str, script: str, **options: Any) -> Any:
     """Load the page, run a script in it that gives a value, after it has drawn; no complaint of the console."""
     driver = (
         "<script>addEventListener('load', () => setTimeout(async () => {"
@@ -34,7 +34,7 @@ def asked(browser: Browser, report: Report, script: str, **options: Any) -> Any:
         "document.documentElement.dataset.answer = JSON.stringify(value);"
         "}, 600));</script>"
     )
-    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", html.render(report), count=1)
+    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", page, count=1)
     dom, console = browser.load(page.replace("</body>", driver + "</body>"), **options)
     assert console == ""
     answer = re.search(r'data-answer="([^"]*)"', dom)
@@ -51,9 +51,9 @@ def test_numbers_of_the_marks_are_those_of_the_text(browser: Browser) -> None:
         number.lastChild.textContent.trim(), all.find((severity) => number.classList.contains(severity))]);
       return [drawn, told];
     """
-    drawn, told = asked(browser, rich(), script)
+    marked, told = asked(browser, drawn(rich), script)
     assert len(told) == len(rich()["findings"])
-    assert sorted(drawn) == sorted(told)
+    assert sorted(marked) == sorted(told)
 
 
 def test_filters_hide_what_is_not_wanted_and_show_it_again(browser: Browser) -> None:
@@ -70,7 +70,7 @@ def test_filters_hide_what_is_not_wanted_and_show_it_again(browser: Browser) -> 
       return told;
     """
     all_of_it, severe, family, node, daemons, again = asked(
-        browser, rich(), f"await press('[data-range=\"all\"]'); {script}"
+        browser, drawn(rich), f"await press('[data-range=\"all\"]'); {script}"
     )
     assert all_of_it[:3] == [4, 3, 1]
     assert severe[:3] == [0, 3, 1]
@@ -94,7 +94,7 @@ def test_keys_move_zoom_and_go_from_finding_to_finding(browser: Browser) -> None
       await key('Enter');
       return [first, near, later, said, document.activeElement.dataset.finding, plot.tabIndex];
     """
-    first, near, later, said, active, index = asked(browser, rich(), script)
+    first, near, later, said, active, index = asked(browser, drawn(rich), script)
     assert near[1] - near[0] < first[1] - first[0]
     assert later[0] > near[0]
     assert said.startswith("Finding 1, critical ORD101, pcmk-2")
@@ -107,7 +107,7 @@ def test_goes_from_the_text_to_the_mark(browser: Browser) -> None:
       const [from, to] = plot.layout.xaxis.range.map(Number), at = Date.parse('2026-11-22T06:40:20.900Z');
       return [document.activeElement.id, from < at && at < to, document.getElementById('told').textContent];
     """
-    active, inside, said = asked(browser, rich(), script)
+    active, inside, said = asked(browser, drawn(rich), script)
     assert (active, inside) == ("plot", True)
     assert "FRK201" in said
 
@@ -119,7 +119,7 @@ def test_shows_the_raw_line_of_a_mark_as_text(browser: Browser) -> None:
       const told = document.getElementById('told');
       return [told.querySelector('code').textContent, told.children.length, trace.hovertext.join(''), window.hacked];
     """
-    said, children, hovering, hacked = asked(browser, evil(), script)
+    said, children, hovering, hacked = asked(browser, drawn(evil), script)
     assert said.startswith("Nov 22 06:46:")
     assert children == 1
     assert "<img" not in hovering
@@ -131,13 +131,13 @@ def test_draws_no_more_than_a_browser_moves_with_ease(browser: Browser) -> None:
       await press('[data-range="all"]');
       return [document.querySelectorAll('#plot path, #plot text, #plot rect').length, marks('critical').length];
     """
-    drawn, findings = asked(browser, vast(), script)
-    assert drawn < MOST_DRAWN
+    elements, findings = asked(browser, drawn(vast), script)
+    assert elements < MOST_DRAWN
     assert findings >= 1
 
 
 def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Browser) -> None:
-    report = analyze([SAMPLE])
+    report = sample_report(SAMPLE)
     key = [
         row
         for row in report["marks"]
@@ -155,18 +155,18 @@ def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Brow
       await press('[data-range="all"]');
       return [drawn(), figure.marks.filter((mark) => mark[3] > 1).length];
     """
-    drawn, together = asked(browser, report, script)
+    marks, together = asked(browser, html.render(report), script)
     assert together == 1
-    assert 5 < drawn <= len(key)  # equal lines that follow each other are one row of the log
+    assert 5 < marks <= len(key)  # equal lines that follow each other are one row of the log
 
 
 def test_a_finding_that_lasts_has_a_line_to_its_end(browser: Browser) -> None:
-    report = analyze([SAMPLE])
+    report = sample_report(SAMPLE)
     lasting = [row for row in report["findings"] if row["at"] and row["until"] and row["until"] > row["at"]]
     script = """
       return plot.data.filter((one) => one.meta === 'span').flatMap((one) => one.x.filter((at) => at !== null));
     """
-    ends = asked(browser, report, script)
+    ends = asked(browser, html.render(report), script)
     assert len(ends) == 2 * len(lasting) > 0
 
 
@@ -176,15 +176,15 @@ def test_narrow_screens_need_no_scrolling_sideways(browser: Browser) -> None:
       const drawn = document.querySelector('#plot .main-svg').clientWidth;
       return [page.scrollWidth - page.clientWidth, plot.clientWidth, drawn, document.getElementById('filters').open];
     """
-    over, wide, drawn, opened = asked(browser, rich(), script, size=(500, 900))
+    over, wide, plotted, opened = asked(browser, drawn(rich), script, size=(500, 900))
     assert over <= 0
-    assert drawn <= wide
+    assert plotted <= wide
     assert opened is False
 
 
 @pytest.mark.parametrize("make", [rich, evil, vast, healthy, minimal], ids=lambda maker: maker.__name__)
 def test_browser_draws_the_page_without_a_complaint(make: Callable[[], Report], browser: Browser) -> None:
-    dom, console = browser.load(html.render(make()))
+    dom, console = browser.load(drawn(make))
     assert console == ""
     assert ("data-drawn=" in dom) == (make is not minimal)
     assert ("main-svg" in dom) == (make is not minimal)

@@ -16,6 +16,7 @@ from pcmklog.report.steps import walks
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
+from tests.support.reports import sample_report
 
 BUNDLES = ROOT / "sample_logs/bundles"
 SAMPLE = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
@@ -23,7 +24,7 @@ SAMPLE = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
 
 @pytest.fixture(scope="module")
 def sample():
-    return analyze([SAMPLE])
+    return sample_report(SAMPLE)
 
 
 def driven(browser, page, script, **options):
@@ -206,7 +207,7 @@ def test_settings_that_differ_stand_first_and_are_marked():
 
 
 def test_tree_has_children_beneath_their_parent_and_incarnations_behind_each_other():
-    report = analyze([BUNDLES / "plugin-v0-child-killed.tar.bz2"])
+    report = sample_report(BUNDLES / "plugin-v0-child-killed.tar.bz2")
     children = [child for tree in process_tree.trees(report) for branch in tree.branches for child in branch.children]
     assert children
     assert any(child.again for child in children)

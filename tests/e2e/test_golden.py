@@ -4,11 +4,11 @@ import json
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.report import json_view, markdown
 from pcmklog.report.content.assemble import stem
 from tests.corpus.scoring import off_screen
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = sorted(path for path in (ROOT / "sample_logs/bundles").iterdir() if path.suffix != ".md")
 HEALTHY = {"corosync3-healthy"}
@@ -16,7 +16,7 @@ HEALTHY = {"corosync3-healthy"}
 
 @pytest.fixture(scope="module", params=SAMPLES, ids=lambda path: stem(path.name))
 def sample(request):
-    return stem(request.param.name), analyze([request.param])
+    return stem(request.param.name), sample_report(request.param)
 
 
 def test_the_json_report_is_the_golden_one(sample):

@@ -18,53 +18,54 @@ OPTIONS = (
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
+    "--disable-extensions",
+    "--no-startup-window",
     "--remote-debugging-pipe",
 )
 VIRTUAL_TIME_MS = 8000  # the timers of a page run this far, without waiting
 TIMEOUT_S = 120
+CONSOLE_EVENTS = ("Log.entryAdded", "Runtime.consoleAPICalled", "Runtime.exceptionThrown")
 
 
 class Browser:
-    """Loads each page in a new tab."""
+    """Loads one page after the other in the same tab, for a new one costs more than most pages."""
 
     def __init__(self, program, folder):
         self._folder, self._ids, self._events, self._unread = folder, count(1), [], b""
+        self._session = None
         # Chromium reads commands from descriptor 3 and answers on 4.
         command = ["sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", program, *OPTIONS]
         with (folder / "chromium.log").open("wb") as log:
             self._process = subprocess.Popen(
-                [*command, f"--user-data-dir={folder / 'profile'}", "about:blank"],
+                [*command, f"--user-data-dir={folder / 'profile'}"],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
             )
+        tab = self._call("Target.createTarget", url="about:blank")["targetId"]
+        self._session = self._call("Target.attachToTarget", targetId=tab, flatten=True)["sessionId"]
+        for domain in ("Page", "Runtime", "Log"):
+            self._call(f"{domain}.enable")
 
     def load(self, page, *, size=(1400, 3000), dark=False):
         """Return the document after its scripts ran, and what was written to the console, errors included."""
-        file = self._folder / "report.html"
+        file = self._folder / f"{next(self._ids)}.html"
         file.write_text(page, encoding="utf-8")
-        tab = self._call("Target.createTarget", url="about:blank")["targetId"]
-        try:
-            session = self._call("Target.attachToTarget", targetId=tab, flatten=True)["sessionId"]
-            self._call("Runtime.enable", session)
-            self._call("Log.enable", session)
-            screen = {"width": size[0], "height": size[1], "deviceScaleFactor": 1, "mobile": False}
-            self._call("Emulation.setDeviceMetricsOverride", session, **screen)
-            scheme = {"name": "prefers-color-scheme", "value": "dark" if dark else "light"}
-            self._call("Emulation.setEmulatedMedia", session, features=[scheme])
-            self._call("Page.enable", session)
-            self._events.clear()
-            self._call("Emulation.setVirtualTimePolicy", session, policy="pause")
-            self._call("Page.navigate", session, url=file.as_uri())
-            policy = {"policy": "pauseIfNetworkFetchesPending", "budget": VIRTUAL_TIME_MS}
-            self._call("Emulation.setVirtualTimePolicy", session, maxVirtualTimeTaskStarvationCount=9999, **policy)
-            self._wait_for("Page.loadEventFired", "Emulation.virtualTimeBudgetExpired")
-            dom = self._call("Runtime.evaluate", session, expression="document.documentElement.outerHTML")
-            console = ("Log.entryAdded", "Runtime.consoleAPICalled", "Runtime.exceptionThrown")
-            logged = [json.dumps(event["params"]) for event in self._events if event["method"] in console]
-            return dom["result"]["value"], "\n".join(logged)
-        finally:
-            self._call("Target.closeTarget", targetId=tab)
+        self._call(
+            "Emulation.setDeviceMetricsOverride", width=size[0], height=size[1], deviceScaleFactor=1, mobile=False
+        )
+        scheme = {"name": "prefers-color-scheme", "value": "dark" if dark else "light"}
+        self._call("Emulation.setEmulatedMedia", features=[scheme])
+        self._call("Emulation.setVirtualTimePolicy", policy="pause")
+        self._events.clear()
+        self._call("Page.navigate", url=file.as_uri())
+        policy = {"policy": "pauseIfNetworkFetchesPending", "budget": VIRTUAL_TIME_MS}
+        self._call("Emulation.setVirtualTimePolicy", maxVirtualTimeTaskStarvationCount=9999, **policy)
+        self._wait_for("Page.loadEventFired", "Emulation.virtualTimeBudgetExpired")
+        dom = self._call("Runtime.evaluate", expression="document.documentElement.outerHTML")
+        file.unlink()
+        logged = [json.dumps(event["params"]) for event in self._events if event["method"] in CONSOLE_EVENTS]
+        return dom["result"]["value"], "\n".join(logged)
 
     def close(self):
         """Let the browser end, as it does when its pipe is closed."""
@@ -73,9 +74,11 @@ class Browser:
                 process.communicate(timeout=10)
             process.kill()
 
-    def _call(self, method, session=None, **params):
+    def _call(self, method, **params):
         number = next(self._ids)
-        request = {"id": number, "method": method, "params": params} | ({"sessionId": session} if session else {})
+        request = {"id": number, "method": method, "params": params}
+        if self._session:
+            request["sessionId"] = self._session
         self._process.stdin.write(json.dumps(request).encode() + b"\0")
         self._process.stdin.flush()
         while (message := self._receive()).get("id") != number:
