@@ -48,9 +48,6 @@ def load_cached(cache: Path, key: Any, build: Callable[[], Any]) -> Any:
     return values
 
 
-remembered = load_cached
-
-
 def _parse_toml(file: Traversable) -> dict[str, Any]:
     import tomllib  # noqa: PLC0415 - not needed while the cache is valid
 

@@ -14,7 +14,7 @@ from typing import Any, Protocol, cast
 import zstandard
 
 from pcmklog.bundle.limits import Budget, Limits
-from pcmklog.bundle.streams import CHUNK, BrokenError, Stream
+from pcmklog.bundle.streams import CHUNK, BrokenError, LimitError, Stream
 
 try:  # a third of the time of zlib
     from isal import isal_zlib as inflate
@@ -44,46 +44,40 @@ class Decoder(Protocol):
     def decompress(self, data: bytes, max_length: int, /) -> bytes: ...
 
 
-class _Gzip:
-    """The object of zlib with the face of that of bz2."""
+class _Adapter:
+    """Gives the decompressor of another library the interface of `Decoder`."""
 
-    def __init__(self) -> None:
-        self._object = inflate.decompressobj(wbits=GZIP_WITH_HEADER)
+    def __init__(self, decompressor: Any) -> None:
+        self._decompressor = decompressor
         self.needs_input = True
 
     @property
     def eof(self) -> bool:
-        return bool(self._object.eof)
+        return bool(self._decompressor.eof)
 
     @property
     def unused_data(self) -> bytes:
-        return bytes(self._object.unused_data)
+        return bytes(self._decompressor.unused_data)
+
+
+class _Gzip(_Adapter):
+    def __init__(self) -> None:
+        super().__init__(inflate.decompressobj(wbits=GZIP_WITH_HEADER))
 
     def decompress(self, data: bytes, max_length: int, /) -> bytes:
-        out: bytes = self._object.decompress(self._object.unconsumed_tail + data, max_length)
+        out: bytes = self._decompressor.decompress(self._decompressor.unconsumed_tail + data, max_length)
         # With a full buffer there may be more to come, even if all input was taken.
-        self.needs_input = not self._object.unconsumed_tail and len(out) < max_length
+        self.needs_input = not self._decompressor.unconsumed_tail and len(out) < max_length
         return out
 
 
-class _Zstd:
-    """The object of zstandard with the face of that of bz2, but that it does not heed `max_length`."""
-
-    needs_input = True
-
+class _Zstd(_Adapter):
     def __init__(self) -> None:
-        self._object: Any = zstandard.ZstdDecompressor().decompressobj()
-
-    @property
-    def eof(self) -> bool:
-        return bool(self._object.eof)
-
-    @property
-    def unused_data(self) -> bytes:
-        return bytes(self._object.unused_data)
+        super().__init__(zstandard.ZstdDecompressor().decompressobj())
 
     def decompress(self, data: bytes, _max_length: int, /) -> bytes:
-        out: bytes = self._object.decompress(data)
+        """Decompress all of the data: zstandard takes no maximum length, so `ZSTD_FEED` bounds the input."""
+        out: bytes = self._decompressor.decompress(data)
         return out
 
 
@@ -162,6 +156,7 @@ class Decoded:
         if self._decoder.needs_input and not data:
             data = self._source.read(self._codec.feed)
             self._taken += len(data)
+            self._budget.count_packed(len(data))
             if not data:
                 raise BrokenError(f"The {self._codec.name} data are cut off.")
         try:
@@ -183,7 +178,7 @@ class Decoded:
     def _allowed(self, data: bytes) -> bytes:
         self._given += len(data)
         if self._given > max(self._limits.expansion_from, self._taken * self._limits.expansion):
-            raise BrokenError(
-                f"It expands more than {self._limits.expansion} times (limit `expansion`); the rest was left out.", ""
+            raise LimitError(
+                f"It expands more than {self._limits.expansion} times (limit `expansion`); the rest was left out."
             )
         return data[: self._budget.grant(len(data))]

@@ -21,7 +21,7 @@ class Entry:
 
     `kind` tells what it is; `open` gives the content of a file, or raises BrokenError or OSError.  `target` is where
     a link points to, as it is written there; for a file of a folder that was reached over a link, the name of the file
-    itself.  `size` is None when it is not known beforehand.
+    itself.  `size` is None when it is not known beforehand; `packed_size` is its compressed size in a zip.
     """
 
     name: str
@@ -30,6 +30,7 @@ class Entry:
     size: int | None = None
     mtime: float | None = None
     target: str = ""
+    packed_size: int | None = None
 
 
 def nothing() -> Stream:

@@ -9,9 +9,9 @@ import re
 from collections.abc import Iterator
 from typing import IO
 
-from pcmklog.bundle.entries import Report
+from pcmklog.bundle.entries import Entry, Report
 from pcmklog.bundle.limits import Budget
-from pcmklog.bundle.streams import CHUNK, Stream
+from pcmklog.bundle.streams import CHUNK, LimitError, Stream
 from pcmklog.bundle.zips import zip_entries
 
 ZIP = b"PK\x03\x04"
@@ -22,6 +22,9 @@ TEXTS = re.compile(r"word/document\d*\.xml|content\.xml|xl/worksheets/sheet\d+\.
 PICTURES = re.compile(r"(?:word|ppt|xl)/media/|Pictures/.")
 PROLOGUE = re.compile(rb"^(?:\xef\xbb\xbf)?\s*<\?xml.*?\?>", re.DOTALL)
 PICTURED = "The pictures in it cannot be read: copy the text from the terminal."
+# Parsing costs time for each element, so the limit `expansion` would come far too late.
+MAX_EXPANSION = 200
+MAX_EXPANSION_FROM_BYTES = 8 << 20
 
 
 def is_office(head: bytes) -> bool:
@@ -32,7 +35,28 @@ def is_office(head: bytes) -> bool:
 def text(file: IO[bytes], budget: Budget, report: Report) -> Stream:
     """The text of a document, as XML; `report` gets a sentence about what cannot be read."""
     pieces = _pieces(file, budget, report)
-    return Stream(lambda _size: next(pieces, b""))
+    ready = b""
+
+    def pull(size: int) -> bytes:
+        nonlocal ready
+        ready = ready or next(filter(None, pieces), b"")
+        part, ready = ready[:size], ready[size:]
+        return part
+
+    return Stream(pull)
+
+
+def _check_expansion(entry: Entry) -> None:
+    """Raise LimitError for a part of a document that is large and compresses better than any real text."""
+    if (
+        entry.size
+        and entry.packed_size
+        and entry.size > max(MAX_EXPANSION_FROM_BYTES, entry.packed_size * MAX_EXPANSION)
+    ):
+        raise LimitError(
+            f"Its text expands more than {MAX_EXPANSION} times, the limit for documents, and was not read: "
+            "save it as plain text or CSV."
+        )
 
 
 def _pieces(file: IO[bytes], budget: Budget, report: Report) -> Iterator[bytes]:
@@ -43,6 +67,7 @@ def _pieces(file: IO[bytes], budget: Budget, report: Report) -> Iterator[bytes]:
             pictures = pictures or PICTURES.match(entry.name) is not None
             if not wanted.fullmatch(entry.name):
                 continue
+            _check_expansion(entry)
             with entry.open() as stream:
                 yield PROLOGUE.sub(b"", stream.read(CHUNK))
                 while part := stream.read(CHUNK):

@@ -19,6 +19,13 @@ class BrokenError(Exception):
         self.code = code
 
 
+class LimitError(BrokenError):
+    """The bytes end here because of a limit, which the text names."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__(text, "")
+
+
 class Stream(io.RawIOBase):
     """What `pull` gives, with a look ahead.
 

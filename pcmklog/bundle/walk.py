@@ -19,12 +19,13 @@ from pcmklog.bundle.files import JOURNAL
 from pcmklog.bundle.folder import folder_entries
 from pcmklog.bundle.foreign import Foreign, foreign, foreign_entries, missing
 from pcmklog.bundle.leftovers import is_leftover
-from pcmklog.bundle.limits import Budget, Limits
+from pcmklog.bundle.limits import Budget, LimitNote, Limits, format_size
 from pcmklog.bundle.machine import machine_entries
 from pcmklog.bundle.mail import attached, is_mail, once, readable, sent
 from pcmklog.bundle.parts import is_called_part
+from pcmklog.bundle.repetition import RepetitionGuard
 from pcmklog.bundle.sections import is_sectioned, sections
-from pcmklog.bundle.streams import CHUNK, BrokenError, Disk, Stream
+from pcmklog.bundle.streams import CHUNK, BrokenError, Disk, LimitError, Stream
 from pcmklog.bundle.tars import is_tar, tar_entries
 from pcmklog.bundle.text import is_text
 from pcmklog.bundle.zips import is_zip, zip_entries
@@ -32,7 +33,7 @@ from pcmklog.model import Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16
 SPOOLED_IN_MEMORY = 16 << 20
-LARGEST_MAIL = 256 << 20
+MAX_MAIL_BYTES = 256 << 20
 MANY_ZEROS = 512
 ZEROS = "It begins with {} zeros, as after a crash, or when it was truncated while a daemon wrote; the rest was read."
 # Corosync, and libxml2 without a declaration, read UTF-8 only.
@@ -93,13 +94,13 @@ class Walk:
             yield from self._open(stream, place, size, mtime, 0)
         self._ended(stream, place.label)
 
-    def note(self, code: str, path: str, text: str) -> None:
-        """Notes what was left out; of very many the first ones."""
+    def note(self, code: str, path: str, text: str, *, limit: bool = False) -> None:
+        """Note what was left out, because of a `limit` or not; of very many notes the first ones are kept."""
         room = self._limits.notes - len(self._bundle.notes)
         if room > 0:
-            self._bundle.notes.append(Note(code, path, text))
+            self._bundle.notes.append((LimitNote if limit else Note)(code, path, text))
         elif room == 0:
-            self._bundle.notes.append(Note("", self._bundle.name, "Further notes were left out."))
+            self._bundle.notes.append(Note("", self._bundle.name, "Further notes were left out (limit `notes`)."))
 
     def mark(self, path: str) -> None:
         """Looks whether a name tells which tool made the bundle."""
@@ -111,7 +112,7 @@ class Walk:
         """Notes that the end was not reached; else everything was read, the padding of archives too."""
         if self._budget.spent:
             text = f"Its archives hold more than {self._limits.unpacked:,} bytes (limit `unpacked`)"
-            self.note("", self._bundle.name, f"{text}; the rest was left out.")
+            self.note("", self._bundle.name, f"{text}; the rest was left out.", limit=True)
         elif not self.full:
             self._bundle.bytes_read = self._bundle.bytes_total
 
@@ -144,6 +145,7 @@ class Walk:
                 "",
                 place.label,
                 f"It was not unpacked: it is nested in more than {layer} archives or compressions (limit `layers`).",
+                limit=True,
             )
         elif known:
             yield from self._decoded(known, stream, place, mtime, layer + 1)
@@ -157,12 +159,16 @@ class Walk:
     def _office(self, stream: Stream, place: Place, mtime: float | None, layer: int) -> Iterator[Member]:
         with self._seekable(stream, place) as file:
             report = partial(self.note, "", place.label)
-            yield from self._text(office.text(file, self._budget, report), place, None, mtime, layer)
+            text = office.text(file, self._budget, report)
+            yield from self._text(text, place, None, mtime, layer)
+            self._ended(text, place.label)
 
     def _text(
         self, stream: Stream, place: Place, size: int | None, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         text, encoding, zeros = as_text(stream, HEAD)
+        if layer:
+            text = Stream(RepetitionGuard(text, self._limits, self._budget).pull)
         head = text.head(HEAD)
         if zeros >= MANY_ZEROS and head:
             self.note("", place.label, ZEROS.format(zeros))
@@ -172,12 +178,17 @@ class Walk:
             yield from self._mail(text, place, mtime, layer + 1)
         elif is_sectioned(head):
             yield from self._sections(text, place, mtime)
-        elif not place.given or self._readable(text, head, place, zeros):
+        elif not place.given or self._readable(stream, head, place, zeros):
             yield from self._plain(text, place, size, mtime)
+        if layer:
+            self._ended(text, place.label)
 
     def _mail(self, stream: Stream, place: Place, mtime: float | None, layer: int) -> Iterator[Member]:
         """A mail as a text, and what is attached to it."""
-        text = once(stream.read(LARGEST_MAIL))
+        text = once(stream.read(MAX_MAIL_BYTES))
+        if stream.head(1):
+            said = f"Only its first {format_size(MAX_MAIL_BYTES)} were read, the limit for mails."
+            self.note("", place.label, said, limit=True)
         yield from self._plain(Stream(io.BytesIO(readable(text)).read), place, len(text), sent(text) or mtime)
         yield from self._all(attached(text), place._replace(prefix=f"{place.path}!"), layer)
 
@@ -245,7 +256,7 @@ class Walk:
         while copy.tell() < self._limits.spooled and (part := stream.read(CHUNK)):
             copy.write(part)
         if stream.read(1):
-            self.note("", place.label, f"Only its first {copy.tell():,} bytes were read (limit `spooled`).")
+            self.note("", place.label, f"Only its first {copy.tell():,} bytes were read (limit `spooled`).", limit=True)
         return copy
 
     def _plain(self, stream: Stream, place: Place, size: int | None, mtime: float | None) -> Iterator[Member]:
@@ -299,7 +310,10 @@ class Walk:
         # Archives around this one meet the limit again.
         if self._entries == self._limits.members + 1:
             self.note(
-                "", place.label, f"More than {self._limits.members:,} files (limit `members`); the rest was left out."
+                "",
+                place.label,
+                f"More than {self._limits.members:,} files (limit `members`); the rest was left out.",
+                limit=True,
             )
 
     def _file(self, entry: Entry, place: Place, layer: int) -> Iterator[Member]:
@@ -369,4 +383,4 @@ class Walk:
     def _damaged(self, label: str, error: BrokenError) -> None:
         # Behind a limit everything looks cut.
         if not self._budget.spent:
-            self.note(error.code, label, str(error))
+            self.note(error.code, label, str(error), limit=isinstance(error, LimitError))

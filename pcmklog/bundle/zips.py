@@ -62,7 +62,7 @@ def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: Budget) -> E
         if info.flag_bits & ENCRYPTED:
             raise BrokenError(LOCKED.format("7z x"), "")
         try:
-            return Stream(_limited(archive.open(info), budget))
+            return Stream(_limited(archive.open(info), budget, info.compress_size / max(info.file_size, 1)))
         except ERRORS as error:
             raise BrokenError(f"It cannot be unpacked: {error}.") from error
 
@@ -72,7 +72,7 @@ def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: Budget) -> E
         return Entry(info.filename, "symlink", nothing, 0, mtime, _target(content))
     if mode not in (0, stat.S_IFREG):
         return Entry(info.filename, "special", nothing, 0, mtime)
-    return Entry(info.filename, "file", content, info.file_size, mtime)
+    return Entry(info.filename, "file", content, info.file_size, mtime, packed_size=info.compress_size)
 
 
 def _target(content: Callable[[], Stream]) -> str:
@@ -83,12 +83,13 @@ def _target(content: Callable[[], Stream]) -> str:
         return "/"
 
 
-def _limited(file: IO[bytes], budget: Budget) -> Callable[[int], bytes]:
+def _limited(file: IO[bytes], budget: Budget, packed_share: float) -> Callable[[int], bytes]:
     def pull(size: int) -> bytes:
         try:
             data = file.read(size)
         except ERRORS as error:
             raise BrokenError(f"Its data are damaged: {error}.") from error
+        budget.count_packed(len(data) * packed_share)
         return data[: budget.grant(len(data))]
 
     return pull

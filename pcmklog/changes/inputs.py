@@ -41,10 +41,8 @@ Elements = dict[str, Element]
 
 def between_inputs(store: Store) -> Iterator[tuple[float, Logged]]:
     """Each change with the time of the input before it: it was made between the two."""
-    inputs = store.rows(INPUTS)
-    known = {row.source: _configuration(store, row.source) for row in inputs}
-    for old, new in pairwise(inputs):
-        before, now = known[old.source], known[new.source]
+    inputs = ((row, _configuration(store, row.source)) for row in store.rows(INPUTS))
+    for (old, before), (new, now) in pairwise(inputs):
         edits = [*_edits(before, now)] if before and now else []
         if edits:
             yield old.ts, Logged(

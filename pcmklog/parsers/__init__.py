@@ -22,12 +22,19 @@ import importlib
 import pkgutil
 import re
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache, lru_cache, partial
+from functools import cache, partial
 from itertools import chain
 from types import ModuleType
 from typing import NamedTuple, Protocol
 
-from pcmklog.parsers.sampling import HEAD, beginning, is_hinted
+from pcmklog.parsers.sampling import (
+    HEAD,
+    LOOKAHEAD_BYTES,
+    beginning,
+    find_cluster_record,
+    is_hinted,
+    sample_cluster_records,
+)
 
 Clean = Callable[[bytes], bytes]
 
@@ -62,6 +69,7 @@ class Rewriter(Protocol):
 
     Optional: `told(head, when)` says in a sentence what was taken off or assumed, for the notes of the report; with
     `DATED` the keyword `when` of `rewrite` is when the file was written, in seconds since 1970, if that is known.
+    With `SAMPLED` it is also asked for the lines around the first record of a cluster, and gets them as `sample`.
     """
 
     NAME: str
@@ -147,45 +155,58 @@ def marks() -> tuple[bytes, ...]:
     return tuple(dict.fromkeys(mark for tidier in tidiers() for mark in tidier.MARKS))
 
 
-def chosen(head: bytes, clean: Clean, when: float | None = None) -> tuple[tuple[Rewriter, ...], tuple[str, ...]]:
-    """The rewriters that the first lines of a source ask for, and what they say about it.
+def chosen(
+    text: bytes, clean: Clean, when: float | None = None
+) -> tuple[tuple[tuple[Rewriter, bytes], ...], tuple[str, ...]]:
+    """The rewriters that the first lines of a source ask for, each with its sample, and what they say about it.
 
     Each gets what the one before made of the lines.  When one of them took something off, those before it are asked
     again: a quoted mail may hold an export.
     """
-    head = beginning(head)
-    found: list[Rewriter] = []
+    head, sample = beginning(text), tidy(clean(_late_sample(text)))
+    found: list[tuple[Rewriter, bytes]] = []
     told: list[str] = []
     waiting = list(rewriters())
-    text, rewriter = _first(head, clean)
-    while rewriter is not None:
-        found.append(rewriter)
-        waiting.remove(rewriter)
-        if said := getattr(rewriter, "told", _nothing)(text, when):
-            told.append(said)
-        head = text = tidy(b"".join(_rewriting(rewriter, when)(iter([head if rewriter.BINARY else text]))))
-        rewriter = _asking(waiting, head, text)
-    return tuple(found), tuple(told)
-
-
-@lru_cache(2)
-def _first(head: bytes, clean: Clean) -> tuple[bytes, Rewriter | None]:
-    """The text of the first lines, and who asks for them first: a source is looked at again when it is read."""
+    late = not text.startswith(head)
     text = tidy(clean(head))
-    return text, _asking(rewriters(), head, text)
+    while True:
+        for rewriter in waiting:
+            if rewriter.wants(head if rewriter.BINARY else text):
+                own = sample if late and getattr(rewriter, "SAMPLED", False) else b""
+                break
+            if sample and getattr(rewriter, "SAMPLED", False) and rewriter.wants(sample):
+                own = sample
+                break
+        else:
+            return tuple(found), tuple(told)
+        found.append((rewriter, own))
+        waiting.remove(rewriter)
+        if said := getattr(rewriter, "told", _nothing)(own or text, when):
+            told.append(said)
+        rewrite = _rewriting(rewriter, when, own)
+        head = text = tidy(b"".join(rewrite(iter([head if rewriter.BINARY else text]))))
+        sample = sample and tidy(b"".join(rewrite(iter([sample]))))
 
 
-def _asking(waiting: Iterable[Rewriter], head: bytes, text: bytes) -> Rewriter | None:
-    return next((one for one in waiting if one.wants(head if one.BINARY else text)), None)
+def _late_sample(text: bytes) -> bytes:
+    """Return the lines around the first record of a cluster, if it comes late and has no known header."""
+    at = find_cluster_record(text)
+    if at is None:
+        return b""
+    start = text.rfind(b"\n", 0, at) + 1
+    if any(form.HEADER.match(text[start : at + 400]) for form in formats()):
+        return b""
+    return sample_cluster_records(text, at)
 
 
 def _nothing(_head: bytes, _when: float | None) -> str:
     return ""
 
 
-def _rewriting(rewriter: Rewriter, when: float | None) -> Callable[[Iterator[bytes]], Iterator[bytes]]:
+def _rewriting(rewriter: Rewriter, when: float | None, sample: bytes) -> Callable[[Iterator[bytes]], Iterator[bytes]]:
     """The way in which it rewrites; some need to know when the file was written."""
     rewrite: Callable[..., Iterator[bytes]] = rewriter.rewrite
+    rewrite = partial(rewrite, sample=sample) if sample else rewrite
     return partial(rewrite, when=when) if getattr(rewriter, "DATED", False) else rewrite
 
 
@@ -195,21 +216,34 @@ def readable(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -
     `clean` takes colours off; `when` is when the file was written, in seconds since 1970.
     """
     blocks = iter(blocks)
-    first = next(blocks, b"")
-    last = next(blocks, b"") if len(first) < HEAD else b""  # without a line feed the last line comes on its own
-    rewriting, told = chosen(first + last, clean, when) if first else ((), ())
-    blocks = chain(filter(None, (first, last)), blocks)
+    first = _look_ahead(blocks)
+    rewriting, told = chosen(b"".join(first), clean, when) if first else ((), ())
+    blocks = chain(first, blocks)
     if not rewriting:
         for raw in blocks:
             yield raw, clean(raw), PLAIN
         return
-    binary = rewriting[0].BINARY
+    binary = rewriting[0][0].BINARY
     pairs: Iterator[tuple[bytes, bytes]] = ((raw, raw if binary else tidy(clean(raw))) for raw in blocks)
-    for rewriter in rewriting:
-        pairs = _rewritten(pairs, _rewriting(rewriter, when))
-    layout = Layout(rewriting[0].NAME, told)
+    for rewriter, sample in rewriting:
+        pairs = _rewritten(pairs, _rewriting(rewriter, when, sample))
+    layout = Layout(rewriting[0][0].NAME, told)
     for raw, text in pairs:
         yield raw, clean(text), layout
+
+
+def _look_ahead(blocks: Iterator[bytes]) -> list[bytes]:
+    """Take the first blocks, until they hold a record of a cluster and some lines below it."""
+    taken: list[bytes] = []
+    size, record = 0, None
+    for block in filter(None, blocks):
+        taken.append(block)
+        if record is None and (at := find_cluster_record(block)) is not None:
+            record = size + at
+        size += len(block)
+        if size >= (LOOKAHEAD_BYTES if record is None else record + HEAD):
+            break
+    return taken
 
 
 def _rewritten(

@@ -17,6 +17,7 @@ from pcmklog.parsers.times import read
 NAME = "cells"
 ORDER = 19
 BINARY = False
+SAMPLED = True
 DELIMITERS = ("\t", ";", ",")
 ONE_BLANK = re.compile(rb"\S \S")
 GAP = re.compile(rb"[ \t]+")
@@ -28,13 +29,13 @@ def wants(head: bytes) -> bool:
     return _is_spread(head) or _delimiter(head) != ""
 
 
-def rewrite(blocks: Iterator[bytes]) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], sample: bytes = b"") -> Iterator[bytes]:
     """The lines with blanks between their words."""
     delimiter = spread = None
     for block in chunks(blocks):
         if spread is None:
-            spread = _is_spread(block)
-            delimiter = "" if spread else _delimiter(block)
+            spread = _is_spread(sample or block)
+            delimiter = "" if spread else _delimiter(sample or block)
         if spread:
             yield GAP.sub(b" ", block)
             continue

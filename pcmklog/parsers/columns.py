@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pcmklog import daemons
 from pcmklog.parsers.days import order
 from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder
-from pcmklog.parsers.sampling import HINT
+from pcmklog.parsers.sampling import HINT, find_cluster_record
 from pcmklog.parsers.times import DAY_FIRST, Time, read
 
 Row = Mapping[str, bytes]
@@ -105,6 +105,13 @@ def find(rows: Sequence[Row], when: float | None = None, *, alone: bool = False)
     enough = alone or len(found.read()) > 1
     undated = found._replace(time="", day="")  # a time without a date is no header yet
     return found if enough and any(_of_cluster(line(row, undated, finder), finder) for row in rows) else None
+
+
+def select_cluster_rows(rows: Sequence[Row]) -> Sequence[Row]:
+    """Return a sample of rows that begins with the first record of a cluster daemon."""
+    texts = (b"\t%s\t" % b"\t".join(row.values()) for row in rows)
+    first = next((number for number, text in enumerate(texts) if find_cluster_record(text) is not None), len(rows))
+    return rows[first : first + SAMPLED]
 
 
 def times(rows: Sequence[Row], time: str, day: str) -> list[Time]:

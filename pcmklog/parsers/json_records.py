@@ -26,6 +26,7 @@ from pcmklog.parsers.tables import described
 NAME = "json-records"
 ORDER = 21
 BINARY = False
+SAMPLED = True
 DATED = True
 LOOKED_AT = 100  # records
 LONGEST = 128 << 20  # bytes of one document
@@ -50,9 +51,9 @@ def wants(head: bytes) -> bool:
     return columns.find(_sample(head)) is not None
 
 
-def rewrite(blocks: Iterator[bytes], when: float | None = None) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], when: float | None = None, sample: bytes = b"") -> Iterator[bytes]:
     """Each record as a log line."""
-    finder, found = Finder(), None
+    finder, found = Finder(), columns.find(_rows_by_line(sample.split(b"\n")[:LOOKED_AT]), when)
     waiting = b""
     for block in blocks:
         data = waiting + block
@@ -165,8 +166,24 @@ def _sample(head: bytes) -> list[Row]:
     found = _rows_by_line(head.split(b"\n")[:LOOKED_AT])
     if not found:
         data = parsed(head)
-        found = list(rows(_begun(head) if data is None else data))
+        data = _begun(head) if data is None else data
+        found = list(rows(_find_objects(head) if data is None else data))
     return [row for row in found if row][:LOOKED_AT]
+
+
+def _find_objects(text: bytes) -> list[Any]:
+    """Return the complete objects in a document from which lines were left out."""
+    source, decoder = text.decode("utf-8", "replace"), json.JSONDecoder(strict=False)
+    found, at = [], 0
+    for _ in range(LOOKED_AT if START.match(text) else 0):
+        if (at := source.find("{", at)) < 0:
+            break
+        try:
+            value, at = decoder.raw_decode(source, at)
+            found.append(value)
+        except (ValueError, RecursionError):
+            at += 1
+    return found
 
 
 def _begun(text: bytes) -> Any:
@@ -192,7 +209,7 @@ def _document(text: bytes, finder: Finder, when: float | None) -> bytes:
     """The lines of a document with each record on the line of its message."""
     data = parsed(text)
     records = list(rows(_begun(text) if data is None else data))
-    found = columns.find(records, when)
+    found = columns.find(records, when) or columns.find(columns.select_cluster_rows(records), when)
     if found is None:
         return text
     lines = [b""] * text.count(b"\n")

@@ -13,15 +13,15 @@ from itertools import pairwise
 from typing import IO, Any, NamedTuple
 
 from pcmklog.parsers import panes, shared, status
-from pcmklog.parsers.columns import find
+from pcmklog.parsers.columns import find, select_cluster_rows
 from pcmklog.parsers.flattened import TOLD as FLATTENED
 from pcmklog.parsers.flattened import unflattened
 from pcmklog.parsers.json_records import LOOKED_AT, START, rows
 from pcmklog.parsers.objects import parsed
 from pcmklog.parsers.page import BLOCK_END, PAGE, in_lines
 from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import HINT, is_hinted
-from pcmklog.parsers.xml_text import OFFICE, is_xml, lines, objects
+from pcmklog.parsers.sampling import HINT, find_cluster_record, is_hinted
+from pcmklog.parsers.xml_text import OFFICE, TextTooLongError, is_xml, lines, objects
 
 LONGEST = 128 << 20  # bytes of one text
 SHORTEST = 300  # bytes of a line that holds several records
@@ -47,6 +47,7 @@ class Lines(NamedTuple):
 
     text: bytes
     told: str
+    limit: str = ""  # a sentence, if the text was cut
 
 
 def lined(head: bytes, rest: IO[bytes]) -> Lines | None:
@@ -80,7 +81,7 @@ def _cells(head: bytes) -> Lines | None:
 def _crowded_lines(head: bytes, rest: IO[bytes]) -> Lines | None:
     """The same for records that follow each other on a line."""
     long = [text for text in head.split(b"\n") if len(text) >= SHORTEST]
-    if not long or not (is_hinted(head) or PAGE.match(head)):
+    if not long or not (is_hinted(head) or PAGE.match(head) or (START.match(head) and len(head) >= PASTED)):
         return None
     page = PAGE.match(head) is not None
     document = START.match(head) is not None and parsed(head.lstrip().split(b"\n", 1)[0]) is None
@@ -91,7 +92,8 @@ def _crowded_lines(head: bytes, rest: IO[bytes]) -> Lines | None:
     if not document and not crowded and not (START.match(head) and head.strip().count(b"\n") == 0):
         return None
     data = head + rest.read(LONGEST - len(head))
-    if text := _objects(parsed(data), data.count(b"\n")) if START.match(head) else None:
+    wanted = START.match(head) and (is_hinted(head) or find_cluster_record(data) is not None)
+    if text := _objects(parsed(data), data.count(b"\n")) if wanted else None:
         return Lines(text, TOLD)
     if not crowded:
         return Lines(data, "")
@@ -137,7 +139,11 @@ def _crowded(lines: list[bytes]) -> bool:
 
 def _xml_lines(data: bytes) -> Lines:
     """The paragraphs of a document, or the records of an export; other XML stays as it is."""
-    if text := lines(data) if HINT.search(data) or data.startswith(OFFICE) else "":
+    try:
+        text = lines(data) if data.startswith(OFFICE) or HINT.search(data) else ""
+    except TextTooLongError as error:
+        return Lines(b"", "", str(error))
+    if text:
         return Lines(text.encode("utf-8", "replace"), XML)
     found = _objects(objects(data)) if HINT.search(data) else None
     return Lines(found, XML) if found else Lines(data, "")
@@ -150,7 +156,7 @@ def _objects(document: Any, most: int | None = None) -> bytes | None:
     strings = _texts(document)
     logs = sum(_holds_a_log(text) for text in strings) * 2 > len(strings)
     records = [] if logs else list(rows(document))
-    if len(records) > 1 and find(records[:LOOKED_AT]):
+    if len(records) > 1 and (find(records[:LOOKED_AT]) or find(select_cluster_rows(records))):
         if most is not None and most >= len(records):
             return None
         texts = ({name: value.decode("utf-8", "replace") for name, value in record.items()} for record in records)

@@ -24,6 +24,7 @@ from pcmklog.parsers.times import read
 NAME = "listed"
 ORDER = 23
 BINARY = False
+SAMPLED = True
 DATED = True
 FIELD = re.compile(rb"[ \t]*(?:- )?(?P<name>[A-Za-z_@][\w@. -]{0,40}?)[ \t]*(?:: |\| |:$|\|$|= )[ \t]*(?P<value>.*)$")
 QUOTED = re.compile(rb"'(.*)'|\"(.*)\"")
@@ -58,13 +59,13 @@ def told(head: bytes, when: float | None) -> str:
     return described(found, _rows(lines), when) if found else ""
 
 
-def rewrite(blocks: Iterator[bytes], when: float | None = None) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], when: float | None = None, sample: bytes = b"") -> Iterator[bytes]:
     """Each record as a log line."""
     found, finder = None, Finder()
     rest: list[bytes] = []
     for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
-        found = found or _columns(lines, when)
+        found = found or _columns(sample.split(b"\n") if sample else lines, when)
         last = _records(lines)[-1:]
         cut = last[0].start if last else len(lines)
         rest = lines[cut:]

@@ -25,6 +25,7 @@ from pcmklog.parsers.times import Time, read
 NAME = "prefixed"
 ORDER = 30
 BINARY = False
+SAMPLED = True
 UNTIMED = Time(0, 0, 0, b"", b"", None, 0)
 QUOTES = (b'"', b"'", b"`", b"\xe2\x80\x9c", b"\xe2\x80\x9e", b"\xe2\x80\x98", b"\xc2\xab")
 ENDING = re.compile(
@@ -74,14 +75,14 @@ def wants(head: bytes) -> bool:
     return bool(found and _wrapping(found).end)
 
 
-def rewrite(blocks: Iterator[bytes]) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], sample: bytes = b"") -> Iterator[bytes]:
     """The lines without what stands around them."""
     finder = Finder(ANY_DAY)
     wrapping = None
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if wrapping is None:
-            wrapping = _of(lines, finder)
+            wrapping = _of(sample.split(b"\n") if sample else lines, finder)
         yield b"".join(_bare(text, wrapping, finder) + b"\n" for text in lines)
 
 

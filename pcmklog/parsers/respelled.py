@@ -23,6 +23,7 @@ from pcmklog.parsers.told_host import told_host
 NAME = "respelled"
 ORDER = 50
 BINARY = False
+SAMPLED = True
 DATED = True
 HALF_A_DAY = 12
 LOOKED_AT = 400  # lines
@@ -35,7 +36,7 @@ def wants(head: bytes) -> bool:
     return sum(record.text != text for text, record in found) * 4 > len(found) > 0
 
 
-def rewrite(blocks: Iterator[bytes], when: float | None = None) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], when: float | None = None, sample: bytes = b"") -> Iterator[bytes]:  # noqa: ARG001
     """The lines with usual headers; `when` is when the file was written, in seconds since 1970."""
     finder, hour, undated = None, None, False
     for block in chunks(blocks):

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import cache, lru_cache
 from itertools import islice
+from typing import Any
 
+import ahocorasick_rs
+
+from pcmklog import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 
 LOOKED_AT = 400  # lines
@@ -15,6 +19,13 @@ HEAD = 1 << 16
 TITLE = 2048  # bytes by which a document says what it is
 LONGEST = 16 << 20  # bytes before the first line that may be a record
 SAMPLED = 60
+LOOKAHEAD_BYTES = 8 << 20  # in which the first record of a cluster is looked for
+EARLY_LINES = 50  # every parser looks at so many
+CONTEXT_LINES = 10  # above that record, which may begin there
+SUBSYSTEMS = (b"[TOTEM", b"[QUORUM", b"[KNET", b"[MAIN")
+# A daemon's name in the header of a line, or as the whole value of a cell, a field or an element.
+BEFORE_NAME, BEFORE_VALUE = re.compile(rb"(?<![\w.-])"), re.compile(rb"(?<=[\"',;|\t=:>])|(?<=[,;|:] )")
+AFTER_NAME, AFTER_VALUE = re.compile(rb"\[\d|: "), re.compile(rb"(?:\.service)?(?: ?[\"',;|\t<\r\n]| \S+[:=])")
 HINTS = (
     rb"\[\d{1,9}\]\)?:", rb"\[[A-Za-z]{2,6} *\]", rb"corosync", rb"pacemaker", rb"heartbeat", rb"openais", rb"crmd",
     rb"stonith", rb"\) +(?:notice|info|warning|error)", rb"pve-ha-[cl]rm: ", rb"pmxcfs: ", rb"watchdog-mux: ",
@@ -40,6 +51,46 @@ def beginning(text: bytes) -> bytes:
         return head
     start = max(text.rfind(b"\n", 0, found.start()) + 1, found.start() - TITLE)
     return head[:TITLE] + b"\n" + text[start : text.rfind(b"\n", start, start + HEAD) + 1]
+
+
+@cache
+def _daemon_finder() -> Any:
+    names = (name.encode() for name in daemons.names() if daemons.family(name) != "system")
+    return ahocorasick_rs.BytesAhoCorasick([*names, *SUBSYSTEMS])
+
+
+def find_cluster_record(text: bytes) -> int | None:
+    r"""Return the offset at which a cluster daemon is first named as the author of a record, in any format.
+
+    >>> find_cluster_record(b'"cron","restart corosync now"\n"corosync","Quorum lost"')
+    31
+    """
+    for start in range(0, len(text), HEAD):
+        for _, begin, end in _daemon_finder().find_matches_as_indexes(
+            text[start : start + HEAD + 64], overlapping=True
+        ):
+            at, stop = start + begin, start + end
+            in_header = BEFORE_NAME.match(text, at) and AFTER_NAME.match(text, stop)
+            if (
+                in_header
+                or text.startswith(b"[", at)
+                or (BEFORE_VALUE.match(text, at) and AFTER_VALUE.match(text, stop))
+            ):
+                return int(at)
+    return None
+
+
+def sample_cluster_records(text: bytes, at: int) -> bytes:
+    """Return the title of a text followed by the lines around an offset; empty if those are its first lines anyway."""
+    if at < HEAD // 2 and text.count(b"\n", 0, at) < EARLY_LINES:
+        return b""
+    title = text[: max(text.rfind(b"\n", 0, TITLE), text.find(b"\n")) + 1]
+    start = text.rfind(b"\n", 0, at) + 1
+    for _ in range(CONTEXT_LINES):
+        above = text.rfind(b"\n", 0, max(start - 1, 0)) + 1
+        start = above if at - above < HEAD // 2 else start
+    start = max(start, len(title))
+    return title + text[start : text.rfind(b"\n", start, start + HEAD) + 1]
 
 
 def lines_worth_a_look(head: bytes) -> list[bytes]:

@@ -19,11 +19,15 @@ Knows = Callable[[bytes, int, int], bool]
 
 
 class Sorts(NamedTuple):
-    """How many lines of a block have a known header, how many belong to the one before, and which are neither."""
+    """How many lines of a block have a known header, how many belong to the one before, and which are neither.
+
+    `headerless` are the numbers of all lines that have text and no known header.
+    """
 
     parsed: int
     continued: int
     unknown: list[int]
+    headerless: list[int]
 
 
 def sort(block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, begun: bool) -> Sorts:
@@ -40,7 +44,7 @@ def sort(block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, b
         if (i < first and block[starts[i] : ends[i]].strip()) or STAMPED.match(block, int(starts[i]), int(ends[i]))
     ]
     parsed = int(known.sum())
-    return Sorts(parsed, len(known) - parsed - len(unknown), unknown)
+    return Sorts(parsed, len(known) - parsed - len(unknown), unknown, bare)
 
 
 def _most(block: bytes) -> int:

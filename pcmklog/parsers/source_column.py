@@ -17,6 +17,7 @@ from pcmklog.parsers.tables import described
 NAME = "source-column"
 ORDER = 18
 BINARY = False
+SAMPLED = True
 DATED = True
 FIELD = rb"(?:^|(?<=[\t ]))([@_A-Za-z][\w.@-]{0,60}):"
 # A browser may add a blank; a message can begin with one.
@@ -29,14 +30,14 @@ def wants(head: bytes) -> bool:
     return b"_index:" in head and _columns(_rows(lines_worth_a_look(head))) is not None
 
 
-def rewrite(blocks: Iterator[bytes], when: float | None = None) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], when: float | None = None, sample: bytes = b"") -> Iterator[bytes]:
     """Each record as a log line."""
     names, found, finder = set[bytes](), None, Finder()
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if found is None:
-            sample = lines_worth_a_look(block)
-            names, found = _names(sample), _columns(_rows(sample), when)
+            first = lines_worth_a_look(sample or block)
+            names, found = _names(first), _columns(_rows(first), when)
         texts = []
         for text in lines:
             row = _row(text, names)

@@ -32,6 +32,7 @@ from pcmklog.parsers.times import read
 NAME = "table"
 ORDER = 22
 BINARY = False
+SAMPLED = True
 DATED = True
 VALUE = re.compile(rb"\[\d+\]|: |^\d+$|\S{60}")  # what no name of a column has
 LOOKED_AT = 100  # records
@@ -66,13 +67,13 @@ def wants(head: bytes) -> bool:
     return _table(head.split(b"\n")) is not None
 
 
-def rewrite(blocks: Iterator[bytes], when: float | None = None) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], when: float | None = None, sample: bytes = b"") -> Iterator[bytes]:
     """Each record as a log line."""
     table, finder = None, Finder()
     rest: list[bytes] = []
     for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
-        table = table or _table(lines, when)
+        table = table or _table(sample.split(b"\n") if sample else lines, when)
         if table is None:
             yield b"".join(text + b"\n" for text in lines)
             continue

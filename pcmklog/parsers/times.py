@@ -11,12 +11,11 @@ The Chinese, Japanese and Korean forms have characters behind the numbers, as in
 from __future__ import annotations
 
 import re
-import tomllib
 from datetime import UTC, datetime
 from functools import cache, lru_cache
-from importlib.resources import files
 from typing import NamedTuple
 
+from pcmklog import packaged
 from pcmklog.parsers._spellings import TIME
 from pcmklog.parsers.stamps import MONTHS, ZONES
 
@@ -158,7 +157,7 @@ def foreign_months(kind: str = "names") -> dict[bytes, bytes]:
 
     `kind` is a table of `months.toml`: short `names`, or `whole` ones.
     """
-    languages = tomllib.loads(files("pcmklog.parsers").joinpath("months.toml").read_text("utf-8"))[kind]
+    languages = packaged.table("pcmklog.parsers", "months.toml")[kind]
     names: dict[bytes, bytes] = {}
     for language in languages.values():
         for name, english in zip(language.split(), NAMES, strict=True):

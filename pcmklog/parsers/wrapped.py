@@ -20,6 +20,7 @@ from pcmklog.parsers.sampling import is_hinted
 NAME = "wrapped"
 ORDER = 40
 BINARY = False
+SAMPLED = True
 LOOKED_AT = 300  # lines
 STAMP = re.compile(rb"(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d|\d{4}-\d\d-\d\d[T ]\d\d:\d\d)")
 HEADED = re.compile(STAMP.pattern + rb"(?:[:.,]\d+)*(?:Z|[+-]\d\d:?\d\d)? +(?:\[\d+\]|[A-Za-z][\w.-]*) ")
@@ -52,9 +53,9 @@ def told(_head: bytes, _when: float | None) -> str:
     return TOLD
 
 
-def rewrite(blocks: Iterator[bytes]) -> Iterator[bytes]:
+def rewrite(blocks: Iterator[bytes], sample: bytes = b"") -> Iterator[bytes]:
     """The lines with whole records."""
-    join, rest = None, b""
+    join, rest = _way(sample.split(b"\n")[:-1]) if sample else None, b""
     for block in blocks:
         data = rest + block
         lines = data.split(b"\n")[:-1]

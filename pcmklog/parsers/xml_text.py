@@ -28,6 +28,13 @@ BLANKS = {"tab": "\t", "br": "\n", "cr": "\n", "line-break": "\n", "noBreakHyphe
 MOST_LETTERS = 3  # of a column
 WIDEST = 200  # cells
 NAMED_BY = ("name", "Name", "k", "key")
+# Cells can name one long string again and again.
+MAX_TEXT_FACTOR = 10
+MAX_TEXT_FROM_BYTES = 16 << 20
+
+
+class TextTooLongError(Exception):
+    """The cells of a spreadsheet hold far more text than its file; the message is a sentence for the user."""
 
 
 def is_xml(head: bytes) -> bool:
@@ -40,7 +47,7 @@ def lines(data: bytes) -> str:
 
     Empty where none may tell of the cluster, unless it is what `bundle/office.py` made of an Office file.
     """
-    document = _Document()
+    document = _Document(max(MAX_TEXT_FROM_BYTES, MAX_TEXT_FACTOR * len(data)))
     _xml.read(data, document.opened, document.closed, document.said)
     text = "".join(document.lines)
     wanted = data.startswith(OFFICE) or HINT.search(text.encode("utf-8", "replace"))
@@ -67,7 +74,8 @@ def _count(attributes: Mapping[str, str], name: str) -> int:
 class _Document:
     """The lines of a document; text between elements only sets them apart."""
 
-    def __init__(self) -> None:
+    def __init__(self, room: int) -> None:
+        self.room = room  # characters that cells may still hold
         self.lines: list[str] = []
         self.rows = 0
         self.cells: list[str] = []
@@ -118,7 +126,14 @@ class _Document:
         for letter in self.cell.get("r", "").rstrip("0123456789")[:MOST_LETTERS]:
             column = column * 26 + ord(letter) - ord("A") + 1
         self.cells += [""] * (min(column, WIDEST) - len(self.cells) - 1)
-        self.cells += [text] * _count(self.cell, "table:number-columns-repeated")
+        repeats = _count(self.cell, "table:number-columns-repeated")
+        self.cells += [text] * repeats
+        self.room -= len(text) * repeats
+        if self.room < 0:
+            raise TextTooLongError(
+                f"Its cells repeat text to more than {MAX_TEXT_FROM_BYTES >> 20} MiB and {MAX_TEXT_FACTOR} times "
+                "its XML, the limit for spreadsheets, and were not read: save it as CSV."
+            )
 
     def taken(self) -> str:
         """The text since the last line or cell."""

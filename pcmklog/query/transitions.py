@@ -237,9 +237,7 @@ def _input_name(path: str) -> str:
 
 
 def _explain_unread(path: str) -> str:
-    from pcmklog.reading.ingest import MOST_INPUTS  # noqa: PLC0415 - questions to a database do not load the readers
-
     return (
-        f"The content of {path} was not read: only the first {MOST_INPUTS} scheduler inputs of a bundle are, and "
-        f"{MOST_INPUTS} more with another configuration. Take the file from the bundle itself."
+        f"The content of {path} was not read: only the first 200 scheduler inputs, and 200 more with another "
+        "configuration, are in a database that an earlier release saved. Take the file from the bundle itself."
     )

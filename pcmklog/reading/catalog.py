@@ -37,7 +37,7 @@ from typing import Any, NoReturn
 from zlib import crc32
 
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import remembered
+from pcmklog.packaged import load_cached
 
 KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
 HOLE = re.compile(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
@@ -213,7 +213,7 @@ def _load_cached(suffix: str, build: Callable[[], Any]) -> Any:
     files = _list_packaged_files()
     module = resources.files(__package__).joinpath(Path(__file__).name)
     fingerprints = [(file.name, *_fingerprint_file(file)) for file in (module, *files)]
-    return remembered(Path(cache_from_source(str(files[0]))).with_suffix(suffix), fingerprints, build)
+    return load_cached(Path(cache_from_source(str(files[0]))).with_suffix(suffix), fingerprints, build)
 
 
 def _build_index(templates: Sequence[Template]) -> Index:

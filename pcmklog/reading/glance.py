@@ -9,6 +9,7 @@ import numpy as np
 
 from pcmklog import daemons
 from pcmklog.parsers import readable
+from pcmklog.parsers._parts import CLUSTER
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.lines import Reader
 
@@ -35,6 +36,16 @@ def has_cluster_line(reader: Reader, text: bytes) -> bool:
         if any(daemons.family(str(name)) not in SYSTEM or str(kind).startswith(UNSIGNED) for name, kind in told):
             return True
     return _speaker().search(block) is not None
+
+
+def has_daemon_header(text: bytes) -> bool:
+    """Return whether a cluster daemon is named with its process id or a subsystem of Corosync, in any format."""
+    return _daemon_header().search(text) is not None
+
+
+@cache
+def _daemon_header() -> re.Pattern[bytes]:
+    return re.compile(rb"(?<![A-Za-z-])(?:%s)\[\d+\]|\[(?:TOTEM|QUORUM|KNET|MAIN) *\]" % CLUSTER)
 
 
 @cache

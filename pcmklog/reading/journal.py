@@ -26,6 +26,7 @@ EMPTY = re.compile(rb"\n{2,}")
 MISSING = (
     "It is a binary journal, and this machine has no journalctl to read it: send what `journalctl -o export` prints."
 )
+TOO_LARGE = f"Only its first {LARGEST >> 30} GiB were read, the limit for a binary journal in an archive."
 FAILED = "It is a binary journal that journalctl cannot read ({}): send what `journalctl -o export` prints on its node."
 
 
@@ -70,6 +71,8 @@ class Journal:
                     break
             if said:
                 self.failure = FAILED.format(said.splitlines()[-1].rstrip("."))
+            if file is None and stream.read(1):
+                self.failure = TOO_LARGE
 
 
 def is_journal(head: bytes) -> bool:

@@ -28,8 +28,6 @@ from pcmklog.reading.catalog import HOLE, Template
 from pcmklog.reading.glance import SYSTEM, UNSIGNED
 from pcmklog.reading.lines import Reader
 
-TOLD = "It has no log lines. The messages of cluster daemons that it quotes were read."
-LONGEST = 1 << 16  # bytes of a letter
 SHORTEST = 8
 SURE = 16  # letters of a template that no sentence has by chance, where neither program nor level stands before them
 QUOTES = (

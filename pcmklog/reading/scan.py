@@ -7,6 +7,7 @@ compressed, for the store.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -19,17 +20,18 @@ import numpy as np
 import zstandard
 
 from pcmklog.model import Block, Columns
-from pcmklog.parsers import chopped, may_have_records, readable, tidy
+from pcmklog.parsers import chopped, config, may_have_records, readable, status, tidy
 from pcmklog.parsers.sorting import Sorts, sort
-from pcmklog.reading.blocks import blocks, plain
+from pcmklog.reading.blocks import BLOCK, blocks, plain
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.chopped import ENDED, LETTER, Completer
 from pcmklog.reading.frames import cuts, of_part
 from pcmklog.reading.headers import Moment
 from pcmklog.reading.lines import Reader
+from pcmklog.reading.other_logs import only_resembles_syslog
 from pcmklog.reading.quoted import Quotes
 from pcmklog.reading.rows import Found, turn
-from pcmklog.reading.signs import ANY
+from pcmklog.reading.signs import ANY, Sign
 from pcmklog.reading.workers import Workers, forks, processors, threads
 
 FIRST_YEAR = 1000  # what is below counts turns of the year
@@ -130,7 +132,7 @@ class Scanner:
         first = tidy(b"\n".join([*text.split(b"\n", FIRST_LINES)[:FIRST_LINES], b""]))
         lines = [line for line in first.split(b"\n") if line.strip()]
         lines = lines[:: max(1, len(lines) // SAMPLED)]
-        known = sum(self.reader.heads.knows(line, 0, len(line)) for line in lines)
+        known = sum(self.reader.heads.knows(line, 0, len(line)) and not only_resembles_syslog(line) for line in lines)
         return known > 0 and known * 10 >= len(lines)
 
     def scan(self, stream: IO[bytes], summary: Summary) -> Iterator[Block]:
@@ -172,14 +174,22 @@ class Scanner:
         self.reader.heads.afresh()
         sorts = sort(block, starts, ends, self.reader.heads.knows, begun=begun)
         found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
+        headerless = sorts.headerless if begun or len(raw) > BLOCK // 2 else []  # a small log is searched whole
+
+        def join_headerless(first: int, stop: int) -> bytes:
+            lines = headerless[bisect_left(headerless, first) : bisect_left(headerless, stop)]
+            return b"".join(block[starts[line] : ends[line] + 1] for line in lines)
+
         if text is not None:  # what was rewritten may have lost a sign
-            return _Done([_Part(len(ends), self.compress(raw), int(ANY), found.last)], sorts, found)
+            pasted = _find_pasted(join_headerless(0, len(ends)) + raw * (begun or len(raw) > BLOCK // 2))
+            return _Done([_Part(len(ends), self.compress(raw), int(ANY) | pasted, found.last)], sorts, found)
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, view, begin, before = [], memoryview(raw), 0, 0
         for line in (*cuts(stops, signs), len(stops)):
             end = int(stops[line - 1]) + 1
             last = self.reader.heads.last(block, starts[before:line], ends[before:line])
-            parts.append(_Part(line - before, self.compress(view[begin:end]), of_part(signs, begin, end), last))
+            part_signs = of_part(signs, begin, end) | _find_pasted(join_headerless(before, line))
+            parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs, last))
             begin, before = end, line
         return _Done(parts, sorts, found)
 
@@ -273,6 +283,13 @@ class _SourceScan:
             turns += turn(self.month, first)
             self.month, self.year = last, turns + found.turns
         return turns
+
+
+def _find_pasted(lines: bytes) -> int:
+    """Return the signs of status output and of configuration in lines that are no log records."""
+    if not lines:
+        return 0
+    return int(Sign.STATUS) * status.begins_output(lines) | int(Sign.CONFIG) * config.begins_in(lines)
 
 
 def _joined(tasks: Iterator[_Task]) -> Iterator[_Task]:

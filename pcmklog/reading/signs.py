@@ -18,6 +18,8 @@ class Sign(IntFlag):
     SECRET = 1
     EDIT = 2
     COMMAND = 4
+    STATUS = 8  # output of a command between the lines of a log
+    CONFIG = 16  # configuration between them
 
 
 ANY = Sign.SECRET | Sign.EDIT | Sign.COMMAND

@@ -5,37 +5,60 @@ A file of its own was recognised when it was read.  In a log it stands between t
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+from itertools import groupby, islice
+
 from pcmklog.database.rawtext import unpacked
 from pcmklog.parsers import status
 from pcmklog.parsers.status import Moment, Snapshot
 from pcmklog.reading.blocks import plain
-from pcmklog.store import Store
+from pcmklog.reading.signs import Sign
+from pcmklog.store import Row, Store
 
 FORMAT = "status output"
 """How a source is called that has such output and no log lines."""
-LARGEST_LOG = 1 << 20  # what people paste is small; status output in the middle of a large log is none of theirs
-MOST_SNAPSHOTS = 400
+SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
+MAX_SNAPSHOTS = 400
+TOO_MANY = (
+    f"Only the first {MAX_SNAPSHOTS} outputs of commands in the bundle were read, the limit; the next is in line {{}}."
+)
 Values = tuple[object, ...]
 # A log in which every line has a header has no room for anything else.
 SOURCES = """
-select s.id from source s
-where s.same_as is null
-  and (s.format = ? or (s.role = 'log' and s.continued + s.unknown > 0 and s.bytes <= ?))
+select s.id, s.path, s.role = 'log' and s.bytes > ? as large from source s
+where s.same_as is null and (s.format = ? or (s.role = 'log' and s.continued + s.unknown > 0))
 order by s.id
 """
-CHUNKS = "select place, size from chunk where source = ? order by first_line"
+CHUNKS = "select first_line, place, size, signs from chunk where source = ? order by first_line"
+# A database that is analysed again has the note already.
+NOTE = "insert into note select '', ?, ? except select * from note"
 
 
 def read(store: Store) -> None:
-    """Fills both tables; times and nodes follow when they are known."""
+    """Fill both tables; times and nodes follow when they are known."""
     store.script("snapshot")
-    found: list[tuple[int, Snapshot]] = []
-    for row in store.rows(SOURCES, FORMAT, LARGEST_LOG):
-        text = plain(b"".join(unpacked(store.frames.read(*chunk)) for chunk in store.rows(CHUNKS, row.id)))
+    sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, FORMAT)
+    found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]
+    for source, left_out in found[MAX_SNAPSHOTS:]:
+        store.execute(NOTE, source.path, TOO_MANY.format(left_out.line))
+    _write(store, [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]])
+
+
+def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
+    """Yield the status outputs of one source."""
+    chunks = store.rows(CHUNKS, source.id)
+    for run in _select_marked_runs(chunks) if source.large else [chunks]:
+        text = plain(b"".join(unpacked(store.frames.read(chunk.place, chunk.size)) for chunk in run))
         if status.is_status(text):
-            lines = status.bare(text).decode("utf-8", "replace").split("\n")
-            found += [(row.id, one) for one in status.find(lines)]
-    _write(store, found[:MOST_SNAPSHOTS])
+            yield from status.find(status.bare(text).decode("utf-8", "replace").split("\n"), run[0].first_line)
+
+
+def _select_marked_runs(chunks: Sequence[Row]) -> Iterator[Sequence[Row]]:
+    """Yield each run of marked chunks with its neighbours, which may hold the prompt or the end of an output."""
+    near = {number + step for number, chunk in enumerate(chunks) if chunk.signs & Sign.STATUS for step in (-1, 0, 1)}
+    for wanted, run in groupby(enumerate(chunks), lambda pair: pair[0] in near):
+        if wanted:
+            yield [chunk for _, chunk in run]
 
 
 def _write(store: Store, found: list[tuple[int, Snapshot]]) -> None:

@@ -181,6 +181,7 @@ def foreign_file(path, form, filters="none"):
 @pytest.mark.parametrize(
     ("form", "filters"), [("7zip", None), ("cpio_newc", None), ("ustar", "lz4"), ("ustar", "compress")]
 )
+@pytest.mark.needs("libarchive")
 def test_archives_that_python_does_not_know_are_read(tmp_path, form, filters):
     path = foreign_file(tmp_path / "case.any", form, filters)
     assert read(path)[1] == {"node1/messages": TEXT}
@@ -279,6 +280,7 @@ def test_a_folder_with_too_many_files_is_refused_by_the_name_of_the_limit(writte
 
 
 @pytest.mark.parametrize("suffix", ["", ".gz"])
+@pytest.mark.needs("journalctl")
 def test_a_binary_journal_is_analysed(tmp_path, suffix):
     from pcmklog.analyze import analyze  # noqa: PLC0415 - takes time that the others need not
 
@@ -291,6 +293,7 @@ def test_a_binary_journal_is_analysed(tmp_path, suffix):
     assert report["nodes"][0]["name"] == "alder"
 
 
+@pytest.mark.needs("journalctl")
 def test_a_damaged_journal_gets_a_sentence(written):
     from pcmklog.analyze import analyze  # noqa: PLC0415
 

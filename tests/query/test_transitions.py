@@ -4,6 +4,7 @@ import bz2
 import json
 import shutil
 
+import duckdb
 import pytest
 
 from pcmklog.analyze import examine, scheduler_input, transitions
@@ -139,13 +140,16 @@ def test_the_command_takes_a_number_or_a_time(run):
     assert run("transition", bundle, "around", "nonsense").stderr.count("\n") == 1
 
 
-def test_an_input_beyond_the_limit_is_named_with_the_limit(tmp_path):
+def test_any_of_many_inputs_is_kept_and_one_that_an_older_database_lacks_is_named(tmp_path):
     shutil.unpack_archive(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2", tmp_path / "case", filter="data")
     folder = tmp_path / "case/web-report/pcmk-2/pengine"
     begin = bz2.decompress((folder / "pe-input-5.bz2").read_bytes()).partition(b">")[0]
     for number in range(200):  # of the same epoch, and read before it
         (folder / f"pe-input-{1000 + number}").write_bytes(begin + b"></cib>\n")
     examine([tmp_path / "case"], database=tmp_path / "db")
+    assert scheduler_input([tmp_path / "db"], "pe-input-5").lstrip().startswith("<cib ")
+    with duckdb.connect(tmp_path / "db") as database:
+        database.execute("delete from chunk where source in (select id from source where path like '%pe-input-5.bz2')")
     with pytest.raises(PcmklogError, match=r"pengine/pe-input-5\.bz2 was not read: only the first 200 "):
         scheduler_input([tmp_path / "db"], "pe-input-5")
     plans = transitions([tmp_path / "db"], "pe-input-5")

@@ -60,6 +60,11 @@ def excerpt(text: bytes, most: int) -> bytes:
     return b"\n" * text.count(b"\n", 0, start) + text[start:end]
 
 
+def begins_in(text: bytes) -> bool:
+    """Return whether a line of a text begins corosync.conf, cluster.conf or a CIB."""
+    return any(_begins_a_line(text, mark) >= 0 for mark in FIRST)
+
+
 def _begins_a_line(text: bytes, mark: bytes) -> int:
     """Where the first line begins that has nothing but blanks before a mark; -1 without one."""
     at = text.find(mark)

@@ -26,7 +26,7 @@ from pcmklog.parsers.status import _copied, answers
 from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine, in_one_zone
 from pcmklog.parsers.unwrapped import Beginning, compiled, unwrapped
 
-__all__ = ["Fact", "Moment", "Snapshot", "TextLine", "bare", "find", "is_status"]
+__all__ = ["Fact", "Moment", "Snapshot", "TextLine", "bare", "begins_output", "find", "is_status"]
 
 # What a mail, a chat or a ticket puts before each line.
 QUOTED = re.compile(r"^(?:[>|] ?)+")
@@ -151,16 +151,17 @@ def is_status(text: bytes, *, by_hand: bool = True) -> bool:
     (True, False)
     """
     wrapped = (by_hand and len(text) <= SMALL) or WRAPPED.search(text) is not None
-    return _is_status(text) or (wrapped and _is_status(bare(text, by_hand=by_hand)))
+    return begins_output(text) or (wrapped and begins_output(bare(text, by_hand=by_hand)))
 
 
-def _is_status(text: bytes) -> bool:
+def begins_output(text: bytes) -> bool:
+    """Return whether a line begins status output as it stands; this is quick enough for long texts."""
     return answers.any_in(text) or any(
         any(mark in text for mark in marks) and compiled(begins).search(text) for marks, begins in _begins()
     )
 
 
-def find(lines: Sequence[str]) -> Iterator[Snapshot]:
+def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
     """The snapshots in the lines of a text, in their order."""
     host = elsewhere = command = ""
     said: list[Snapshot] = []
@@ -168,9 +169,9 @@ def find(lines: Sequence[str]) -> Iterator[Snapshot]:
     parser: StatusParser | None = None
     opened: set[str] = set()
     shadow = commented = False
-    for number, raw in enumerate(_real(lines), 1):
+    for number, raw in enumerate(_real(lines), first_line):
         text = QUOTED.sub("", raw.rstrip())
-        commented = COMMENT.match(text) is not None and (commented or _begins_output(text))
+        commented = COMMENT.match(text) is not None and (commented or _begins_in_comment(text))
         text = COMMENT.sub("", text) if commented else text
         if prompt := PROMPT.match(text):
             yield from _read(parser, part, elsewhere or host, command)
@@ -203,7 +204,7 @@ def find(lines: Sequence[str]) -> Iterator[Snapshot]:
     yield from said
 
 
-def _begins_output(text: str) -> bool:
+def _begins_in_comment(text: str) -> bool:
     """Whether output begins in a comment, or the heading of a report is an answer."""
     bare = COMMENT.sub("", text)
     return any(one.BEGINS.match(text) for one in parsers()) or any(answers.read(0, bare))

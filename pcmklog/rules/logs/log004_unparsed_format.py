@@ -1,7 +1,8 @@
 """The format of a log file was not recognised.
 
 ## What it finds
-Files whose lines look like log lines but have no known format.
+Files whose lines look like log lines but have no known format. Logs of other programs that a collector copied from
+`/var/log`, such as `audit.log` or `dpkg.log`, do not count: the list of files shows them as not read.
 
 ## Why it matters
 The file was not read: the report may miss a fault that it shows.

@@ -1,0 +1,135 @@
+"""One file of a bundle, opened so that it can be inspected before it is read."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import dataclass
+from functools import cached_property
+
+from pcmklog.bundle.files import SCHEDULER_INPUT, what
+from pcmklog.bundle.text import is_text
+from pcmklog.model import ConfigResult, Member
+from pcmklog.parsers import config, status
+from pcmklog.reading.blocks import plain
+from pcmklog.reading.glance import has_cluster_line
+from pcmklog.reading.journal import Readable
+from pcmklog.reading.scan import Scanner
+
+HEAD_BYTES = 1 << 16
+MAX_CONFIG_BYTES = 32 << 20
+MAX_TEXT_BYTES = 8 << 20
+PASTE_BYTES = 1 << 20  # of a longer text only the part that looks like configuration is parsed
+
+
+class PeekableStream(io.RawIOBase):
+    """A stream whose first bytes can be looked at and are still read afterwards."""
+
+    def __init__(self, head: bytes, rest: Readable) -> None:
+        super().__init__()
+        self._head = memoryview(head)
+        self._rest = rest
+
+    def peek(self, size: int) -> bytes:
+        """Return the next `size` bytes without consuming them."""
+        if len(self._head) < size:
+            self._head = memoryview(b"".join((self._head, self._rest.read(size - len(self._head)))))
+        whole = self._head.obj
+        return whole if isinstance(whole, bytes) and len(whole) == len(self._head) <= size else bytes(self._head[:size])
+
+    def read(self, size: int | None = -1, /) -> bytes:
+        if not self._head:
+            return self._rest.read(-1 if size is None else size)
+        count = len(self._head) if size is None or size < 0 else size
+        taken, self._head = self._head[:count], self._head[count:]
+        if size is None or size < 0:
+            return b"".join((taken, self._rest.read()))
+        return b"".join((taken, self._rest.read(size - len(taken)))) if len(taken) < size else bytes(taken)
+
+
+@dataclass
+class Source:
+    """A file and the facts that classify it; each is computed when it is first needed.
+
+    `by_hand` means that no collector made the bundle, so any text may hold pasted lines. `alone` means that the file
+    is the whole bundle, so a message quoted in a sentence counts too.
+    """
+
+    member: Member
+    stream: PeekableStream
+    scanner: Scanner
+    by_hand: bool = False
+    alone: bool = False
+
+    def __post_init__(self) -> None:
+        self.path = self.member.path
+        self.head = self.stream.peek(HEAD_BYTES)
+
+    @cached_property
+    def is_text(self) -> bool:
+        return self.head.count(b"\0") * 20 <= len(self.head) and is_text(self.head)
+
+    @cached_property
+    def known_type(self) -> str:
+        """What the name or the first bytes say that it is, such as `core dump`; empty if they do not."""
+        return what(self.path, self.head)
+
+    @cached_property
+    def begins_as_log(self) -> bool:
+        return self.scanner.looks_like_a_log(self.head)
+
+    @cached_property
+    def has_cluster_line(self) -> bool:
+        return self.is_text and has_cluster_line(self.scanner.reader, self.stream.peek(MAX_TEXT_BYTES))
+
+    @cached_property
+    def begins_with_status(self) -> bool:
+        return status.is_status(plain(self.head), by_hand=self.by_hand)
+
+    @cached_property
+    def has_status(self) -> bool:
+        """Whether it has the output of a status command; only in a text sent by hand that may come far down."""
+        longer = self.by_hand and len(self.head) == HEAD_BYTES
+        return self.begins_with_status or (longer and status.begins_output(plain(self.stream.peek(MAX_TEXT_BYTES))))
+
+    @cached_property
+    def file_config(self) -> ConfigResult | None:
+        """The result of the configuration parser that takes the file as a whole, if one does."""
+        parser = None if SCHEDULER_INPUT.search(self.path) else config.find(self.path, self.head)
+        if parser is None:
+            return None
+        data = self.stream.peek(MAX_CONFIG_BYTES)
+        result = parser.settings(data)
+        return ConfigResult(result.settings) if len(data) == MAX_CONFIG_BYTES else result  # the cut is no syntax error
+
+    @cached_property
+    def may_have_pasted_config(self) -> bool:
+        """Whether somebody may have put a title or log lines around configuration; a collector does not."""
+        understood = self.file_config is not None and self.file_config.settings and not self.file_config.errors
+        return self.by_hand and not understood and self.is_text and not self.known_type
+
+    @cached_property
+    def pasted_config(self) -> ConfigResult | None:
+        """The configuration that stands between other text, if there is any."""
+        if not self.may_have_pasted_config:
+            return None
+        text = self.stream.peek(PASTE_BYTES)
+        if len(text) == PASTE_BYTES:
+            text = config.excerpt(self.stream.peek(MAX_TEXT_BYTES), PASTE_BYTES)
+        result = config.pasted(plain(text)) if text else None
+        return None if result is None or result.errors else result  # lines of a log may look like pieces of a CIB
+
+    @cached_property
+    def quoted_messages(self) -> bytes | None:
+        """The head with a line for each message that its sentences quote; None if it quotes none."""
+        if not self.is_text or config.pasted(plain(self.head)) or self._is_command_output():
+            return None
+        return self.scanner.quotes.apart(self.head)
+
+    def _is_command_output(self) -> bool:
+        """Return whether commands printed the text; they share some messages with the daemons."""
+        if not self.begins_with_status:
+            return False
+        text = plain(self.head)
+        facts = sum(len(snapshot.facts) for snapshot in status.find(text.decode("utf-8", "replace").split("\n")))
+        logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.message(line)]
+        return len(logged) <= 2 * max(facts, 1)
