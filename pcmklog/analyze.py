@@ -1,7 +1,8 @@
-"""What can be asked of a bundle: a report, a timeline, lines, answers in SQL, or all about a name.
+"""The Python interface: one function for each command, such as `analyze`, `timeline` and `whois`.
 
-A bundle goes through the pipeline (`pipeline.py`) first, whose names can be had from here too.  A kept database whose
-findings are those of today's rules is asked as it stands: to load the pipeline would take longer than most answers.
+Each runs the pipeline (`pipeline.py`), whose stages can be imported from here too.  The pipeline is imported only when
+needed: a current database answers most questions in less time than that import takes.  All functions raise
+PcmklogError, with one sentence, for a bundle that cannot be analysed and for a wrong option.
 """
 
 from __future__ import annotations
@@ -12,18 +13,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
+from pcmklog.options import Options
 
 if TYPE_CHECKING:
+    from pcmklog.examined import Examined
     from pcmklog.export import Case
-    from pcmklog.pipeline import (
-        Examined,
-        Options,
-        Report,
-    )
+    from pcmklog.pipeline import Report
     from pcmklog.privacy.shown import Shown
     from pcmklog.privacy.standins import StandIns
     from pcmklog.query import Answers
-    from pcmklog.query.kept import Known
+    from pcmklog.query.quick_open import SavedAnalysis
     from pcmklog.query.transitions import Plan
     from pcmklog.query.whois import Profile
     from pcmklog.store import Store
@@ -31,14 +30,15 @@ if TYPE_CHECKING:
     from pcmklog.timeline.rawlines import RawLine
 
 __all__ = [
-    "Examined", "Options", "Report", "analyze", "answers", "case", "clusters_of", "compare", "derive", "examine",
-    "find", "lines", "load", "load_messages", "load_rules", "picture", "reopen", "scheduler_input", "shown", "timeline",
-    "told", "transitions", "unseen", "whois",
+    "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "clusters_of", "compare", "derive",
+    "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
+    "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
+    "whois",
 ]  # fmt: skip
 
 
 def __getattr__(name: str) -> Any:
-    """What the pipeline has, which is loaded when it is first needed."""
+    """Import the stages of the pipeline on first use."""
     if name not in __all__:
         raise AttributeError(name)
     from pcmklog import pipeline
@@ -47,27 +47,24 @@ def __getattr__(name: str) -> Any:
 
 
 def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
-    """The report on a bundle, in the shape of the JSON report.  Raises PcmklogError for what cannot be analysed."""
+    """Analyse a bundle and return the report, as the JSON report has it."""
     done = examine(paths, **options)
     secrets, redact, page = options.get("secrets", False), options.get("redact"), options.get("page", True)
-    return told(done, secrets=secrets, redact=redact, page=page)
+    return build_report(done, secrets=secrets, redact=redact, page=page)
 
 
 def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
-    """What happened on each node, side by side.  Raises PcmklogError as `analyze` does, and for a wrong wish."""
+    """Return the events of all nodes side by side, on one clock."""
     from pcmklog import timeline as timelines
 
-    done = _reopened(paths, options)
+    done = _open_or_examine(paths, options)
     found = timelines.timeline(done.store, done.bundle.name, done.findings, wanted)
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     return clean(found) if clean else found
 
 
-def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **options: Unpack[Options]) -> Report:
-    """What differs between two bundles, or between two starts or stops of one bundle, which `names` has.
-
-    Raises PcmklogError as `analyze` does, and for another number of bundles.
-    """
+def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **options: Unpack[Options]) -> dict[str, Any]:
+    """Compare two bundles, or the two startups or shutdowns of one bundle whose ids are `names`."""
     if len(paths) != (1 if names else 2):
         raise PcmklogError(
             "Name two bundles, or one bundle with --sequence and --with to compare two of its startups or shutdowns."
@@ -78,17 +75,17 @@ def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **optio
     sides, cleaners = [], []
     for path in paths:
         done = examine([path], **options)
-        clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
-        sides.append(compares.side(pipeline.report(done, clean), done.store))
+        clean = _redactor_for(done, options)
+        sides.append(compares.side(pipeline.assemble_report(done, clean), done.store))
         cleaners += [clean] if clean else []
-    found: Report = compares.sequences(sides[0].report, *names) if names else compares.compare(*sides)
+    found = compares.sequences(sides[0].report, *names) if names else compares.compare(*sides)
     for clean in cleaners:  # values of the configuration come as they are, else secrets that differ would look alike
         found = clean(found)
     return found
 
 
 def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:
-    """The timeline as a picture, svg or png, of some nodes and a stretch of time; raises what `timeline` does."""
+    """Draw the timeline of some nodes and a time range as `svg` or `png`."""
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
     from pcmklog import timeline as timelines
@@ -96,84 +93,81 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
 
     done = examine(paths, **options)
     nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
-    report = told(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"))
     span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
     return drawn(svg.paper(report, nodes if wanted.nodes else (), span), fmt)
 
 
 def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Iterator[RawLine]:
-    """All lines of a stretch of time on one clock, known or not; raises what `timeline` does."""
+    """Iterate over all log lines of a time range in order of time, whether recognised or not."""
     from pcmklog.timeline import rawlines
 
-    done = _reopened(paths, options, worded=False)
+    done = _open_or_examine(paths, options, shows_findings=False)
     found = rawlines.chosen(done.store, done.findings, wanted)
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     return rawlines.cleaned(found, clean.texts) if clean else found
 
 
 def answers(paths: Sequence[Path], **options: Unpack[Options]) -> Answers:
-    """The bundle for questions in SQL; raises what `analyze` does."""
+    """Open a bundle for SQL queries on its views."""
     from pcmklog.query import Answers
-    from pcmklog.query.kept import reopened
+    from pcmklog.query.quick_open import open_if_current
 
-    done = reopened(paths, options, worded=False)
+    done = open_if_current(paths, options, shows_findings=False)
     if done is None:
         return case(paths, **options).answers
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
-    worded = partial(_judged, paths, options) if options.get("display_tz") else None
+    clean = _redactor_for(done, options)
+    worded = partial(_examine_into_tables, paths, options) if options.get("display_tz") else None
     return Answers(done.store, clean.texts if clean else None, worded)
 
 
-def _judged(paths: Sequence[Path], options: Options) -> Store:
-    """The tables of a bundle with its findings, whose texts name times in the zone of display."""
-    from pcmklog.findings import tables
-
+def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
+    """Return a store with the tables of findings, whose texts give times in the display zone."""
     done = examine(paths, **options)
-    tables.note(done.store, done.findings, done.incidents, [part.name for part in done.parts])
+    done.write_tables()
     return done.store
 
 
 def case(paths: Sequence[Path], **options: Unpack[Options]) -> Case:
-    """The bundle for questions and exports; raises what `analyze` does."""
+    """Analyse a bundle for an export, which needs both its views and its report."""
     from pcmklog import pipeline
     from pcmklog.export import Case
-    from pcmklog.findings import tables
     from pcmklog.query import Answers
 
     done = examine(paths, **options)
-    tables.note(done.store, done.findings, done.incidents, [part.name for part in done.parts])
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
-    return Case(Answers(done.store, clean.texts if clean else None), partial(pipeline.report, done, clean))
+    done.write_tables()
+    clean = _redactor_for(done, options)
+    return Case(Answers(done.store, clean.texts if clean else None), partial(pipeline.assemble_report, done, clean))
 
 
 def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
-    """What the bundle says of the things with this name; raises what `analyze` does, and where nothing has it."""
+    """Describe each node, resource, process or finding with this name; it is an error if there is none."""
     from pcmklog.query.whois import whois as known
 
-    done = _reopened(paths, options)
+    done = _open_or_examine(paths, options)
     found = known(done.store, done.findings, name)
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     return clean(found) if clean else found
 
 
 def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> list[Plan]:
-    """What the scheduler planned: all, or those that `wanted` names; raises what `analyze` does, and for none."""
+    """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
     from pcmklog.query.differences import asked
 
-    done = _reopened(paths, options, worded=False)
+    done = _open_or_examine(paths, options, shows_findings=False)
     found = asked(done.store, done.findings, wanted)
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     return clean(found) if clean else found
 
 
 def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> str:
-    """The XML that the scheduler made a transition from, for `crm_simulate`; raises what `transitions` does."""
+    """Return the XML from which the scheduler calculated a transition, for `crm_simulate`."""
     from pcmklog.query.differences import asked
     from pcmklog.query.scores import content
 
-    done = _reopened(paths, options, worded=False)
+    done = _open_or_examine(paths, options, shows_findings=False)
     found = asked(done.store, done.findings, wanted or "last")
-    clean = shown(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    clean = _redactor_for(done, options)
     plan = next((plan for plan in reversed(found) if plan.input), found[-1])
     text = content(done.store, plan.source)
     if not text:
@@ -183,28 +177,30 @@ def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Option
 
 
 def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
-    """Everything that is known of a bundle, before it is put into a report."""
+    """Analyse a bundle and return its tables and findings, without building a report."""
     from pcmklog import pipeline
 
     return pipeline.examine(paths, **options)
 
 
-def _reopened(paths: Sequence[Path], options: Options, *, worded: bool = True) -> Examined | Known:
-    """What can be asked at once if it was kept, and else after an analysis."""
-    from pcmklog.query.kept import reopened
+def _open_or_examine(
+    paths: Sequence[Path], options: Options, *, shows_findings: bool = True
+) -> Examined | SavedAnalysis:
+    """Open a current database as it is; analyse anything else."""
+    from pcmklog.query.quick_open import open_if_current
 
-    return reopened(paths, options, worded=worded) or examine(paths, **options)
+    return open_if_current(paths, options, shows_findings=shows_findings) or examine(paths, **options)
 
 
-def told(done: Examined, *, secrets: bool = False, redact: StandIns | None = None, page: bool = True) -> Report:
-    """The report on what was examined; passwords are shown where `secrets` is wanted only, names but for `redact`."""
+def build_report(done: Examined, *, secrets: bool = False, redact: StandIns | None = None, page: bool = True) -> Report:
+    """Build the report dictionary; passwords are hidden unless `secrets` is set, and `redact` replaces names."""
     from pcmklog import pipeline
 
-    return pipeline.report(done, shown(done, secrets=secrets, redact=redact), page=page)
+    return pipeline.assemble_report(done, make_redactor(done, secrets=secrets, redact=redact), page=page)
 
 
-def shown(done: Examined | Known, *, secrets: bool, redact: StandIns | None) -> Shown | None:
-    """What cleans everything that is shown of a bundle, if that is wanted."""
+def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Shown | None:
+    """Return the filter that hides secrets and names in all output, or None if nothing is to be hidden."""
     from pcmklog.privacy.shown import Shown
 
     if redact is not None:
@@ -212,3 +208,11 @@ def shown(done: Examined | Known, *, secrets: bool, redact: StandIns | None) -> 
 
         return Shown(done.store, Redaction(done.store, redact, done.bundle.name))
     return None if secrets else Shown(done.store)
+
+
+def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Shown | None:
+    return make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+
+
+# Names of the first release.
+shown, told = make_redactor, build_report

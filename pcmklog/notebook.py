@@ -20,7 +20,7 @@ from typing import Any, Unpack
 import pandas as pd
 import plotly.graph_objects as go
 
-from pcmklog.analyze import Options, examine, told
+from pcmklog.analyze import Options, build_report, examine
 from pcmklog.report import figure
 
 SECONDS = {
@@ -40,12 +40,12 @@ class Analysis:
 
     def __init__(self, *bundles: str | Path, **options: Unpack[Options]) -> None:
         self._done = examine([Path(bundle) for bundle in bundles], **options)
-        self._secrets = options.get("secrets", False)
+        self._secrets, self._redact = options.get("secrets", False), options.get("redact")
 
     @cached_property
     def report(self) -> dict[str, Any]:
         """The report, in the shape of the JSON report."""
-        return told(self._done, secrets=self._secrets)
+        return build_report(self._done, secrets=self._secrets, redact=self._redact)
 
     def frame(self, query: str, *values: object) -> pd.DataFrame:
         """The rows of a query in SQL; times are seconds since 1970, as in the tables."""

@@ -1,264 +1,93 @@
-"""The pipeline, from the bundle to the report; can be read as the table of contents.
+"""The stages of an analysis, in order.  Start reading at `examine`.
 
-bundle -> sources -> lines -> events -> DuckDB -> clock -> sequences -> rules -> causes -> report
+bundle -> lines -> events in DuckDB -> one clock -> sequences and states -> findings -> causes -> incidents -> report
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from itertools import count
 from pathlib import Path
 from shlex import join
-from time import time
-from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict, Unpack
+from typing import Any, Unpack
 
 from pcmklog import clock, dating, sequences, state
-from pcmklog.bundle import open_bundle
+from pcmklog.bundle import Limits, open_bundle
 from pcmklog.clock import display
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
-from pcmklog.findings import baseline, causes, tables
+from pcmklog.examined import Examined
+from pcmklog.findings import baseline, causes
 from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
 from pcmklog.findings.engine import RULE, detect_findings
-from pcmklog.findings.incidents import Incident, known_incidents, renumbered
+from pcmklog.findings.incidents import known_incidents, renumbered
 from pcmklog.findings.kept import kept
-from pcmklog.findings.window import Window, narrowed
 from pcmklog.identity import clusters, facts, names, nodes, parts, releases
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
+from pcmklog.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.privacy.known import mark
 from pcmklog.privacy.shown import Shown
-from pcmklog.privacy.standins import StandIns
 from pcmklog.reading import snapshots
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.ingest import Progress, read
 from pcmklog.reading.proofread import proofread
 from pcmklog.report.content import assemble
 from pcmklog.rule import Rule, chosen, rules
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import shown_in
 
-if TYPE_CHECKING:
-    from pcmklog.timeline import Wanted
-
 Report = dict[str, Any]
-NOTHING = Given()
-DERIVED = 10  # steps between reading and rules
 Step = Callable[[], None]
+NO_OVERRIDES = Given()
+DERIVE_STEPS = 10  # the stages of `derive`, for the progress bar
 
 
-def unseen() -> None:
-    """Stands for a step that nobody wants to know of."""
-
-
-class Examined(NamedTuple):
-    """An analysed bundle: its store, what it was read from, the rules that were applied, and what they found.
-
-    `parts` are its clusters where it has several.
-    """
-
-    store: Store
-    bundle: Bundle
-    checks: list[Rule]
-    findings: list[Finding]
-    parts: tuple[Cluster, ...] = ()
-    incidents: Sequence[Incident] = ()
-    window: Window | None = None
-    accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
-
-
-class Options(TypedDict, total=False):
-    """What may be said beside the bundle.
-
-    `rules` and `messages` are folders of further rules and message files (a folder of rules may hold both), `select`
-    and `ignore` are codes or families of rules, `database` keeps the DuckDB file, `given` is what the user says of the
-    clocks, `progress` is called with the bytes read and the bytes in all, `jobs` is with how many processes large logs
-    are read (0: what the machine has), `secrets` leaves passwords readable, `redact` has stand-ins for names,
-    `display_tz` is the zone in which times are shown and typed: `Europe/Berlin`, `+08:00`, `utc`, or `node` for that
-    of the nodes, `window` is the time range of the report, `baseline` a file of accepted findings, `steps` is called
-    with the steps that are done once the logs are read, and their number, `say` with a sentence on what takes long,
-    `page=False` leaves out what only a page shows.
-    """
-
-    rules: Sequence[Path]
-    messages: Sequence[Path]
-    select: Sequence[str]
-    ignore: Sequence[str]
-    database: Path | None
-    progress: Progress | None
-    redact: StandIns | None
-    given: Given
-    jobs: int
-    secrets: bool
-    display_tz: str | None
-    window: Wanted | None
-    baseline: Path | None
-    steps: Progress | None
-    say: Callable[[str], None] | None
-    page: bool
+def no_progress() -> None:
+    """Do nothing: the default progress callback."""
 
 
 def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
-    """Everything that is known of a bundle, before it is put into a report."""
-    paths = [*map(Path, paths)]  # scripts give strings too
-    if database := options.get("database"):
-        saved.check_target(Path(database), paths)
-    return _examine(paths, options)
+    """Run all stages up to the report on a bundle, or on a saved database."""
+    warn_of_unknown(options)
+    paths = [*map(Path, paths)]  # scripts pass strings too
+    options["messages"] = list_message_folders(options)
 
+    # 1. Refuse wrong options before the work is done.
+    checks = chosen(load_rules(options.get("rules", ())), options.get("select", ()), options.get("ignore", ()))
+    accepted = baseline.load(Path(file)) if (file := options.get("baseline")) else []
+    if options.get("display_tz") != display.NODE:
+        display.zone(options.get("display_tz"))
+    if target := options.get("database"):
+        saved.check_target(Path(target), paths)
 
-def _upgrade_hint(path: Path, database: saved.Kept) -> str:
-    """Say how to upgrade a database of another release."""
-    command = join(["pcmklog", "analyze", str(path), "--database", str(path)])
-    own = ", with the --rules and --messages that it was saved with" if database.is_customised else ""
-    return f"{path} was saved by another release and is analysed again each time; to upgrade it, run `{command}`{own}."
+    # 2. Read the files and derive the tables, except those that a saved database already has.
+    store, step = Store(), _count_steps(options.get("steps"), DERIVE_STEPS + len(checks))
+    database = reopen(paths, store, options["messages"], options.get("given", NO_OVERRIDES))
+    if database and database.is_outdated and not target and (say := options.get("say")):
+        say(_upgrade_hint(paths[0], database))
+    bundle = _fill_store(paths, store, database, options, step)
 
-
-def _note(done: Examined) -> None:
-    """Fills the tables that only a kept database needs."""
-    tables.note(done.store, done.findings, done.incidents, [part.name for part in done.parts])
-    mark(done.store)
-
-
-def _examine(paths: Sequence[Path], options: Options) -> Examined:
-    folders, given = options.get("rules", ()), options.get("given", NOTHING)
-    checks = chosen(load_rules(folders), options.get("select", ()), options.get("ignore", ()))
-    own = [*options.get("messages", ()), *(folder for folder in folders if any(folder.glob("*.toml")))]
-    display_tz = options.get("display_tz")
-    if display_tz != display.NODE:
-        display.zone(display_tz)  # a wrong name is told before the work is done
-    known = baseline.load(accepted) if (accepted := options.get("baseline")) else []
-    store = Store()
-    step = _counted(options.get("steps"), DERIVED + len(checks))
-    say = options.get("say") or (lambda _: None)
-    old = reopen(paths, store, own, given)
-    if old and old.is_outdated and not options.get("database"):
-        say(_upgrade_hint(paths[0], old))
-    bundle = _load(paths, store, old, options | {"messages": own}, step)
-    store.zone = display.chosen(store, display_tz)
+    store.zone = display.chosen(store, options.get("display_tz"))
     with shown_in(store.zone):
         state.reword(store)
-        ordinary = store.zone.is_utc and not (folders or options.get("select") or options.get("ignore"))
-        findings = kept(store) if ordinary and old else None
-        if findings is None:  # notes on rules that failed when it was kept go
-            store.execute("-- needs note\ndelete from note where starts_with(path, ?)", RULE)
-        if several := clusters_of(store, checks, own, given):
-            several, incidents = together(several)
-            done = Examined(store, bundle, checks, all_findings(several), several, incidents)
-        else:
-            findings = causes.link(causes.number(find(store, checks, step))) if findings is None else findings
-            findings, incidents = renumbered(findings, known_incidents(store, findings))
-            done = Examined(store, bundle, checks, findings, (), incidents)
-        if database := options.get("database"):
-            _note(done)
-            source = paths[0] if old else None
-            for remark in saved.keep(store, bundle, Path(database), own, judged=ordinary, source=source):
-                say(remark)
-        if known:
-            done = _without(done, known)
-        wanted = options.get("window")
-        return _narrowed(done, wanted) if wanted else done
+        # 3. Apply the rules, link causes and group the findings into incidents.
+        saved_findings = kept(store) if database and _is_standard(store, options) else None
+        done = _find_incidents(Examined(store, bundle, checks, []), saved_findings, options, step)
+        # 4. Save everything, then filter what the report is about.
+        if target:
+            _save(done, Path(target), paths[0] if database else None, options)
+        if accepted:
+            done = done.apply_baseline(accepted)
+        return done.apply_time_range(window) if (window := options.get("window")) else done
 
 
-def _without(done: Examined, known: Sequence[baseline.Accepted]) -> Examined:
-    """What is new beside the findings that are accepted; numbers stay those of the whole analysis."""
-    findings, incidents, accepted = baseline.apart(done.findings, done.incidents, known, time())
-    return _with_findings(done, findings)._replace(incidents=incidents, accepted=accepted)
-
-
-def _with_findings(done: Examined, findings: list[Finding]) -> Examined:
-    """The same with some of its findings only."""
-    known = {finding.id for finding in findings}
-    parts = (replace(one, findings=tuple(f for f in one.findings if f.id in known)) for one in done.parts)
-    return done._replace(findings=findings, parts=tuple(parts))
-
-
-def _counted(steps: Progress | None, total: int) -> Step:
-    """What is called after each step; a bundle of several clusters takes some of them more than once."""
-    if steps is None:
-        return unseen
-    done = count(1)
-    return lambda: steps(min(next(done), total), total)
-
-
-def _narrowed(done: Examined, wanted: Wanted) -> Examined:
-    """What was found in a time range, and what led to it; numbers stay those of the whole analysis."""
-    from pcmklog.timeline import time_range  # noqa: PLC0415 - reports on a time range only need it
-
-    since, until = time_range(done.store, done.findings, wanted)
-    findings, incidents, window = narrowed(done.findings, done.incidents, since, until)
-    return _with_findings(done, findings)._replace(incidents=incidents, window=window)
-
-
-def _given_for(members: Sequence[str], given: Given) -> Given:
-    """What the user says of the clocks of some nodes, and of all."""
-    zones = {node: zone for node, zone in given.zones.items() if not node or node in members}
-    return Given(given.year, zones, {node: ahead for node, ahead in given.offsets.items() if node in members})
-
-
-def clusters_of(
-    store: Store, checks: Sequence[Rule], messages: Sequence[Path] = (), given: Given = NOTHING
-) -> tuple[Cluster, ...]:
-    """The clusters of a bundle that has several, each derived and examined alone."""
-    known = parts.clusters(store)
-    catalog = load_messages(messages) if known else None
-    found: list[Cluster] = []
-    for number, (name, members) in enumerate(known.items()):
-        assert catalog is not None
-        own = parts.part(store, number, name)
-        derive(own, catalog, _given_for(members, given))
-        found.append(Cluster(name, tuple(members), own, tuple(find(own, checks))))
-    return tuple(numbered(found))
-
-
-def report(done: Examined, clean: Shown | None, *, page: bool = False) -> Report:
-    """The report on what was examined, as `clean` shows it."""
-    with shown_in(done.store.zone):
-        told: Report = assemble.report(
-            done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
-            window=done.window, accepted=[finding for finding, _ in done.accepted], page=page,
-        )  # fmt: skip
-    told["accepted"] = [
-        {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
-        for finding, entry in done.accepted
-    ]
-    return clean.report(told) if clean else told
-
-
-def load(  # noqa: PLR0913 - as `Options` has them
-    paths: Sequence[Path],
-    store: Store,
-    progress: Progress | None = None,
-    messages: Sequence[Path] = (),
-    given: Given = NOTHING,
-    jobs: int = 0,
-    *,
-    step: Step = unseen,
-) -> Bundle:
-    """Reads the bundle into the store and derives everything that rules ask for; less is done for a kept database."""
-    options = Options(progress=progress, messages=messages, given=given, jobs=jobs)
-    return _load(paths, store, reopen(paths, store, messages, given), options, step)
-
-
-def _load(paths: Sequence[Path], store: Store, old: saved.Kept | None, options: Options, step: Step) -> Bundle:
-    bundle = old.bundle if old else open_bundle(paths)
-    given, messages = old.given if old else options.get("given", NOTHING), options.get("messages", ())
-    use = old.use if old else Use.TEXT
-    if use is Use.ALL and not messages:
-        return bundle
-    catalog = load_messages(messages)  # those of the user are proofread at any rate
-    if use is Use.TEXT:
-        read(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
-    if use is Use.TEXT and old:
-        saved.amend(store)
-    if use is not Use.ALL:
-        derive(store, catalog, given, step)
-    return bundle
+# ---------------------------------------------------------------------- files -> tables
 
 
 def reopen(
-    paths: Sequence[Path], store: Store, messages: Sequence[Path] = (), given: Given = NOTHING
+    paths: Sequence[Path], store: Store, messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
 ) -> saved.Kept | None:
-    """The kept database that was named in place of a bundle, if it was one."""
+    """Attach the saved database that `paths` names; return None if they name a bundle."""
     databases = [path for path in paths if saved.is_kept(path)]
     if not databases:
         return None
@@ -269,21 +98,62 @@ def reopen(
     return saved.attach(store, databases[0], messages, given)
 
 
-def derive(store: Store, catalog: Catalog, given: Given = NOTHING, step: Step = unseen) -> None:
-    """Raw events -> nodes -> years -> facts -> one clock -> releases -> sequences -> states and operations."""
+def load(  # noqa: PLR0913 - options of the same names
+    paths: Sequence[Path],
+    store: Store,
+    progress: Progress | None = None,
+    messages: Sequence[Path] = (),
+    given: Given = NO_OVERRIDES,
+    jobs: int = 0,
+    *,
+    step: Step = no_progress,
+) -> Bundle:
+    """Fill the store with all tables that rules read, without applying the rules."""
+    options = Options(progress=progress, messages=messages, given=given, jobs=jobs)
+    return _fill_store(paths, store, reopen(paths, store, messages, given), options, step)
+
+
+def _fill_store(
+    paths: Sequence[Path], store: Store, database: saved.Kept | None, options: Options, step: Step
+) -> Bundle:
+    bundle = database.bundle if database else open_bundle(paths, options.get("limits") or Limits())
+    use = database.use if database else Use.TEXT
+    messages = options.get("messages", ())
+    if use is Use.ALL and not messages:
+        return bundle
+    catalog = load_messages(messages)  # the user's are validated even if nothing has to be read
+    if use is Use.TEXT:
+        read(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
+        if database:
+            saved.amend(store)
+    if use is not Use.ALL:
+        derive(store, catalog, database.given if database else options.get("given", NO_OVERRIDES), step)
+    return bundle
+
+
+def load_messages(folders: Sequence[Path] = ()) -> Catalog:
+    """Load the built-in message catalogue and the user's message files, which are validated."""
+    catalog = Catalog.load(folders)
+    if folders:
+        proofread(catalog)
+    return catalog
+
+
+def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: Step = no_progress) -> None:
+    """Derive nodes, times, releases, sequences and states from the raw events."""
     store.tune_for_queries()
     saved.note(store, given)
     stages: tuple[Callable[[], object], ...] = (
-        lambda: snapshots.read(store),
-        lambda: nodes.attribute(store),
-        lambda: clusters.tell_apart(store),
-        lambda: dating.date(store, given),
-        lambda: facts.join(store),
-        lambda: names.settle(store),
-        lambda: clock.align(store, given.offsets),
-        lambda: releases.settle(store, catalog),
-        lambda: sequences.fold(store),
-        lambda: state.derive(store),
+        lambda: snapshots.read(store),  # parse status output
+        lambda: nodes.attribute(store),  # assign files and lines to nodes
+        lambda: clusters.tell_apart(store),  # assign nodes to clusters
+        lambda: dating.date(store, given),  # complete timestamps with year and zone
+        lambda: facts.join(store),  # merge lines that several files have
+        lambda: names.settle(store),  # resolve node ids, addresses and aliases
+        lambda: clock.align(store, given.offsets),  # put all nodes on one clock
+        lambda: releases.settle(store, catalog),  # identify releases
+        lambda: sequences.fold(store),  # find process runs, startups and shutdowns
+        lambda: state.derive(store),  # track membership, quorum, fencing and resources
     )
     with shown_in(store.zone):
         for stage in stages:
@@ -291,20 +161,96 @@ def derive(store: Store, catalog: Catalog, given: Given = NOTHING, step: Step = 
             step()
 
 
-def load_messages(folders: Sequence[Path] = ()) -> Catalog:
-    """The catalogue of the package and of the user's folders, whose entries are proofread."""
-    catalog = Catalog.load(folders)
-    if folders:
-        proofread(catalog)
-    return catalog
+# ---------------------------------------------------------------------- tables -> findings
 
 
 def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
-    """The rules of the package and of the user's folders."""
-    return rules(folders)
+    """Load the built-in rules and those in the user's folders."""
+    return rules([*map(Path, folders)])
 
 
-def find(store: Store, checks: Sequence[Rule], step: Step = unseen) -> list[Finding]:
-    """What the rules find.  A rule that fails costs its own findings and a note in the report, not the report."""
+def _find_incidents(done: Examined, saved_findings: list[Finding] | None, options: Options, step: Step) -> Examined:
+    store, findings = done.store, saved_findings
+    if findings is None:  # the rules run again, so saved notes about their failures are void
+        store.execute(Query("delete from note where starts_with(path, ?)", requires="note"), RULE)
+    if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
+        several, incidents = together(several)
+        return done._replace(findings=all_findings(several), parts=several, incidents=incidents)
+    if findings is None:
+        findings = causes.link(causes.number(find(store, done.checks, step)))
+    findings, incidents = renumbered(findings, known_incidents(store, findings))
+    return done._replace(findings=findings, incidents=incidents)
+
+
+def find(store: Store, checks: Sequence[Rule], step: Step = no_progress) -> list[Finding]:
+    """Apply the rules.  One that fails loses its own findings and leaves a note in the report."""
     with shown_in(store.zone):
         return detect_findings(store, checks, step)
+
+
+def examine_clusters(
+    store: Store, checks: Sequence[Rule], messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
+) -> tuple[Cluster, ...]:
+    """Derive and examine each cluster separately if the bundle has several; otherwise return none."""
+    if not (known := parts.clusters(store)):
+        return ()
+    catalog, found = load_messages(messages), []
+    for number, (name, members) in enumerate(known.items()):
+        zones = {node: zone for node, zone in given.zones.items() if not node or node in members}
+        offsets = {node: ahead for node, ahead in given.offsets.items() if node in members}
+        own = parts.part(store, number, name)
+        derive(own, catalog, Given(given.year, zones, offsets))
+        found.append(Cluster(name, tuple(members), own, tuple(find(own, checks))))
+    return tuple(numbered(found))
+
+
+# ---------------------------------------------------------------------- findings -> database and report
+
+
+def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
+    done.write_tables()
+    mark(done.store)
+    is_standard = _is_standard(done.store, options)
+    for remark in saved.keep(done.store, done.bundle, target, options["messages"], judged=is_standard, source=source):
+        if say := options.get("say"):
+            say(remark)
+
+
+def assemble_report(done: Examined, clean: Shown | None, *, page: bool = False) -> Report:
+    """Build the report dictionary, passing its texts through `clean`."""
+    with shown_in(done.store.zone):
+        result = assemble.report(
+            done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
+            window=done.window, accepted=[finding for finding, _ in done.accepted], page=page,
+        )  # fmt: skip
+    result["accepted"] = [
+        {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
+        for finding, entry in done.accepted
+    ]
+    return clean.report(result) if clean else result
+
+
+# ---------------------------------------------------------------------- helpers
+
+
+def _is_standard(store: Store, options: Options) -> bool:
+    """Return whether the findings are those of all built-in rules in UTC, the only ones that a database reuses."""
+    return store.zone.is_utc and not (options.get("rules") or options.get("select") or options.get("ignore"))
+
+
+def _upgrade_hint(path: Path, database: saved.Kept) -> str:
+    command = join(["pcmklog", "analyze", str(path), "--database", str(path)])
+    own = ", with the --rules and --messages that it was saved with" if database.is_customised else ""
+    return f"{path} was saved by another release and is analysed again each time; to upgrade it, run `{command}`{own}."
+
+
+def _count_steps(steps: Progress | None, total: int) -> Step:
+    """Return the callback for a finished step; with several clusters some steps run more than once."""
+    if steps is None:
+        return no_progress
+    done = count(1)
+    return lambda: steps(min(next(done), total), total)
+
+
+# Names of the first release.
+clusters_of, report, unseen = examine_clusters, assemble_report, no_progress

@@ -18,7 +18,7 @@ from pcmklog.fleet.rows import rows as rows_of
 from pcmklog.fleet.sources import Source, check_visible, here
 from pcmklog.model import PcmklogError, interrupted
 
-BATCH, PATIENCE = 200, 60.0  # bundles, and seconds, after which what was found is written
+BATCH_SIZE, BATCH_AGE_S = 200, 60.0  # bundles, and seconds, after which what was found is written
 Known = defaultdict[int, set[str]]  # by the size of bundles, the digests of their contents
 ENDED = "its process ended each time, as happens when memory is short"
 # Archives store only the text of a failure, so that has to tell whether another try can give anything else.
@@ -27,8 +27,8 @@ ENVIRONMENT = ("libarchive", "no journalctl", "could be read: ", "cannot be read
 
 
 @dataclass(frozen=True)
-class Wish:
-    """What the user says for all bundles of a run; `scheduler` is the address of one, `jobs` how many processes.
+class AddOptions:
+    """Options for all bundles of a run; `scheduler` is the address of one, `jobs` how many processes.
 
     `timeout` is how many seconds the scheduler may be silent, or without workers.
     """
@@ -42,8 +42,8 @@ class Wish:
 
 
 @dataclass(frozen=True)
-class Answer:
-    """What one bundle gave: the number of its content, its rows, or why there are none; neither if it was known."""
+class Result:
+    """The digest of one bundle with its rows or its failure; it has neither if the archive has it already."""
 
     bundle: str
     tables: Tables | None = None
@@ -59,7 +59,7 @@ class Added:
     failures: list[tuple[str, str]] = field(default_factory=list)
 
 
-def analysed(source: Source, known: Collection[str], wish: Wish) -> Answer:
+def analyze_source(source: Source, known: Collection[str], options: AddOptions) -> Result:
     """Analyse one bundle unless its content is that of a known one; runs in a process of Dask."""
     from pcmklog.analyze import analyze  # noqa: PLC0415 - the process that hands out the work does not need it
 
@@ -69,15 +69,17 @@ def analysed(source: Source, known: Collection[str], wish: Wish) -> Answer:
         with here(source) as paths:
             number = digest(paths)
             if number in known:
-                return Answer(number)
-            return Answer(number, rows_of(analyze(paths, jobs=1, rules=wish.rules, messages=wish.messages, page=False)))
+                return Result(number)
+            return Result(
+                number, rows_of(analyze(paths, jobs=1, rules=options.rules, messages=options.messages, page=False))
+            )
     except PcmklogError as error:
         record = {"bundles": [{"failure": str(error)}]} if is_final(str(error), number, source.size) else None
-        return Answer(number, record, str(error))
+        return Result(number, record, str(error))
     except Exception as error:
         if interrupted(error):
             raise
-        return Answer(number, None, f"{type(error).__name__}: {error}")
+        return Result(number, None, f"{type(error).__name__}: {error}")
 
 
 def is_final(failure: str, bundle: str, size: int) -> bool:
@@ -89,7 +91,7 @@ def is_final(failure: str, bundle: str, size: int) -> bool:
 def add(
     archive: Archive,
     found: Sequence[Source],
-    wish: Wish | None = None,
+    options: AddOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Added:
     """Analyse the bundles that the archive does not have, and add what was found.
@@ -97,17 +99,20 @@ def add(
     A bundle without cluster logs is recorded with the reason and not tried again; the next run retries any other
     failure.  Raises PcmklogError if the scheduler is lost or has no workers; the results until then are saved.
     """
-    wish = wish or Wish()
+    options = options or AddOptions()
     with archive.writing():
         known, places, unsettled = _read_bundles(archive)
-        todo = [source for source in found if (_text(source.path), source.size, source.modified) not in places]
+        todo = [source for source in found if (_printable(source.path), source.size, source.modified) not in places]
         done = Added(known=len(found) - len(todo))
         if not todo:
             return done
-        with cluster.connect(wish.scheduler, wish.jobs, wish.timeout) as client, _Batch(archive, unsettled) as batch:
-            calls = ((source, tuple(known[source.size]), wish) for source in todo)
-            for count, (call, answer) in enumerate(cluster.run_all(client, analysed, calls, wish.timeout), 1):
-                _take(call[0], answer or Answer("", None, ENDED), known, batch, done, wish)
+        with (
+            cluster.connect(options.scheduler, options.jobs, options.timeout) as client,
+            _Batch(archive, unsettled) as batch,
+        ):
+            calls = ((source, tuple(known[source.size]), options) for source in todo)
+            for count, (call, result) in enumerate(cluster.run_all(client, analyze_source, calls, options.timeout), 1):
+                _record_result(call[0], result or Result("", None, ENDED), known, batch, done, options)
                 if progress:
                     progress(count, len(todo))
     return done
@@ -132,19 +137,21 @@ def _identities(bundle: Mapping[str, Any]) -> set[object]:
     return {bundle["path"], (bundle["name"], bundle["size"]), bundle["bundle"]} - {EMPTY}
 
 
-def _take(source: Source, answer: Answer, known: Known, batch: _Batch, done: Added, wish: Wish) -> None:
-    if answer.failure:
-        done.failures.append((_text(source.path), answer.failure))
-    if answer.bundle in known[source.size]:
+def _record_result(
+    source: Source, result: Result, known: Known, batch: _Batch, done: Added, options: AddOptions
+) -> None:
+    if result.failure:
+        done.failures.append((_printable(source.path), result.failure))
+    if result.bundle in known[source.size]:
         done.known += 1
-    elif answer.tables:
-        known[source.size].add(answer.bundle)
-        done.new += not answer.failure
-        answer.tables["bundles"][0] |= {
-            "name": _text(source.name), "path": _text(source.path), "size": source.size, "modified": source.modified,
-            "customer": wish.customer,
+    elif result.tables:
+        known[source.size].add(result.bundle)
+        done.new += not result.failure
+        result.tables["bundles"][0] |= {
+            "name": _printable(source.name), "path": _printable(source.path), "size": source.size,
+            "modified": source.modified, "customer": options.customer,
         }  # fmt: skip
-        batch.add(answer.bundle, answer.tables)
+        batch.add(result.bundle, result.tables)
 
 
 class _Batch:
@@ -166,7 +173,7 @@ class _Batch:
         tables["bundles"][0]["added"] = added
         for table, found in owned(bundle, tables).items():
             self.rows.setdefault(table, []).extend(found)
-        if len(self.rows["bundles"]) >= BATCH or time.monotonic() - self.began > PATIENCE:
+        if len(self.rows["bundles"]) >= BATCH_SIZE or time.monotonic() - self.began > BATCH_AGE_S:
             self.write()
 
     def write(self) -> None:
@@ -185,6 +192,6 @@ class _Batch:
         self.write()
 
 
-def _text(path: str) -> str:
+def _printable(path: str) -> str:
     """A path as text, for names on disk may be none."""
     return path.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")

@@ -1,5 +1,5 @@
-"""A live cluster: follow the journal and the logs, and report each new incident once.
+"""Follow the journal and the logs of a live cluster, and report each new incident once.
 
-sources (`follow`, `folders`, `piped`) -> lines that may matter (`recent`) -> an analysis of them (`look`) -> what is
-new beside what was reported (`ledger`) -> text, JSON or a command (`tell`); `loop` does this again and again.
+`sources` (`logfile`, `folders`, `pipes`) -> relevant lines (`recent`) -> incidents (`analysis`) -> those not yet
+reported (`history`) -> text, JSON or a command (`notify`).  `loop` repeats this.
 """

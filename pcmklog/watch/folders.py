@@ -11,7 +11,7 @@ from pathlib import Path
 from pcmklog.bundle.machine import PLACES
 from pcmklog.dating.rotation import ROTATED
 
-MOST = 200  # logs
+MAX_LOGS = 200  # logs
 NO_LOG = re.compile(r"(?:^|/)(?:[wb]tmp|lastlog|faillog|fdata.*|README)$|\.(?:gz|bz2|xz|zst|journal~?|xml|bin|db|old)$")
 SYSLOG = r"(?!(?:messages|syslog|daemon\.log|kern\.log)$)"  # where there is a journal it has all that these have
 ROOT = Path("/")
@@ -39,7 +39,7 @@ class Folder:
 
     def _first(self, states: dict[str, int]) -> list[Path]:
         states[str(self.path)] = _state(self.path)
-        return [path for path, _ in zip(self._logs(states), range(MOST), strict=False)]
+        return [path for path, _ in zip(self._logs(states), range(MAX_LOGS), strict=False)]
 
     def _logs(self, states: dict[str, int]) -> Iterator[Path]:
         for at, below, names in os.walk(self.path):
@@ -60,7 +60,7 @@ def _state(path: str | Path) -> int:
     return 0
 
 
-def of_machine(root: Path = ROOT, *, journal: bool) -> list[Folder]:
+def list_machine_folders(root: Path = ROOT, *, journal: bool) -> list[Folder]:
     """Where the logs of a cluster node are; those of syslog only where no `journal` is followed."""
     return [
         Folder(root / place, SYSLOG * (journal and place == "var/log") + wanted, deep=place != "var/log")

@@ -1,4 +1,4 @@
-"""The watch itself: read what was written, wait until it has settled, look at it, and report what is new."""
+"""The main loop: read new lines, wait until they have settled, analyse them, and report what is new."""
 
 from __future__ import annotations
 
@@ -10,80 +10,80 @@ from typing import Protocol
 
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.model import PcmklogError
+from pcmklog.options import list_message_folders
 from pcmklog.reading.lines import Reader
-from pcmklog.watch.follow import Log
-from pcmklog.watch.ledger import Event, Ledger
-from pcmklog.watch.look import Recording, Seen, look
-from pcmklog.watch.recent import Recent, Weight
-from pcmklog.watch.wish import Wish
+from pcmklog.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
+from pcmklog.watch.history import Event, History
+from pcmklog.watch.logfile import Log
+from pcmklog.watch.recent import RecentLines, Urgency
+from pcmklog.watch.sources import WatchConfig
 
-TICK = 1.0  # seconds between two looks at the files
-LONGEST = 6  # times the settling time that a first line waits while more follow
-ROUTINE = 3600.0  # seconds that lines wait of which no fault comes
-RECOVERY = 300.0  # ... while something is down
-SHARE = 0.02  # of a processor that analyses may take in the long run
-CREDIT = 20.0  # CPU seconds that they may take at once
-ROOM = 1 << 20  # bytes of all recent lines
-FLOOD = 4  # times the room that lines take which could not be looked at yet
-LATE = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
+POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
+MAX_SETTLE_FACTOR = 6  # times the settling time that a first line waits while more follow
+ROUTINE_DELAY_S = 3600.0  # seconds that lines wait of which no fault comes
+RECOVERY_DELAY_S = 300.0  # ... while something is down
+CPU_SHARE = 0.02  # of a processor that analyses may take in the long run
+CPU_BURST_S = 20.0  # CPU seconds that they may take at once
+MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
+BACKLOG_FACTOR = 4  # times the room that lines take which could not be looked at yet
+OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
 
 
-class Voice(Protocol):
-    """Whom the watch speaks to."""
+class Reporter(Protocol):
+    """Receives what a watch has to report."""
 
-    def begun(self, names: Sequence[str], before: Sequence[Seen]) -> None:
+    def announce_start(self, names: Sequence[str], before: Sequence[DetectedIncident]) -> None:
         """The logs that are followed, and the incidents that were there before."""
 
     def report(self, event: Event) -> bool:
         """Reports an event; False where nobody listens any more."""
 
-    def complain(self, sentence: str) -> None:
+    def warn(self, sentence: str) -> None:
         """Says what cannot be read."""
 
     def tick(self) -> None:
-        """Is called again and again."""
+        """Called once in each round of the loop."""
 
 
 class Watch:
     """Follows logs until they end or an exception comes."""
 
-    def __init__(self, wish: Wish, ledger: Ledger, voice: Voice) -> None:
-        self._wish = wish
-        self._sources = [*wish.sources]
-        self._ledger = ledger
-        self._voice = voice
-        folders = wish.options.get("rules", ())
-        self._kinds = frozenset(kind for rule in load_rules(folders) for kind in rule.reads)
-        own = [folder for folder in folders if any(folder.glob("*.toml"))]
+    def __init__(self, config: WatchConfig, history: History, reporter: Reporter) -> None:
+        self._config = config
+        self._sources = [*config.sources]
+        self._history = history
+        self._reporter = reporter
+        self._kinds = frozenset(kind for rule in load_rules(config.options.get("rules", ())) for kind in rule.reads)
+        own = list_message_folders(config.options)
         self._reader = Reader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
-        self._recent: dict[str, Recent] = {}
-        self._complaints: set[str] = set()
-        self._waiting: dict[Weight, float] = {}  # by weight since when lines wait for a look
+        self._recent: dict[str, RecentLines] = {}
+        self._warnings: set[str] = set()
+        self._waiting: dict[Urgency, float] = {}  # by weight since when lines wait for a look
         self._latest = 0.0  # when the last of them came
         self._again = inf  # when an incident is certain that may have been none
-        self._credit = CREDIT
+        self._credit = CPU_BURST_S
         self._counted = monotonic()
-        self._heard = True  # whether anybody listens
+        self._has_listener = True  # whether anybody listens
 
     def run(self) -> None:
-        """Watches."""
+        """Watch until all sources have ended or nobody reads the output."""
         try:
             self._find_logs(history=True)
             if self._sources and all(source.live for source in self._sources):
-                self._voice.begun(self.names, [])
+                self._reporter.announce_start(self.names, [])
             else:
                 self._begin()
-            while self._heard and (self._wish.folders or not all(source.over for source in self._sources)):
-                self._voice.tick()
+            while self._has_listener and (self._config.folders or not all(source.over for source in self._sources)):
+                self._reporter.tick()
                 self._find_logs(history=False)
                 if not self._read():
-                    sleep(TICK)
-                if self._due():
-                    self._say(self._ledger.enter(self._look()))
-                    self._again = min(self._again, self._ledger.due)
-                    self._make_room()
+                    sleep(POLL_INTERVAL_S)
+                if self._is_due():
+                    self._report(self._history.enter(self._analyze()))
+                    self._again = min(self._again, self._history.due)
+                    self._drop_old_lines()
             if self._waiting:
-                self._say(self._ledger.enter(self._look()))
+                self._report(self._history.enter(self._analyze()))
         finally:
             for source in self._sources:
                 source.close()
@@ -97,19 +97,19 @@ class Watch:
     def _begin(self) -> None:
         """Learns what was there before now, and reports what an earlier watch has not seen."""
         while self._read() or not all(source.caught_up for source in self._sources):
-            sleep(TICK / 10)
-        found = self._look()
-        since, earlier = self._wish.since, self._ledger.since
-        events = self._ledger.enter(
-            found, told_from=since if since is not None else inf if earlier is None else earlier - LATE
+            sleep(POLL_INTERVAL_S / 10)
+        found = self._analyze()
+        since, earlier = self._config.since, self._history.since
+        events = self._history.enter(
+            found, report_after=since if since is not None else inf if earlier is None else earlier - OVERLAP_S
         )
-        new = [event.told for event in events]
-        self._voice.begun(self.names, [one for one in found if one.told not in new])
-        self._say(events)
+        new = [event.details for event in events]
+        self._reporter.announce_start(self.names, [one for one in found if one.details not in new])
+        self._report(events)
 
     def _find_logs(self, *, history: bool) -> None:
         """Follows logs that are new in the folders."""
-        for folder in self._wish.folders:
+        for folder in self._config.folders:
             if found := folder.news():
                 known = {source.path for source in self._sources if isinstance(source, Log)}
                 self._sources += [Log(path, str(path), history=history) for path in found if path not in known]
@@ -120,87 +120,87 @@ class Watch:
             try:
                 text = source.read()
             except OSError as error:
-                self._complain_once(f"{error.filename or source.name}: {error.strerror}.")
+                self._warn_once(f"{error.filename or source.name}: {error.strerror}.")
                 continue
             if text:
-                self._take(source.name, text)
+                self._add_lines(source.name, text)
         return any(source.busy for source in self._sources)
 
-    def _take(self, name: str, text: bytes) -> None:
-        recent = self._recent.setdefault(name, Recent(self._reader, self._kinds))
+    def _add_lines(self, name: str, text: bytes) -> None:
+        recent = self._recent.setdefault(name, RecentLines(self._reader, self._kinds))
         weight = recent.add(text)
         if weight:
             self._latest = monotonic()
             self._waiting.setdefault(weight, self._latest)
-        if self._size() > FLOOD * ROOM:
+        if self._size() > BACKLOG_FACTOR * MAX_RECENT_BYTES:
             self._largest().cut()
 
-    def _due(self) -> bool:
+    def _is_due(self) -> bool:
         """Whether what was written has settled, and analyses have not taken too much of the processor."""
         now = monotonic()
-        self._credit = min(CREDIT, self._credit + SHARE * (now - self._counted))
+        self._credit = min(CPU_BURST_S, self._credit + CPU_SHARE * (now - self._counted))
         self._counted = now
-        since, settle = self._waiting.get(Weight.MATTERS, inf), self._wish.settle
-        settled = now - since >= settle and (now - self._latest >= settle or now - since >= LONGEST * settle)
-        patience = RECOVERY if self._ledger.lasting else ROUTINE
-        routine = now - self._waiting.get(Weight.ROUTINE, inf) >= patience
+        since, settle = self._waiting.get(Urgency.MATTERS, inf), self._config.settle
+        settled = now - since >= settle and (now - self._latest >= settle or now - since >= MAX_SETTLE_FACTOR * settle)
+        patience = RECOVERY_DELAY_S if self._history.lasting else ROUTINE_DELAY_S
+        routine = now - self._waiting.get(Urgency.ROUTINE, inf) >= patience
         return self._credit > 0 and (settled or routine or time() >= self._again)
 
-    def _look(self) -> list[Seen]:
-        """The incidents in the recent lines that are certain."""
+    def _analyze(self) -> list[DetectedIncident]:
+        """Analyse the recent lines, and return the incidents that are certain."""
         self._waiting.clear()
         self._again = inf
-        logs = [Recording(name, recent.text) for name, recent in self._recent.items() if recent.size]
+        logs = [LogExcerpt(name, recent.text) for name, recent in self._recent.items() if recent.size]
         if not logs:
             return []
-        before = _used()
+        before = _cpu_seconds()
         try:
-            found = look(logs, self._wish.options, machine=self._wish.machine)
+            found = detect_incidents(logs, self._config.options, machine=self._config.machine)
         except PcmklogError as error:
-            self._complain_once(str(error))
+            self._warn_once(str(error))
             return []
         finally:
-            self._credit -= _used() - before
+            self._credit -= _cpu_seconds() - before
         now = time()
         self._again = min((seen.due for seen in found if seen.due > now), default=inf)
         return [seen for seen in found if seen.due <= now]
 
-    def _make_room(self) -> None:
-        """Forgets old lines where there are too many; what an analysis sees otherwise without them is nothing new."""
-        if self._size() > ROOM:
-            while self._size() > ROOM:
+    def _drop_old_lines(self) -> None:
+        """Drop old lines if there are too many; incidents that look different without them are not reported."""
+        if self._size() > MAX_RECENT_BYTES:
+            while self._size() > MAX_RECENT_BYTES:
                 self._largest().cut()
-            self._ledger.enter(self._look(), told_from=inf)
+            self._history.enter(self._analyze(), report_after=inf)
 
     def _size(self) -> int:
         return sum(recent.size for recent in self._recent.values())
 
-    def _largest(self) -> Recent:
+    def _largest(self) -> RecentLines:
         return max(self._recent.values(), key=lambda recent: recent.size)
 
-    def _say(self, events: Sequence[Event]) -> None:
+    def _report(self, events: Sequence[Event]) -> None:
         for number, event in enumerate(events):
             try:
-                self._heard = self._voice.report(event) and self._heard
+                self._has_listener = self._reporter.report(event) and self._has_listener
             except BaseException:
-                self._ledger.forget(events[number:])
+                self._history.forget(events[number:])
                 raise
         if events:
             self._save()
 
     def _save(self) -> None:
         try:
-            self._ledger.save(time())
+            self._history.save(time())
         except PcmklogError as error:
-            self._complain_once(f"What was reported is not remembered: {error}")
+            self._warn_once(f"What was reported is not remembered: {error}")
 
-    def _complain_once(self, sentence: str) -> None:
-        if sentence not in self._complaints:
-            self._complaints.add(sentence)
-            self._voice.complain(sentence)
+    def _warn_once(self, sentence: str) -> None:
+        if sentence not in self._warnings:
+            self._warnings.add(sentence)
+            self._reporter.warn(sentence)
 
 
-def _used() -> float:
+def _cpu_seconds() -> float:
     """CPU seconds of this process and of those that ended."""
     found = (resource.getrusage(who) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
     return sum(used.ru_utime + used.ru_stime for used in found)

@@ -27,7 +27,7 @@ ORDINARY = frozenset({
 OWN = re.compile(rb"^[^\[\n]{0,99} (?:pcmklog(?:\[\d+\])?|[\w.-]+\[%d\]): .*\n" % os.getpid(), re.MULTILINE)
 
 
-class Weight(IntEnum):
+class Urgency(IntEnum):
     """What new lines are worth: nothing, a look some time, or a look soon."""
 
     NOTHING = 0
@@ -35,7 +35,7 @@ class Weight(IntEnum):
     MATTERS = 2
 
 
-class Recent:
+class RecentLines:
     """The recent lines of one log; `kinds` are the events that tell of faults."""
 
     def __init__(self, reader: Reader, kinds: frozenset[str]) -> None:
@@ -57,21 +57,21 @@ class Recent:
         self._parts = [text[text.find(b"\n", len(text) // 2) + 1 :]]
         self.size = len(self._parts[0])
 
-    def add(self, text: bytes) -> Weight:
+    def add(self, text: bytes) -> Urgency:
         """Takes new lines over, and says what they are worth."""
         text = OWN.sub(b"", self._shown(text))
         if not text.strip():
-            return Weight.NOTHING
+            return Urgency.NOTHING
         block, hits, _ = self._reader.tidied(text)
         lines = text.split(b"\n")[:-1]
         latest = next(at for at in range(len(lines) - 1, -1, -1) if lines[at].strip())
         self._latest = lines[latest] + b"\n"
         if not len(hits[0]):
-            return Weight.NOTHING
+            return Urgency.NOTHING
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
         columns = self._reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
         if not columns:
-            return Weight.NOTHING
+            return Urgency.NOTHING
         known = [int(str(line)) for line in columns["line"]]
         if known[-1] == latest:
             self._latest = b""
@@ -80,13 +80,13 @@ class Recent:
         self.size += len(kept)
         return self._weight(zip(columns["kind"], columns["level"], columns["daemon"], strict=True))
 
-    def _weight(self, rows: Iterable[tuple[object, object, object]]) -> Weight:
+    def _weight(self, rows: Iterable[tuple[object, object, object]]) -> Urgency:
         matters = any(
             (kind in self._kinds and kind not in ORDINARY)
             or (level in SEVERE_LEVELS and daemons.family(str(daemon)) not in ("", "system"))
             for kind, level, daemon in rows
         )
-        return Weight.MATTERS if matters else Weight.ROUTINE
+        return Urgency.MATTERS if matters else Urgency.ROUTINE
 
     def _shown(self, text: bytes) -> bytes:
         """The text without colours, each record on a line with a header."""

@@ -11,7 +11,7 @@ from distributed import LocalCluster
 
 from pcmklog.fleet.archive import Archive, rows
 from pcmklog.fleet.sources import sources
-from pcmklog.fleet.work import Wish, add
+from pcmklog.fleet.work import AddOptions, add
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
 
@@ -57,7 +57,7 @@ def test_an_archive_of_the_first_release_opens_whole(released, run, tmp_path):
 
 def test_what_a_worker_of_the_first_release_could_not_see_is_added_now(released, scheduler):
     had = {table: ask(released, f"from {table}") for table in ("nodes", "incidents", "findings", "startups")}
-    done = add(Archive(released), sources([str(STORED / "cases")])[0], Wish(scheduler=scheduler))
+    done = add(Archive(released), sources([str(STORED / "cases")])[0], AddOptions(scheduler=scheduler))
     assert (done.new, done.known, done.failures) == (1, 3, [])
     assert ask(released, FAILURES) == [("notes.tar.gz",)]
     assert ask(released, "select count(*), count(distinct name) from bundles") == [(4, 4)]
@@ -69,16 +69,16 @@ def test_what_a_worker_cannot_read_is_tried_again(scheduler, tmp_path, fault):
     case, rules = shutil.copytree(ROOT / "sample_logs/rules/FEN601/bad", tmp_path / "case"), tmp_path / "rules"
     rules.mkdir()
     archive, found = Archive.made(tmp_path / "fleet"), sources([str(case)])[0]
-    wish = Wish(scheduler=scheduler, rules=(rules,))
+    options = AddOptions(scheduler=scheduler, rules=(rules,))
     hidden = {"part of the folder": case / "node1", "no rules": rules}.get(fault, case)
     hidden.rename(tmp_path / "away")
     if fault == "empty folder":  # as a mount point without its storage
         case.mkdir()
     for _ in range(2):
-        done = add(archive, found, wish)
+        done = add(archive, found, options)
         assert (done.new, done.known, len(done.failures)) == (0, 0, 1)
     (tmp_path / "away").rename(hidden)
-    done = add(archive, found, wish)
+    done = add(archive, found, options)
     assert (done.new, done.known, done.failures) == (1, 0, [])
     assert ask(archive.folder, "select name, failure from bundles") == [("case", None)]
 
@@ -94,7 +94,7 @@ def test_a_scheduler_without_workers_is_one_sentence(run, tmp_path):
 def test_a_lost_scheduler_is_one_sentence_and_costs_no_result(tmp_path):
     archive, found = Archive.made(tmp_path / "fleet"), sources([str(STORED / "cases")])[0]
     with local_cluster(1) as cluster, pytest.raises(PcmklogError, match=r"connection to the Dask scheduler .* lost"):
-        add(archive, found, Wish(scheduler=cluster.scheduler_address, timeout=1), lambda *_: cluster.close())
+        add(archive, found, AddOptions(scheduler=cluster.scheduler_address, timeout=1), lambda *_: cluster.close())
     assert ("FEN601.tar.gz",) in ask(archive.folder, "select name from bundles")
 
 
@@ -105,7 +105,7 @@ def test_our_own_cluster_listens_on_loopback_only(tmp_path):
 
     before, during = listening(), set()
     found = sources([str(STORED / "cases/notes.tar.gz")])[0]
-    add(Archive.made(tmp_path / "fleet"), found, Wish(jobs=1), lambda *_: during.update(listening()))
+    add(Archive.made(tmp_path / "fleet"), found, AddOptions(jobs=1), lambda *_: during.update(listening()))
     assert {ipaddress.ip_address(address.ip).is_loopback for address in during - before} == {True}
 
 

@@ -18,10 +18,10 @@ import pytest
 
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.reading.lines import Reader
-from pcmklog.watch.folders import of_machine
-from pcmklog.watch.ledger import Ledger
-from pcmklog.watch.look import Mark, Seen
-from pcmklog.watch.recent import Recent, Weight
+from pcmklog.watch.analysis import DetectedIncident, Mark
+from pcmklog.watch.folders import list_machine_folders
+from pcmklog.watch.history import History
+from pcmklog.watch.recent import RecentLines, Urgency
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs"
@@ -60,8 +60,8 @@ class Watcher:
         self.process = subprocess.Popen(
             command, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding="utf-8"
         )
-        self.told, self.said = [], []
-        pairs = ((self.process.stdout, self.told), (self.process.stderr, self.said))
+        self.details, self.said = [], []
+        pairs = ((self.process.stdout, self.details), (self.process.stderr, self.said))
         self.threads = [threading.Thread(target=self.gather, args=pair) for pair in pairs]
         for thread in self.threads:
             thread.start()
@@ -75,13 +75,13 @@ class Watcher:
         until = time.monotonic() + PATIENCE
         while not condition():
             assert self.process.poll() is None, self.said
-            assert time.monotonic() < until, (self.told, self.said)
+            assert time.monotonic() < until, (self.details, self.said)
             time.sleep(0.02)
 
     def events(self, number):
         """The events as soon as there are so many."""
-        self.wait(lambda: len(self.told) >= number)
-        return [json.loads(line) for line in self.told]
+        self.wait(lambda: len(self.details) >= number)
+        return [json.loads(line) for line in self.details]
 
     def end(self, number=signal.SIGTERM):
         """The exit status after a signal, when all was read that was written."""
@@ -140,16 +140,16 @@ def test_each_incident_is_reported_once_across_rotation_and_restart(tmp_path, wa
     (tmp_path / "pacemaker.log.1").rename(tmp_path / "pacemaker.log.2")
     shutil.copy(log, tmp_path / "pacemaker.log.1")
     log.write_text(fence(100))
-    told = first.events(5)
-    assert sorted(codes(told[3:])) == [("new", "FEN601"), ("new", "RSC802")]
-    assert len({event["key"] for event in told}) == 5
+    details = first.events(5)
+    assert sorted(codes(details[3:])) == [("new", "FEN601"), ("new", "RSC802")]
+    assert len({event["key"] for event in details}) == 5
     assert first.end() == 0
 
     write(log, failure(0))
     second = watcher(log, "--format", "json")
     assert codes(second.events(1)) == [("new", "RSC802")]
     assert second.end(signal.SIGINT) == 130
-    assert (len(first.told), len(second.told)) == (5, 1)
+    assert (len(first.details), len(second.details)) == (5, 1)
 
 
 def test_a_failure_that_returns_is_counted(tmp_path, watcher):
@@ -170,15 +170,15 @@ def test_a_failure_that_returns_is_counted(tmp_path, watcher):
 def test_what_lasts_is_reported_though_it_was_only_counted():
     def seen(minutes, *, lasts):
         at = time.time() - 60 * minutes
-        told = {"severity": "critical", "title": "node2 was fenced at 10:15:01.", "began": str(at)}
-        return Seen(told, (Mark("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
+        details = {"severity": "critical", "title": "node2 was fenced at 10:15:01.", "began": str(at)}
+        return DetectedIncident(details, (Mark("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
 
-    ledger = Ledger()
-    times = [[event.what for event in ledger.enter([seen(minutes, lasts=False)])] for minutes in (50, 40, 30, 20)]
+    history = History()
+    times = [[event.what for event in history.enter([seen(minutes, lasts=False)])] for minutes in (50, 40, 30, 20)]
     assert times == [["new"], ["repeated"], [], ["repeated"]]
-    assert [event.what for event in ledger.enter([seen(6, lasts=True)])] == ["repeated"]
-    assert ledger.enter([seen(4, lasts=True)]) == []
-    assert 0 < ledger.due - time.time() <= 60
+    assert [event.what for event in history.enter([seen(6, lasts=True)])] == ["repeated"]
+    assert history.enter([seen(4, lasts=True)]) == []
+    assert 0 < history.due - time.time() <= 60
 
 
 def test_a_command_gets_the_incident_as_text_that_stays_text(tmp_path):
@@ -193,10 +193,10 @@ def test_a_command_gets_the_incident_as_text_that_stays_text(tmp_path):
         input=text, capture_output=True, encoding="utf-8", timeout=PATIENCE, check=False,
     )  # fmt: skip
     assert (done.returncode, done.stderr) == (0, "pcmklog: Watching stdin.\n")
-    told = json.loads((tmp_path / "input").read_text())
-    assert told["title"] in done.stdout
-    assert (tmp_path / "title").read_text() == f"error {told['title']}\n"
-    assert "$(touch" in told["title"]
+    details = json.loads((tmp_path / "input").read_text())
+    assert details["title"] in done.stdout
+    assert (tmp_path / "title").read_text() == f"error {details['title']}\n"
+    assert "$(touch" in details["title"]
     assert not (tmp_path / "bad").exists()
 
 
@@ -205,20 +205,20 @@ def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path)
         (tmp_path / "var/log" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "var/log" / name).write_text("")
     os.utime(tmp_path / "var/log", (1, 1))  # or else all could be written within one tick of the clock
-    places = of_machine(tmp_path, journal=False)
+    places = list_machine_folders(tmp_path, journal=False)
     assert any(place.logs() for place in places)
     assert [path.name for place in places for path in place.news()] == ["pacemaker.log", "syslog"]
     assert [path for place in places for path in place.news()] == []
     (tmp_path / "var/log/corosync.log").write_text("")
     assert [path.name for place in places for path in place.news()] == ["corosync.log", "syslog"]
-    assert [path.name for place in of_machine(tmp_path, journal=True) for path in place.logs()] == [
+    assert [path.name for place in list_machine_folders(tmp_path, journal=True) for path in place.logs()] == [
         "pacemaker.log",
         "corosync.log",
     ]
 
 
 def test_only_telling_lines_ask_for_an_analysis():
-    recent = Recent(
+    recent = RecentLines(
         Reader(load_messages(), "ahocorasick"), frozenset(kind for rule in load_rules() for kind in rule.reads)
     )
     ordinary = b"""\
@@ -226,9 +226,9 @@ Nov 22 10:00:00 node1 systemd[1]: Started session-0.scope - Session 0 of User ro
 Nov 22 10:00:05 node1 pacemaker-controld[127]:  notice: State transition S_IDLE -> S_POLICY_ENGINE
 Nov 22 10:00:05 node1 app[912]: ERROR request 7 failed
 """
-    assert recent.add(ordinary) == Weight.ROUTINE
-    assert recent.add(b"Nov 22 10:00:06 node1 app[912]: request 8 served\n") == Weight.NOTHING
-    assert recent.add(fence(0).encode()) == Weight.MATTERS
+    assert recent.add(ordinary) == Urgency.ROUTINE
+    assert recent.add(b"Nov 22 10:00:06 node1 app[912]: request 8 served\n") == Urgency.NOTHING
+    assert recent.add(fence(0).encode()) == Urgency.MATTERS
     assert b"request 7" not in recent.text
     assert b"was terminated (reboot) by node1" in recent.text
 
@@ -247,7 +247,7 @@ def test_the_journal_is_followed(tmp_path, watcher):
     (tmp_path / "journal").mkdir()
     (tmp_path / "journal/system.journal").write_bytes(gzip.decompress(JOURNAL.read_bytes()))
     one = watcher(tmp_path / "journal", "--since", "2000-01-01")
-    one.wait(lambda: one.said and one.told)
+    one.wait(lambda: one.said and one.details)
     assert "Watching journal" in one.said[0]
     assert one.end() == 0
 

@@ -77,13 +77,15 @@ def add(
             raise PcmklogError(MISSING)
         from pcmklog.fleet.archive import Archive
         from pcmklog.fleet.sources import sources
-        from pcmklog.fleet.work import Wish
+        from pcmklog.fleet.work import AddOptions
         from pcmklog.fleet.work import add as added
 
         found, others = sources(bundles, by_folder=adding.by_folder)
-        wish = Wish(adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout)
+        options = AddOptions(
+            adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
+        )
         with progress_bar(quiet=adding.quiet) as bars:
-            done = added(Archive.made(into), found, wish, bars and bars[0])
+            done = added(Archive.made(into), found, options, bars and bars[0])
         if not adding.quiet:
             lines = [
                 f"{into}: {done.new} bundles added, {done.known} were there, {len(done.failures)} without a result."

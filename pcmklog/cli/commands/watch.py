@@ -19,8 +19,8 @@ from pcmklog.cli.terminal import colour, out
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pcmklog.watch.ledger import Event
-    from pcmklog.watch.look import Seen
+    from pcmklog.watch.analysis import DetectedIncident
+    from pcmklog.watch.history import Event
 
 
 class Form(StrEnum):
@@ -74,74 +74,74 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.dating import given
         from pcmklog.findings.baseline import load
         from pcmklog.timeline.moments import Known, moment
-        from pcmklog.watch.ledger import Ledger
+        from pcmklog.watch.history import History
         from pcmklog.watch.loop import Watch
-        from pcmklog.watch.wish import local_zone, state_file, wished
+        from pcmklog.watch.sources import default_state_file, detect_local_zone, open_sources
         from pcmklog.words import shown_in
 
         # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
         protect_inputs(state, [path for path in (*logs, baseline) if path and not path.is_dir()])
-        zone = local_zone()
+        zone = detect_local_zone()
         shown = display.zone(display_tz or zone)
         if baseline:
             load(baseline)  # a mistake in it is an error now, and a complaint later
-        speaker = _Speaker(fmt, command, color, quiet=quiet)
+        reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
         now = time()
-        ledger = Ledger(state or state_file(logs))
-        wish = wished(logs, speaker.complain)
-        wish.settle = settle
-        wish.since = moment(since, Known(0.0, now, {}, shown)) if since else None
-        wish.options = {
+        history = History(state or default_state_file(logs))
+        config = open_sources(logs, reporter.warn)
+        config.settle = settle
+        config.since = moment(since, Known(0.0, now, {}, shown)) if since else None
+        config.options = {
             "rules": rules, "baseline": baseline, "display_tz": display_tz or zone, "given": given(None, [zone], []),
             "jobs": 1,
         }  # fmt: skip
         with shown_in(shown):
             try:
-                Watch(wish, ledger, speaker).run()
+                Watch(config, history, reporter).run()
             except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
                 return FINE if stopped() == 128 + signal.SIGTERM else stopped()
             finally:
-                speaker.finish()
+                reporter.finish()
     return FINE
 
 
-class _Speaker:
+class _ConsoleReporter:
     """Writes incidents to standard output, gives them to the user's command, and all else to standard error."""
 
     def __init__(self, fmt: Form, command: str | None, color: When, *, quiet: bool) -> None:
-        from pcmklog.watch.tell import Command
+        from pcmklog.watch.notify import Command
 
         self._fmt = fmt
         self._colour = colour(color)
         self._quiet = quiet
-        self._command = Command(command, self.complain) if command else None
+        self._command = Command(command, self.warn) if command else None
 
-    def begun(self, names: Sequence[str], before: Sequence[Seen]) -> None:
+    def announce_start(self, names: Sequence[str], before: Sequence[DetectedIncident]) -> None:
         """Says what is watched, and what was there before."""
-        from pcmklog.watch.tell import beginning
+        from pcmklog.watch.notify import describe_start
 
         if not self._quiet:
-            self.complain(beginning(names, before))
+            self.warn(describe_start(names, before))
 
     def report(self, event: Event) -> bool:
         """Writes an event at once; False where nobody reads."""
-        from pcmklog.watch.tell import as_json, as_text
+        from pcmklog.watch.notify import format_json, format_text
 
-        read = out(as_json(event) if self._fmt is Form.JSON else as_text(event, colour=self._colour))
+        read = out(format_json(event) if self._fmt is Form.JSON else format_text(event, colour=self._colour))
         if self._command:
             self._command(event)
         return read or self._command is not None
 
-    def complain(self, sentence: str) -> None:
+    def warn(self, sentence: str) -> None:
         """A sentence on standard error."""
         from pcmklog.report.wording import one_line
 
         print(f"pcmklog: {one_line(sentence)}", file=sys.stderr, flush=True)
 
     def tick(self) -> None:
-        """Sees to the user's commands."""
+        """Poll the user's commands."""
         if self._command:
-            self._command.look_after()
+            self._command.poll()
 
     def finish(self) -> None:
         """Waits for the user's commands."""

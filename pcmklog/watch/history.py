@@ -1,10 +1,10 @@
-"""What was reported already: an incident is known again by its findings, across analyses and across restarts.
+"""Remember which incidents were reported, across analyses and restarts.
 
-An analysis of more lines may see the same incident with other findings, another cause or another end.  So it is the
-same one if any of its findings is near one that was known, in time and on the same node.
+With more lines, the same incident may have other findings, another cause or another end.  It therefore counts as known
+if any of its findings is close in time to a known one on the same node.
 
-A failure that returns is another incident each time.  It is reported again when the number of times has doubled, or
-when its consequences last.
+A recurring failure is a new incident each time.  It is reported again when its count has doubled, or when its
+consequences last.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from typing import Any, NamedTuple
 
 from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
-from pcmklog.watch.look import Mark, Seen, Told
+from pcmklog.watch.analysis import Details, DetectedIncident, Mark
 
 FORMAT = "pcmklog.watch/1"
-NEAR = 30.0  # seconds between findings of the same nodes that are one incident, as `findings.incidents` has it
-SAME = 2.0  # seconds by which the time of one finding may differ between analyses
-LATER = 300.0  # seconds after which an error in a known incident is worth a word
+NEAR_S = 30.0  # seconds between findings of the same nodes that are one incident, as `findings.incidents` has it
+SAME_TIME_S = 2.0  # seconds by which the time of one finding may differ between analyses
+UPDATE_AFTER_S = 300.0  # seconds after which an error in a known incident is worth a word
 ERROR = SEVERITIES.index("error")
-MOST_MARKS = 60  # of one incident
-MOST = 500  # incidents that are remembered
-QUIET = 3600.0  # seconds after which a failure that returns is news
+MAX_MARKS = 60  # of one incident
+MAX_INCIDENTS = 500  # incidents that are remembered
+QUIET_S = 3600.0  # seconds after which a failure that returns is news
 WHEN = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
 """What differs between the titles of two incidents of one kind."""
 NEW, REPEATED, UPDATE, RESOLVED = "new", "repeated", "update", "resolved"
@@ -44,13 +44,13 @@ class Event(NamedTuple):
 
     what: str
     key: str
-    told: Told
+    details: Details
     times: int = 1
     first: str | None = None
 
 
 @dataclass
-class Known:
+class KnownIncident:
     """An incident that was reported, or that was there before."""
 
     key: str
@@ -63,65 +63,67 @@ class Known:
     first: str | None = None  # when the first of them began
     silent: bool = False  # one of those that are only counted
 
-    def event(self, what: str, told: Told) -> Event:
+    def event(self, what: str, details: Details) -> Event:
         """What there is to report of it."""
-        return Event(what, self.key, told, self.times, self.first)
+        return Event(what, self.key, details, self.times, self.first)
 
     def has(self, mark: Mark) -> bool:
         """Whether the finding belongs to this incident."""
-        return any(_near(mark, known) for known in self.marks)
+        return any(_is_near(mark, known) for known in self.marks)
 
-    def take(self, seen: Seen) -> None:
+    def take(self, seen: DetectedIncident) -> None:
         """Takes over what is known now."""
         known = {(mark.code, mark.nodes, mark.at) for mark in self.marks}
         self.marks += [mark for mark in seen.marks if (mark.code, mark.nodes, mark.at) not in known]
-        self.marks = sorted(self.marks, key=lambda mark: mark.at or 0.0)[-MOST_MARKS:]
-        self.grave = max(self.grave, SEVERITIES.index(seen.told["severity"]))
+        self.marks = sorted(self.marks, key=lambda mark: mark.at or 0.0)[-MAX_MARKS:]
+        self.grave = max(self.grave, SEVERITIES.index(seen.details["severity"]))
         self.kinds += [_kind(seen)] * (_kind(seen) not in self.kinds)
 
 
-class Ledger:
+class History:
     """The known incidents, the latest last; `since` is up to when an earlier watch has seen the logs."""
 
     def __init__(self, path: Path | None = None) -> None:
         self._path = path
         self.since: float | None = None
-        self._known: list[Known] = []
+        self._known: list[KnownIncident] = []
         if path is not None and path.is_file():
             self._load(path)
 
-    def enter(self, found: Iterable[Seen], *, told_from: float | None = None) -> list[Event]:
-        """What there is to report of the incidents that an analysis found.
+    def enter(self, found: Iterable[DetectedIncident], *, report_after: float | None = None) -> list[Event]:
+        """Record the incidents of an analysis, and return the events to report.
 
-        With `told_from` only of those that are later; the others are known from now on.
+        With `report_after` only later incidents are reported; earlier ones are just recorded.
         """
         events: list[Event] = []
         lasting: dict[str, bool] = {}
-        for seen in sorted(found, key=lambda seen: seen.told["began"] or ""):
-            known = self._of(seen)
+        for seen in sorted(found, key=lambda seen: seen.details["began"] or ""):
+            known = self._find_known(seen)
             latest = max((mark.at for mark in seen.marks if mark.at is not None), default=0.0)
-            wanted = told_from is None or latest > told_from
+            wanted = report_after is None or latest > report_after
             if known is None:
-                known = self._new(seen)
+                known = self._create_known(seen)
                 self._known.append(known)
-                if wanted and (known.times >= 2 * known.said or _goes_on(seen)):
-                    events.append(known.event(REPEATED if known.said else NEW, seen.told))
+                if wanted and (known.times >= 2 * known.said or _is_ongoing(seen)):
+                    events.append(known.event(REPEATED if known.said else NEW, seen.details))
                     known.said = known.times
                 else:
                     known.silent = wanted
-            elif wanted and known.silent and _goes_on(seen):
-                events.append(known.event(UPDATE, seen.told))
+            elif wanted and known.silent and _is_ongoing(seen):
+                events.append(known.event(UPDATE, seen.details))
                 known.silent = False
-            elif wanted and (event := _update(known, seen)) and not (known.silent and _kind(seen) in known.kinds):
+            elif (
+                wanted and (event := _detect_update(known, seen)) and not (known.silent and _kind(seen) in known.kinds)
+            ):
                 events.append(event)
                 known.silent = False
             known.take(seen)
             lasting[known.key] = lasting.get(known.key, False) or seen.lasts
             if known.lasts and not lasting[known.key] and not known.silent:
-                events.append(known.event(RESOLVED, seen.told))
+                events.append(known.event(RESOLVED, seen.details))
         for known in self._known:
             known.lasts = lasting.get(known.key, known.lasts)
-        self._known = self._known[-MOST:]
+        self._known = self._known[-MAX_INCIDENTS:]
         return events
 
     @property
@@ -133,15 +135,15 @@ class Ledger:
     def due(self) -> float:
         """When to look whether an incident that was only counted still lasts."""
         silent = [one.marks[-1].at or 0.0 for one in self._known if one.silent and one.lasts and one.marks]
-        return min((at + LATER for at in silent if at + LATER > time()), default=inf)
+        return min((at + UPDATE_AFTER_S for at in silent if at + UPDATE_AFTER_S > time()), default=inf)
 
     def forget(self, events: Iterable[Event]) -> None:
-        """Takes back what `enter` learned of events that could not be reported."""
+        """Undo `enter` for events that could not be reported."""
         keys = {event.key for event in events}
         self._known = [known for known in self._known if known.key not in keys]
 
     def save(self, now: float) -> None:
-        """Writes what is known, whole or not at all; raises PcmklogError where that is not possible."""
+        """Write the state file atomically; raises PcmklogError if that fails."""
         if self._path is None:
             return
         known = [[one.key, one.grave, one.lasts, one.marks] for one in self._known]
@@ -161,7 +163,7 @@ class Ledger:
             self.since = float(data["until"])
             for key, grave, lasts, marks in data["incidents"]:
                 found = [Mark(code, tuple(nodes), at, was, title) for code, nodes, at, was, title in marks]
-                self._known.append(Known(str(key), int(grave), bool(lasts), found))
+                self._known.append(KnownIncident(str(key), int(grave), bool(lasts), found))
             for one in self._known:
                 if more := data.get("repeats", {}).get(one.key):  # earlier releases did not count
                     one.kinds, one.times, one.said, one.first, one.silent = more
@@ -172,53 +174,53 @@ class Ledger:
                 f"{path} does not hold what a watch has seen: name another file with --state."
             ) from error
 
-    def _of(self, seen: Seen) -> Known | None:
-        """The known incident that it is, the latest of several."""
+    def _find_known(self, seen: DetectedIncident) -> KnownIncident | None:
+        """Return the latest known incident that shares a finding with this one."""
         return next((one for one in reversed(self._known) if any(map(one.has, seen.marks))), None)
 
-    def _new(self, seen: Seen) -> Known:
-        """An incident that was not known, which may be the next of its kind."""
+    def _create_known(self, seen: DetectedIncident) -> KnownIncident:
+        """Create the record of a new incident, counting it as a repetition if a similar one was recent."""
         kind, marks = _kind(seen), [mark.at for mark in seen.marks if mark.at is not None]
         began = min(marks, default=0.0)
         for one in reversed(self._known):
-            if kind in one.kinds and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < QUIET:
-                known = Known(_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
+            if kind in one.kinds and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < QUIET_S:
+                known = KnownIncident(_make_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
                 known.times, known.said = one.times + 1, one.said
                 return known
-        return Known(_key(seen), -1, lasts=False, first=seen.told["began"])
+        return KnownIncident(_make_key(seen), -1, lasts=False, first=seen.details["began"])
 
 
-def _kind(seen: Seen) -> str:
-    return f"{seen.told['severity']}: {WHEN.sub('', seen.told['title'])}"
+def _kind(seen: DetectedIncident) -> str:
+    return f"{seen.details['severity']}: {WHEN.sub('', seen.details['title'])}"
 
 
-def _goes_on(seen: Seen) -> bool:
+def _is_ongoing(seen: DetectedIncident) -> bool:
     """Whether a node is away or a service down for longer than the last times, perhaps."""
     latest = max((mark.at for mark in seen.marks if mark.at is not None), default=0.0)
-    return seen.lasts and time() >= latest + LATER
+    return seen.lasts and time() >= latest + UPDATE_AFTER_S
 
 
-def _near(one: Mark, other: Mark) -> bool:
+def _is_near(one: Mark, other: Mark) -> bool:
     if one.at is None or other.at is None:
         return one.at is other.at and (one.code, one.nodes) == (other.code, other.nodes)
     apart = abs(one.at - other.at)
     alike = not one.nodes or not other.nodes or bool({*one.nodes} & {*other.nodes})
-    return (apart <= SAME and one.code == other.code) or (apart <= NEAR and alike)
+    return (apart <= SAME_TIME_S and one.code == other.code) or (apart <= NEAR_S and alike)
 
 
-def _update(known: Known, seen: Seen) -> Event | None:
-    """What is to be said of an incident that goes on: it is graver, back, or much later more went wrong."""
-    if SEVERITIES.index(seen.told["severity"]) > known.grave:
-        return known.event(UPDATE, seen.told)
+def _detect_update(known: KnownIncident, seen: DetectedIncident) -> Event | None:
+    """Return an update if a known incident has become more severe, or has a new error much later."""
+    if SEVERITIES.index(seen.details["severity"]) > known.grave:
+        return known.event(UPDATE, seen.details)
     last = max((mark.at for mark in known.marks if mark.at is not None), default=0.0)
-    fresh = [mark for mark in seen.marks if mark.grave >= ERROR and (mark.at or 0.0) > last + LATER]
+    fresh = [mark for mark in seen.marks if mark.grave >= ERROR and (mark.at or 0.0) > last + UPDATE_AFTER_S]
     if not fresh:
         return None
     first = max(fresh, key=lambda mark: mark.grave)
-    return known.event(UPDATE, seen.told | {"title": first.title, "severity": SEVERITIES[first.grave]})
+    return known.event(UPDATE, seen.details | {"title": first.title, "severity": SEVERITIES[first.grave]})
 
 
-def _key(seen: Seen) -> str:
-    """A name for the incident, which stays the same."""
+def _make_key(seen: DetectedIncident) -> str:
+    """Derive a stable key from the incident's first finding."""
     first: Sequence[Mark] = sorted(seen.marks, key=lambda mark: (mark.at or 0.0, mark.code))[:1]
     return sha256(repr(first).encode("utf-8", "replace")).hexdigest()[:12]

@@ -16,10 +16,10 @@ from pcmklog.parsers._journal import Boots, Fields, line, marker, of_json
 from pcmklog.reading.journal import FIELDS
 
 PIPE = 1 << 16  # bytes that a pipe holds
-MOST = 8 << 20  # bytes that are read at a time
-HISTORY = 10_000  # records of before now
-AGAIN = 10.0  # seconds after which a journalctl that ended is started again
-QUIET = 1.0  # seconds without a record after which those of before now are over
+MAX_READ_BYTES = 8 << 20  # bytes that are read at a time
+HISTORY_RECORDS = 10_000  # records of before now
+RESTART_AFTER_S = 10.0  # seconds after which a journalctl that ended is started again
+QUIET_S = 1.0  # seconds without a record after which those of before now are over
 OWN = b"pcmklog"  # how we are called in the journal
 PLACES = (Path("/var/log/journal"), Path("/run/log/journal"))
 
@@ -40,7 +40,7 @@ class Pipe:
     def read(self) -> bytes:
         """The lines since the last look."""
         parts, size = [self._rest], 0
-        while size < MOST and select.select([self._descriptor], [], [], 0)[0]:
+        while size < MAX_READ_BYTES and select.select([self._descriptor], [], [], 0)[0]:
             part = os.read(self._descriptor, PIPE)
             if not part:
                 self.over = True
@@ -83,13 +83,13 @@ class Journal:
     def read(self) -> bytes:
         """The records since the last look; raises OSError, with what journalctl said, when it ends."""
         if self._ended:
-            if monotonic() - self._ended > AGAIN:
+            if monotonic() - self._ended > RESTART_AFTER_S:
                 self._start()
             return b""
         text = self._pipe.read()
         now = monotonic()
         self._quiet_since = now if text.strip() else self._quiet_since
-        self.caught_up = self.caught_up or now - self._quiet_since > QUIET
+        self.caught_up = self.caught_up or now - self._quiet_since > QUIET_S
         lines = b"".join(self._lines(text))
         if self._pipe.over:
             self._end()
@@ -103,7 +103,7 @@ class Journal:
 
     def _start(self) -> None:
         self._ended = 0.0
-        begin = [f"--after-cursor={self._cursor}", "--no-tail"] if self._cursor else [f"--lines={HISTORY}"]
+        begin = [f"--after-cursor={self._cursor}", "--no-tail"] if self._cursor else [f"--lines={HISTORY_RECORDS}"]
         command = ["journalctl", "--follow", "--output=json", "--all", "--quiet", "--no-pager"]
         self._errors = tempfile.TemporaryFile()  # noqa: SIM115 - it is read when the process ends
         self._process = subprocess.Popen(  # noqa: S603 - ours

@@ -1,4 +1,4 @@
-"""What to watch: the logs that the user named, or all that this machine has of its cluster."""
+"""Choose what to watch: the logs that the user named, or this machine's journal and cluster logs."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from typing import Protocol
 from pcmklog.analyze import Options
 from pcmklog.bundle import pipes
 from pcmklog.model import PcmklogError
-from pcmklog.watch.folders import Folder, of_machine
-from pcmklog.watch.follow import Log
-from pcmklog.watch.piped import Journal, Pipe, journals
+from pcmklog.watch.folders import Folder, list_machine_folders
+from pcmklog.watch.logfile import Log
+from pcmklog.watch.pipes import Journal, Pipe, journals
 
 LOGS = Path("/var/log")
 ZONES = "zoneinfo/"
@@ -50,7 +50,7 @@ class Source(Protocol):
 
 
 @dataclass
-class Wish:
+class WatchConfig:
     """What to watch and how.
 
     `machine` says that the logs are of this machine, whose configuration is read too; incidents after `since` are
@@ -65,25 +65,25 @@ class Wish:
     options: Options = field(default_factory=Options)
 
 
-def wished(paths: Sequence[Path], complain: Callable[[str], None]) -> Wish:
-    """What the paths mean, without any this machine; raises PcmklogError for what cannot be followed."""
-    return _named(paths, complain) if paths else _machine(complain)
+def open_sources(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConfig:
+    """Open the named logs, or this machine's if there are none; raises PcmklogError if one cannot be followed."""
+    return _open_paths(paths, warn) if paths else _open_machine(warn)
 
 
-def _machine(complain: Callable[[str], None]) -> Wish:
+def _open_machine(warn: Callable[[str], None]) -> WatchConfig:
     sources: list[Source] = []
     try:
         if journals() and shutil.which("journalctl"):
             sources.append(Journal())
     except PermissionError:
-        complain("The journal cannot be read: it needs root or a member of the group systemd-journal.")
-    folders = of_machine(journal=bool(sources))
+        warn("The journal cannot be read: it needs root or a member of the group systemd-journal.")
+    folders = list_machine_folders(journal=bool(sources))
     if not sources and not any(folder.logs() for folder in folders):
         raise PcmklogError(NOTHING)
-    return Wish(sources, folders, machine=True)
+    return WatchConfig(sources, folders, machine=True)
 
 
-def _named(paths: Sequence[Path], complain: Callable[[str], None]) -> Wish:
+def _open_paths(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConfig:
     sources: list[Source] = []
     folders: list[Folder] = []
     count = Counter(path.name for path in paths)
@@ -94,7 +94,7 @@ def _named(paths: Sequence[Path], complain: Callable[[str], None]) -> Wish:
             if str(path) in pipes.STANDARD:
                 sources.append(Pipe(0, "stdin"))
             elif not path.exists() and path.parent.is_dir():
-                complain(f"{path} does not exist yet: it is followed as soon as it does.")
+                warn(f"{path} does not exist yet: it is followed as soon as it does.")
                 sources.append(Log(path, path.name, history=False))
             elif not path.is_dir():
                 path.open("rb").close()
@@ -109,11 +109,11 @@ def _named(paths: Sequence[Path], complain: Callable[[str], None]) -> Wish:
             raise PcmklogError(f"{path} does not exist.") from error
         except OSError as error:
             raise PcmklogError(f"{path} cannot be read: {error.strerror}.") from error
-    return Wish(sources, folders, machine=all(path.absolute().is_relative_to(LOGS) for path in paths))
+    return WatchConfig(sources, folders, machine=all(path.absolute().is_relative_to(LOGS) for path in paths))
 
 
-def state_file(paths: Sequence[Path]) -> Path | None:
-    """Where it stands what was reported of these logs; nowhere for standard input, which is never the same again."""
+def default_state_file(paths: Sequence[Path]) -> Path | None:
+    """Return the state file for these logs; standard input has none, because it differs from run to run."""
     if any(str(path) in pipes.STANDARD for path in paths):
         return None
     home = Path(os.environ.get("XDG_STATE_HOME") or Path("~/.local/state").expanduser()) / "pcmklog"
@@ -122,8 +122,8 @@ def state_file(paths: Sequence[Path]) -> Path | None:
     return Path(os.environ.get("STATE_DIRECTORY", "").partition(":")[0] or home) / f"watch{suffix}.json"
 
 
-def local_zone() -> str:
-    """The time zone of this machine, by its name where it has one."""
+def detect_local_zone() -> str:
+    """Return this machine's time zone: its name if it has one, otherwise its offset."""
     named = os.environ.get("TZ", "").lstrip(":") or os.path.realpath("/etc/localtime").rpartition(ZONES)[2]
     if named and (Path("/usr/share", ZONES, named)).is_file():
         return named

@@ -15,15 +15,15 @@ from pcmklog.bundle import open_bundle
 from pcmklog.dating.rotation import ROTATED
 from pcmklog.model import PcmklogError
 
-HISTORY = 4 << 20  # bytes before now that are read when a log is opened
-MOST = 8 << 20  # bytes that are read at a time
-LONGEST = 1 << 20  # bytes of a line
+HISTORY_BYTES = 4 << 20  # bytes before now that are read when a log is opened
+MAX_READ_BYTES = 8 << 20  # bytes that are read at a time
+MAX_LINE_BYTES = 1 << 20  # bytes of a line
 MARK = 256  # bytes before the place of reading by which a file is known again
-LINGER = 60.0  # seconds in which a daemon may still write to a file that was moved away
-COPIES = 4  # rotated files that are looked at, the newest first
+LINGER_S = 60.0  # seconds in which a daemon may still write to a file that was moved away
+MAX_COPIES = 4  # rotated files that are looked at, the newest first
 
 
-class _Open:
+class _OpenFile:
     """An open file and the place up to which it was read."""
 
     def __init__(self, path: Path) -> None:
@@ -49,7 +49,7 @@ class _Open:
 
     def lines(self) -> bytes:
         """The whole lines behind the place of reading."""
-        text = os.pread(self._file.fileno(), MOST, self.place)
+        text = os.pread(self._file.fileno(), MAX_READ_BYTES, self.place)
         self.place += len(text)
         self.mark = (self.mark + text[-MARK:])[-MARK:]
         return self.whole(text)
@@ -58,7 +58,7 @@ class _Open:
         """The lines that are whole with this text; a line without an end waits, unless it is too long for one."""
         text = self._rest + text
         end = text.rfind(b"\n") + 1
-        self._rest = text[end:] if len(text) - end < LONGEST else b""
+        self._rest = text[end:] if len(text) - end < MAX_LINE_BYTES else b""
         return text[:end]
 
     def close(self) -> None:
@@ -77,8 +77,8 @@ class Log:
         self.name = name
         self.busy = False  # whether there is more to read at once
         self._history = history
-        self._file: _Open | None = None
-        self._moved: list[_Open] = []
+        self._file: _OpenFile | None = None
+        self._moved: list[_OpenFile] = []
 
     def read(self) -> bytes:
         """The lines since the last look; raises OSError where the file may not be read."""
@@ -90,14 +90,14 @@ class Log:
         if self._file is not None:
             parts.append(self._grown(self._file))
             if info is not None and not self._file.same(info):
-                self._file.until = monotonic() + LINGER
+                self._file.until = monotonic() + LINGER_S
                 self._moved.append(self._file)
                 self._file = None
         if self._file is None and info is not None:
             with suppress(FileNotFoundError):
-                self._file = _Open(self.path)
+                self._file = _OpenFile(self.path)
                 parts += [self._before(self._file), self._file.lines()]
-        self.busy = any(len(part) > MOST // 2 for part in parts)
+        self.busy = any(len(part) > MAX_READ_BYTES // 2 for part in parts)
         return b"".join(parts)
 
     def close(self) -> None:
@@ -112,7 +112,7 @@ class Log:
                 file.close()
         self._moved = [file for file in self._moved if file.until >= now]
 
-    def _grown(self, file: _Open) -> bytes:
+    def _grown(self, file: _OpenFile) -> bytes:
         """What was added; if the file was emptied meanwhile, first the end of its copy."""
         if file.state().st_size == file.place:
             return b""
@@ -122,7 +122,7 @@ class Log:
         file.place, file.mark = 0, b""
         return missed + file.lines()
 
-    def _copied(self, file: _Open) -> bytes:
+    def _copied(self, file: _OpenFile) -> bytes:
         """What stood behind the place of reading when the file was copied and emptied."""
         for path in self._copies():
             with suppress(OSError, PcmklogError):
@@ -131,14 +131,14 @@ class Log:
                     return text
         return b""
 
-    def _before(self, file: _Open) -> bytes:
+    def _before(self, file: _OpenFile) -> bytes:
         """What was written before now, as far as it is wanted: the end of the rotated file, where this one is short."""
         if not self._history:
             return b""
         self._history = False
         size = file.state().st_size
-        if size > HISTORY:
-            file.place = size - HISTORY
+        if size > HISTORY_BYTES:
+            file.place = size - HISTORY_BYTES
             return b""
         for path in self._copies()[:1]:
             with suppress(OSError, PcmklogError):
@@ -153,16 +153,16 @@ class Log:
                 match = ROTATED.fullmatch(entry.name)
                 if match and match["stem"] == self.path.name and entry.is_file(follow_symlinks=False):
                     found.append((-entry.stat().st_mtime, entry.name))
-        return [self.path.parent / name for _, name in sorted(found)[:COPIES]]
+        return [self.path.parent / name for _, name in sorted(found)[:MAX_COPIES]]
 
 
 def _behind(path: Path, place: int, before: int) -> tuple[bytes, bytes]:
     """What stands in a file, compressed or not, just before a place, and the end of what stands behind it."""
     mark, text, at = b"", b"", 0
     member = next(iter(open_bundle([path])))
-    while part := member.stream.read(MOST):
+    while part := member.stream.read(MAX_READ_BYTES):
         cut = min(max(0, place - at), len(part))
         mark = (mark + part[:cut])[-before:] if before else b""
-        text = (text + part[cut:])[-HISTORY:]
+        text = (text + part[cut:])[-HISTORY_BYTES:]
         at += len(part)
     return mark, text

@@ -1,7 +1,7 @@
-"""A look at the recent lines: an analysis of them, by a process of its own where processes can be forked.
+"""Analyse the recent lines, in a forked process where that is possible.
 
-That process has the rules and the catalogue at once, and gives all its memory back when it ends, so that a watch that
-runs for months stays as small as it was.
+The child inherits the loaded rules and catalogue and returns all its memory when it exits, so a watch that runs for
+months does not grow.
 """
 
 from __future__ import annotations
@@ -34,12 +34,12 @@ from pcmklog.state.lost import unplanned
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 
-Told = dict[str, Any]
+Details = dict[str, Any]
 NICE = 10  # the daemons of the cluster come first
-NEAR = 30.0  # seconds around an incident in which nodes go that belong to it
-PROOFS = 3  # log lines of an incident
+NEAR_S = 30.0  # seconds around an incident in which nodes go that belong to it
+MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
-PATIENCE = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
+GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 
 
 class Mark(NamedTuple):
@@ -52,35 +52,35 @@ class Mark(NamedTuple):
     title: str
 
 
-class Seen(NamedTuple):
-    """An incident: what is told of it, its findings, and whether a node is still away or a service down.
+class DetectedIncident(NamedTuple):
+    """An incident: its details, its findings, and whether a node is still away or a service down.
 
-    Until `due` it may turn out to be none.
+    Until `due` it may still turn out to be a false alarm.
     """
 
-    told: Told
+    details: Details
     marks: tuple[Mark, ...]
     lasts: bool
     due: float
 
 
-class Recording(NamedTuple):
+class LogExcerpt(NamedTuple):
     """The recent lines of a log."""
 
     name: str
     text: bytes
 
 
-def look(logs: Sequence[Recording], options: Options, *, machine: bool) -> list[Seen]:
-    """The incidents in some logs, with the configuration of this `machine`, if they are its own.
+def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, machine: bool) -> list[DetectedIncident]:
+    """Return the incidents in some logs; with `machine`, this machine's configuration is read too.
 
     Raises PcmklogError for what cannot be analysed.
     """
     if not forks() or threads() > 1:
-        return _look(logs, options, machine=machine)
+        return _analyze_logs(logs, options, machine=machine)
     context = multiprocessing.get_context("fork")
     ours, theirs = context.Pipe(duplex=False)
-    process = context.Process(target=_send, args=(theirs, logs, options, machine), daemon=True)
+    process = context.Process(target=_analyze_in_child, args=(theirs, logs, options, machine), daemon=True)
     process.start()
     theirs.close()
     try:
@@ -98,48 +98,48 @@ def look(logs: Sequence[Recording], options: Options, *, machine: bool) -> list[
     return list(found)
 
 
-def _send(pipe: Connection, logs: Sequence[Recording], options: Options, machine: bool) -> None:  # noqa: FBT001 - as a process takes it
-    """What the other process does."""
+def _analyze_in_child(pipe: Connection, logs: Sequence[LogExcerpt], options: Options, machine: bool) -> None:  # noqa: FBT001 - as a process takes it
+    """Analyse the logs and send the result, or the error, to the parent."""
     for number in (signal.SIGINT, signal.SIGTERM):  # the process that asked decides
         signal.signal(number, signal.SIG_DFL)
     os.nice(NICE)
     try:
-        found: object = _look(logs, options, machine=machine)
+        found: object = _analyze_logs(logs, options, machine=machine)
     except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
         found = error if isinstance(error, PcmklogError) else PcmklogError(f"{type(error).__name__}: {error}")
     pipe.send(found)
 
 
-def _look(logs: Sequence[Recording], options: Options, *, machine: bool) -> list[Seen]:
+def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, machine: bool) -> list[DetectedIncident]:
     with tempfile.TemporaryFile() as file:
-        _pack(file, logs, machine=machine)
+        _write_archive(file, logs, machine=machine)
         done = analyze.examine([Path(f"/dev/fd/{file.fileno()}")], **options)
     with shown_in(done.store.zone):
-        return _seen(done, secrets=options.get("secrets", False))
+        return _collect_incidents(done, secrets=options.get("secrets", False))
 
 
-def _pack(file: Any, logs: Sequence[Recording], *, machine: bool) -> None:
-    """An archive as collectors make it, for the files of a node to be known as such."""
+def _write_archive(file: Any, logs: Sequence[LogExcerpt], *, machine: bool) -> None:
+    """Write a tar archive laid out like a collector's, so that the files are assigned to this node."""
     root = f"{hostname(Path('/'))}/" if machine else ""
     with tarfile.open(fileobj=file, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for log in logs:
-            _add(archive, root + log.name.lstrip("/"), log.text, time())
+            _add_member(archive, root + log.name.lstrip("/"), log.text, time())
         for entry in configuration(Path("/")) if machine else ():
             with suppress(OSError):  # this user may not read everything
-                _add(archive, root + entry.name, _content(entry), entry.mtime or 0.0)
+                _add_member(archive, root + entry.name, _read_entry(entry), entry.mtime or 0.0)
     file.flush()
     file.seek(0)
 
 
-def _content(entry: Entry) -> bytes | str:
-    """The content of a file, or where a link leads."""
+def _read_entry(entry: Entry) -> bytes | str:
+    """Return the content of a file, or the target of a link."""
     if entry.kind == "symlink":
         return entry.target
     with entry.open() as stream:
         return stream.read()
 
 
-def _add(archive: tarfile.TarFile, name: str, content: bytes | str, mtime: float) -> None:
+def _add_member(archive: tarfile.TarFile, name: str, content: bytes | str, mtime: float) -> None:
     info = tarfile.TarInfo(name)
     info.mtime = mtime
     if isinstance(content, str):
@@ -150,8 +150,8 @@ def _add(archive: tarfile.TarFile, name: str, content: bytes | str, mtime: float
         archive.addfile(info, io.BytesIO(content))
 
 
-def _seen(done: Examined, *, secrets: bool) -> list[Seen]:
-    clean = analyze.shown(done, secrets=secrets, redact=None)
+def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedIncident]:
+    clean = analyze.make_redactor(done, secrets=secrets, redact=None)
     by_id = {finding.id: finding for finding in done.findings}
     fenced = (row for row in done.store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     left = [*unplanned(done.store)]
@@ -159,20 +159,22 @@ def _seen(done: Examined, *, secrets: bool) -> list[Seen]:
     found = []
     for incident, row in zip(done.incidents, incidents(done.incidents, done.findings), strict=True):
         findings = [by_id[name] for name in incident.findings]
-        away = _away(incident, left)
-        told = _told(done.store, incident, row, by_id) | {"away": sorted(away, key=natural)}
+        away = _find_absent_nodes(incident, left)
+        details = _describe_incident(done.store, incident, row, by_id) | {"away": sorted(away, key=natural)}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
-        marks = tuple(_mark(finding) for finding in findings if finding.severity != "info")
-        due = max(((mark.at or 0.0) + PATIENCE * (mark.code in EXPECTED) for mark in marks), default=0.0)
+        marks = tuple(_mark_finding(finding) for finding in findings if finding.severity != "info")
+        due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
-        found.append(Seen(clean(told) if clean else told, clean(marks) if clean else marks, lasts, due))
+        found.append(
+            DetectedIncident(clean(details) if clean else details, clean(marks) if clean else marks, lasts, due)
+        )
     return found
 
 
-def _told(store: Store, incident: Incident, row: Told, by_id: dict[str, Finding]) -> Told:
+def _describe_incident(store: Store, incident: Incident, row: Details, by_id: dict[str, Finding]) -> Details:
     headline, root = by_id[incident.headline], by_id[incident.root]
-    proofs = list(dict.fromkeys([*headline.evidence[:1], *root.evidence[:1], *headline.evidence[1:]]))[:PROOFS]
+    proofs = list(dict.fromkeys([*headline.evidence[:1], *root.evidence[:1], *headline.evidence[1:]]))[:MAX_EVIDENCE]
     lines = [shown(lines[0]) for lines in store.evidences(proofs, most=1) if lines]
     return {
         **{key: row[key] for key in ("severity", "began", "ended", "nodes")},
@@ -186,15 +188,15 @@ def _told(store: Store, incident: Incident, row: Told, by_id: dict[str, Finding]
     }
 
 
-def _mark(finding: Finding) -> Mark:
+def _mark_finding(finding: Finding) -> Mark:
     nodes = tuple(dict.fromkeys(name for name in (finding.node, *finding.nodes) if name))
     return Mark(finding.code, nodes, finding.at, SEVERITIES.index(finding.severity or "info"), finding.title)
 
 
-def _away(incident: Incident, left: Iterable[Any]) -> set[str]:
-    """The nodes that went with the incident and were not seen again."""
+def _find_absent_nodes(incident: Incident, left: Iterable[Any]) -> set[str]:
+    """Return the nodes that were lost in the incident and have not come back."""
     if incident.began is None:
         return set()
-    until = max(incident.began, incident.ended or incident.began) + NEAR
-    rows = [row for row in left if row.node in incident.nodes and incident.began - NEAR <= row.ts <= until]
+    until = max(incident.began, incident.ended or incident.began) + NEAR_S
+    rows = [row for row in left if row.node in incident.nodes and incident.began - NEAR_S <= row.ts <= until]
     return {row.node for row in rows} - {row.node for row in rows if row.back is not None}

@@ -1,0 +1,46 @@
+"""Open a current database for questions, without importing the readers and the rules."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from pcmklog.clock import display
+from pcmklog.database import saved
+from pcmklog.findings.kept import kept
+from pcmklog.model import Bundle, Finding
+from pcmklog.options import find_unknown
+from pcmklog.store import Store
+
+SAME_FINDINGS = frozenset(("given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
+"""Options that do not affect findings; `given` is compared with the saved clock options."""
+
+
+class SavedAnalysis(NamedTuple):
+    """The part of an analysis that questions need."""
+
+    store: Store
+    bundle: Bundle
+    findings: list[Finding]
+
+
+def open_if_current(
+    paths: Sequence[Path], options: Mapping[str, Any], *, shows_findings: bool = True
+) -> SavedAnalysis | None:
+    """Open a saved database as it is; return None if anything has to be derived, searched for or worded again.
+
+    Saved findings give times in UTC, so another display zone is possible only without `shows_findings`.
+    """
+    if len(paths) != 1 or not saved.is_kept(Path(paths[0])):
+        return None
+    same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz"}
+    if find_unknown(options) or any(value for name, value in options.items() if name not in same):
+        return None
+    store = Store(bare=True)
+    old = saved.attach(store, Path(paths[0]), (), options.get("given"))
+    findings = kept(store) if old.use is saved.Use.ALL else None
+    if findings is None:
+        return None
+    store.zone = display.chosen(store, options.get("display_tz"))
+    return SavedAnalysis(store, old.bundle, findings)

@@ -1,0 +1,160 @@
+"""Report an incident as text, as a line of JSON, or to the user's command."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable, Sequence
+from time import monotonic
+from typing import IO, Any
+
+from pcmklog.model import PcmklogError
+from pcmklog.report.wording import moment, one_line, shown, tame_json
+from pcmklog.watch.analysis import Details, DetectedIncident
+from pcmklog.watch.history import REPEATED, RESOLVED, UPDATE, Event
+from pcmklog.words import listing
+
+Say = Callable[[str], None]
+INDENT = "   "
+MAX_VARIABLE_LENGTH = 4000  # letters of a variable
+COMMAND_TIMEOUT_S = 60.0  # seconds that a command may take
+MAX_RUNNING = 8  # commands at a time
+MAX_NAMED_LOGS = 3  # logs that are named at the beginning
+COLOURS = {"critical": "1;31", "error": "31", "warning": "33", RESOLVED: "32"}
+
+
+def format_text(event: Event, *, colour: bool = False) -> str:
+    """Format an event as a paragraph: what happened, what was down, its cause, a log line, and what to do."""
+    details = event.details
+    word = RESOLVED if event.what == RESOLVED else details["severity"]
+    again = f"{event.what}, " if event.what in (REPEATED, UPDATE) else ""
+    styled = f"\x1b[{COLOURS.get(word, '1')}m{word}\x1b[0m" if colour else word
+    lines = [f"{_format_day(details)}{again}{styled}: {one_line(details['title'])}"]
+    if event.times > 1:
+        first = shown(event.first)
+        since = f" since {first:%Y-%m-%d %H:%M:%S}" if first else ""
+        lines += [f"{INDENT}It has happened {event.times:,} times{since}."]
+    lines += [INDENT + one_line(sentence) for sentence in details["brief"]]
+    lines += [f"{INDENT}Not back yet: {one_line(listing(details['away']))}."] if details["away"] else []
+    if event.what != RESOLVED:
+        lines += [f"{INDENT}{one_line(line['file'])}: {one_line(line['text'])}" for line in details["log"][:1]]
+        lines += [f"{INDENT}Next: {one_line(details['next'])}"] if details["next"] else []
+    return "".join(f"{line}\n" for line in lines)
+
+
+def format_json(event: Event) -> str:
+    """Format an event as one line of JSON."""
+    text = json.dumps(_to_dict(event), ensure_ascii=False)
+    return tame_json(text.encode("utf-8", "replace").decode()) + "\n"
+
+
+def _to_dict(event: Event) -> Details:
+    return {"event": event.what, "key": event.key, "times": event.times, "first": event.first, **event.details}
+
+
+def _format_day(details: Details) -> str:
+    at = shown(details["began"])
+    return f"{at:%Y-%m-%d} " if at else ""
+
+
+class Command:
+    """A command that is run for each event, with the event as JSON on its standard input and in variables.
+
+    No shell sees the text of a log: the words of the command are those that the user wrote.
+    """
+
+    def __init__(self, command: str, warn: Say) -> None:
+        try:
+            self._words = shlex.split(command)
+        except ValueError as error:
+            raise PcmklogError(f"--exec is not understood: {error}.") from error
+        if not self._words or not shutil.which(self._words[0]):
+            raise PcmklogError(f"--exec: {self._words[0] if self._words else 'it'} is no command that can be run.")
+        self._warn = warn
+        self._waiting: list[Event] = []
+        self._running: list[tuple[subprocess.Popen[bytes], float]] = []
+
+    def __call__(self, event: Event) -> None:
+        """Runs the command, or keeps the event until one that runs has ended."""
+        self._waiting.append(event)
+        self.poll()
+
+    def poll(self) -> None:
+        """Reap commands that have ended, kill those that take too long, and start those that are waiting."""
+        still = []
+        for process, until in self._running:
+            status = process.poll()
+            if status is None and monotonic() > until:
+                process.kill()
+                process.wait()
+                self._warn(f"--exec: {self._words[0]} took longer than {COMMAND_TIMEOUT_S:.0f} s and was ended.")
+            elif status is None:
+                still.append((process, until))
+            elif status:
+                self._warn(f"--exec: {self._words[0]} ended with status {status}.")
+        self._running = still
+        while self._waiting and len(self._running) < MAX_RUNNING:
+            self._run(self._waiting.pop(0))
+
+    def finish(self, timeout: float = COMMAND_TIMEOUT_S) -> None:
+        """Waits for what still runs."""
+        until = monotonic() + timeout
+        while (self._running or self._waiting) and monotonic() < until:
+            for process, _ in self._running[:1]:
+                try:
+                    process.wait(min(1.0, timeout))
+                except subprocess.TimeoutExpired:
+                    continue
+            self.poll()
+
+    def _run(self, event: Event) -> None:
+        with tempfile.TemporaryFile() as file:
+            _write_event(file, event)
+            try:
+                process = subprocess.Popen(self._words, stdin=file, env=os.environ | _build_environment(event))  # noqa: S603 - as the user wrote it
+            except OSError as error:
+                self._warn(f"--exec: {self._words[0]} cannot be run: {error.strerror}.")
+                return
+        self._running.append((process, monotonic() + COMMAND_TIMEOUT_S))
+
+
+def _write_event(file: IO[bytes], event: Event) -> None:
+    file.write(format_json(event).encode())
+    file.flush()
+    file.seek(0)
+
+
+def _build_environment(event: Event) -> dict[str, str]:
+    details = event.details
+    began = moment(details["began"])
+    values: dict[str, Any] = {
+        "event": event.what,
+        "key": event.key,
+        "severity": details["severity"],
+        "title": one_line(details["title"]),
+        "nodes": " ".join(details["nodes"]),
+        "codes": " ".join(details["codes"]),
+        "began": began.isoformat() if began else "",
+        "text": format_text(event),
+    }
+    return {f"PCMKLOG_{name.upper()}": _sanitize(str(value)) for name, value in values.items()}
+
+
+def _sanitize(text: str) -> str:
+    """Make a text fit for an environment variable."""
+    return text.replace("\0", "").encode("utf-8", "replace").decode()[:MAX_VARIABLE_LENGTH]
+
+
+def describe_start(names: Sequence[str], before: Sequence[DetectedIncident]) -> str:
+    """Say which logs are watched, and which incidents happened before the watch began."""
+    more = [f"{len(names) - MAX_NAMED_LOGS} more"] if len(names) > MAX_NAMED_LOGS + 1 else []
+    watched = f"Watching {listing([*names[:MAX_NAMED_LOGS], *more] if more else names) or 'for logs'}"
+    if not before:
+        return f"{watched}."
+    latest = max((seen.details for seen in before), key=lambda details: details["began"] or "")
+    count = "1 incident" if len(before) == 1 else f"{len(before)} incidents, the latest"
+    return f"{watched}. Before now: {count}: {_format_day(latest)}{latest['title']}"
