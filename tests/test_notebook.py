@@ -57,3 +57,9 @@ def test_a_bundle_that_is_none_is_told(tmp_path):
 def test_scripts_may_name_bundles_as_strings(tmp_path):
     (tmp_path / "corosync.conf").write_text("totem {\n  version: 2\n}\n")
     assert analyze([str(tmp_path / "corosync.conf")])["bundle"]["name"] == "corosync.conf"
+
+
+def test_the_figure_shows_the_fencing_of_a_node_without_logs(root):
+    figure = Analysis(root / "sample_logs/rules/FEN601/bad").figure()
+    (arrow,) = (trace for trace in figure.data if trace.type == "scatter" and trace.mode == "lines+markers")
+    assert "node3" in figure.layout.yaxis.ticktext[arrow.y[-1]]

@@ -31,8 +31,10 @@ def plot(report: Report) -> go.Figure:
         data = timeline.figure(report)
     if data is None:
         return go.Figure()
-    kinds = [lane["kind"] for lane in data["lanes"]]
-    rows = {place: row for row, place in enumerate(place for place, kind in enumerate(kinds) if kind not in UNDRAWN)}
+    # A node without logs may have only a lane that is otherwise left out, and still be fenced or have a finding.
+    needed = {lane for arrow in data["fencing"] for _, lane in arrow["points"]} | {f["lane"] for f in data["findings"]}
+    drawn = (place for place, lane in enumerate(data["lanes"]) if lane["kind"] not in UNDRAWN or place in needed)
+    rows = {place: row for row, place in enumerate(drawn)}
     traces = [*_bars(data, rows), *_marks(data, rows), *_fencing(data, rows), *_findings(data, rows)]
     return go.Figure(data=traces, layout=_layout(data, rows))
 
