@@ -18,6 +18,7 @@ from pcmklog.parsers import formats, marks, tidy
 from pcmklog.reading import plain_words
 from pcmklog.reading.catalog import Catalog, Template, is_plain
 from pcmklog.reading.edited import Edited
+from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.reading.fits import Fit, Groups, Placed, weight
 from pcmklog.reading.headers import Head, Heads, Moment, Parts, Said, faces, stamp_ends
 from pcmklog.reading.matcher import Hits, matcher
@@ -101,7 +102,7 @@ class Reader:
 
     def read(self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False) -> Found:
         """The rows of a tidied block whose lines stand at `starts` to `ends`; in an `excerpt` plain words count."""
-        failing = frozenset(range(len(starts)) if excerpt and len(starts) <= plain_words.MOST else ())
+        failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
         return _BlockReader(self, block, starts, ends).read(hits, failing)
 
 

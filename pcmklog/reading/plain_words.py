@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import re
 
-MOST = 60  # lines of an excerpt
 FAILS = re.compile(
     rb"(?i)\bfail|error|\b(?:can ?not|can't|could not|couldn't|unable|did(?: not|n't)|refus|denied|no such|missing)"
     rb"|\btimed?.?out\b|\bnot (?:found|allowed|permitted|supported|respond|running|available|consistent|satisfy)"
