@@ -19,7 +19,7 @@ import zstandard
 
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers import wrapped
 from pcmklog.privacy.redaction import Redaction
@@ -69,7 +69,7 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
     left_out: list[tuple[Reason, str]] = []
     copied = 0
     open_tar = cast("Callable[..., tarfile.TarFile]", tarfile.open)
-    with whole.written(output, 0o600) as stream:
+    with atomic_write.open_file(output, 0o600) as stream:
         with open_tar(fileobj=stream, mode=choose_tar_mode(output)) as tar:
             seen: Counter[str] = Counter()
             for member in open_bundle(paths):

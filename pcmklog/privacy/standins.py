@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 
 FORMAT = 1
@@ -93,7 +93,7 @@ class StandIns:
         """Write the map atomically, readable by its owner only."""
         kinds = {kind: names for kind, names in self.known.items() if names}
         text = json.dumps({"pcmklog map": FORMAT} | kinds, indent=1, ensure_ascii=False)
-        whole.write(path, f"{text}\n".encode("utf-8", "surrogatepass"), 0o600)
+        atomic_write.write_file(path, f"{text}\n".encode("utf-8", "surrogatepass"), 0o600)
 
 
 def load(path: Path | None) -> StandIns:
@@ -138,7 +138,7 @@ def lock_map(path: Path | None, notify: Callable[[str], object] | None = None) -
     try:
         descriptor = _acquire_lock(lock, lambda: notify and notify(f"Waiting for another run that uses {path}."))
     except OSError as error:
-        raise PcmklogError(f"{path} cannot be written: {whole.reason(error, target.parent)}.") from error
+        raise PcmklogError(f"{path} cannot be written: {atomic_write.describe_error(error, target.parent)}.") from error
     try:
         yield
     finally:

@@ -253,6 +253,7 @@ def test_no_copy_stays_if_the_map_fails_at_the_very_end(tmp_path):
     assert [path.name for path in tmp_path.iterdir()] == ["in"]
 
 
+@pytest.mark.slow
 def test_a_second_run_waits_for_the_map_and_keeps_the_names_of_the_first(tmp_path):
     folder, path = write_files(tmp_path / "in", {"messages": LOG}), tmp_path / "names.json"
     command = [sys.executable, "-m", "pcmklog", "redact", folder, "-o", tmp_path / "clean.tar", "--map", path]

@@ -13,6 +13,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, reader, sentences
 from pcmklog.cli.options import BundleArgument, Reading, grouped
+from pcmklog.cli.outputs import input_paths, protect_inputs
 from pcmklog.cli.terminal import CLOSED, out
 from pcmklog.model import PcmklogError
 
@@ -56,7 +57,7 @@ def redact(
         archive.choose_tar_mode(output)
         if any(is_kept(path) for path in bundles):
             raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
-        _check_paths(bundles, output, reading.names)
+        _check_paths(bundles, output, reading)
         with standins.lock_map(reading.names, None if reading.quiet else _notify):
             known = standins.load(reading.names)
             with reader(replace(reading, redact=False, names=None)) as options:
@@ -69,21 +70,20 @@ def redact(
         return FINE
 
 
-def _check_paths(bundles: Sequence[Path], output: Path, map_path: Path | None) -> None:
+def _check_paths(bundles: Sequence[Path], output: Path, reading: Reading) -> None:
     """Raise PcmklogError if the input cannot be read twice, or if the copy or the map would change it."""
     from pcmklog.bundle.machine import is_root
     from pcmklog.bundle.pipes import is_pipe
 
+    map_path = reading.names
+    protect_inputs(output, input_paths(bundles, reading))
+    protect_inputs(map_path, bundles)
     if map_path and os.path.realpath(map_path) == os.path.realpath(output):
         raise PcmklogError(f"{output} cannot be both the copy and the map: name two files.")
     for bundle in bundles:
         if (str(bundle) == "-" or bundle.exists()) and is_pipe(bundle):
             raise PcmklogError("A pipe cannot be redacted, because the input is read twice: save it to a file first.")
-        if not bundle.exists():
-            continue
         for target, role in ((output, "copy"), (map_path, "map")):
-            if target and target.exists() and target.samefile(bundle):
-                raise PcmklogError(f"{target} is the bundle itself: name another file for the {role}.")
             # Of a machine's root folder only the logs and the configuration are input.
             if target and bundle.resolve() in Path(os.path.realpath(target)).parents and not is_root(bundle):
                 raise PcmklogError(f"{target} is inside the bundle {bundle}: name a file outside it for the {role}.")
