@@ -6,7 +6,7 @@ import resource
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING, Annotated, Any, NoReturn
 
 import typer
@@ -18,8 +18,6 @@ from pcmklog.cli.terminal import out, progress_bar
 from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from pcmklog.analyze import Options
     from pcmklog.privacy.standins import StandIns
     from pcmklog.timeline import Wanted
@@ -53,6 +51,8 @@ def stopped() -> int:
 
 
 _stopped = INTERRUPTED
+_until_command_ends = ExitStack()
+"""What `sentences` closes when the command ends."""
 
 
 def _version(wanted: bool) -> None:  # noqa: FBT001 - typer passes the value of the option so
@@ -80,7 +80,13 @@ def reader(reading: Reading) -> Iterator[Options]:
     said = _given(reading)
     if reading.names and not reading.redact:
         raise PcmklogError("--map needs --redact.")
-    known = standins(reading.names) if reading.redact else None
+    say = None if reading.quiet else lambda sentence: print(f"pcmklog: {sentence}", file=sys.stderr)
+    known = None
+    if reading.redact:
+        from pcmklog.privacy.standins import open_map
+
+        # Lines and answers get their stand-ins while they are printed, after the analysis.
+        known = _until_command_ends.enter_context(open_map(reading.names, say))
     with progress_bar(quiet=reading.quiet) as bars:
         progress, steps = bars or (None, None)
         yield {
@@ -92,7 +98,7 @@ def reader(reading: Reading) -> Iterator[Options]:
             "secrets": reading.show_secrets,
             "progress": progress,
             "steps": steps,
-            "say": None if reading.quiet else lambda sentence: print(f"pcmklog: {sentence}", file=sys.stderr),
+            "say": say,
             "redact": known,
         }
     keep_names(reading, known)
@@ -105,13 +111,6 @@ def _given(reading: Reading) -> Given:
     from pcmklog.dating import given
 
     return given(reading.year, reading.tz, reading.offset)
-
-
-def standins(path: Path | None) -> StandIns:
-    """The map of names in a file, or an empty one."""
-    from pcmklog.privacy.standins import load
-
-    return load(path)
 
 
 def keep_names(reading: Reading, known: StandIns | None) -> None:
@@ -155,7 +154,8 @@ def fail(sentence: str) -> int:
 def sentences(*, debug: bool) -> Iterator[None]:
     """Turn what goes wrong inside into one sentence on standard error and an exit status."""
     try:
-        yield
+        with _until_command_ends:
+            yield
     except PcmklogError as error:
         _exit(fail(str(error)))
     except KeyboardInterrupt:
