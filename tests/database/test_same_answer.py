@@ -12,6 +12,28 @@ from pcmklog.report import encoded
 from pcmklog.report.content import event_log
 from tests.support.paths import SAMPLES
 
+FAULTY = sorted(path.parent.name for path in SAMPLES.glob("rules/*/bad"))
+
+
+def treat_as_large(monkeypatch):
+    monkeypatch.setattr(tuning, "MAX_UNOPTIMIZED_EVENTS", -1)
+    monkeypatch.setattr(events, "MAX_EVENTS_IN_MEMORY", -1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("code", FAULTY)
+def test_every_fault_is_found_alike_in_a_large_bundle(monkeypatch, code):
+    """All tables are derived in both ways; of the rules only the sample's own runs, and no report is built."""
+
+    def find():
+        done = examine([SAMPLES / "rules" / code / "bad"], jobs=1, select=[code])
+        return [(finding, done.store.evidences(finding.evidence)) for finding in done.findings]
+
+    as_small = find()
+    treat_as_large(monkeypatch)
+    assert as_small
+    assert find() == as_small
+
 
 @pytest.mark.parametrize(
     "sample",
@@ -25,8 +47,7 @@ from tests.support.paths import SAMPLES
 )
 def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
     as_few = analyze([SAMPLES / sample], jobs=1)
-    monkeypatch.setattr(tuning, "MAX_UNOPTIMIZED_EVENTS", -1)
-    monkeypatch.setattr(events, "MAX_EVENTS_IN_MEMORY", -1)
+    treat_as_large(monkeypatch)
     monkeypatch.setattr(store.Store, "_meets_requirements", lambda *_: True)
     assert analyze([SAMPLES / sample], jobs=1) == as_few
 

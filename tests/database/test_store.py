@@ -1,8 +1,13 @@
 """The store: memory has a bound, and a statement that cannot do with it gets what the machine has."""
 
+import ast
+import re
+
 import pytest
 
-from pcmklog.store import Store
+from pcmklog.database.requirements import parse_needs_comments
+from pcmklog.store import Query, Store
+from tests.support.paths import ROOT
 
 SORTED = "select sum(n) as n from (select n, row_number() over (order by hash(n)) as r from range(3000000) t(n))"
 
@@ -80,3 +85,33 @@ def test_a_comment_that_names_nothing_known_is_only_a_comment(store, comment):
 @pytest.mark.parametrize("names", ["cib.emptied", "knet.*", "rotation,\n-- life:killed", "note\n-- needs review"])
 def test_a_comment_with_known_names_still_skips_the_query(store, names):
     assert store.rows(f"-- needs {names}\nselect 7") == []
+
+
+def test_a_query_needs_each_requirement_and_one_of_its_alternatives(store):
+    query = Query("select ? as n", requires=["note", "life:killed | rotation"])
+    store.insert("note", {"text": ["seen"]})
+    assert store.one(query, 7) is None
+    store.execute(Query("delete from note", requires="rotation"))
+    store.insert("rotation", {"older": [1]})
+    assert store.one(query, 7).n == 7
+
+
+def test_our_own_requirements_are_known_names():
+    """A misspelt kind in `requires` would lose the rows of its query; in a comment it would only cost time."""
+    lines = []
+    for path in (ROOT / "pcmklog").rglob("*"):
+        if path.suffix not in (".py", ".sql") or path.name == "requirements.py":
+            continue
+        text = path.read_text("utf-8")
+        lines += re.findall(r"-- needs ([\w.*:, -]+?),?(?:\n|\\n)", text)
+        for node in ast.walk(ast.parse(text)) if "requires=" in text and "Query(" in text else ():
+            if isinstance(node, ast.keyword) and node.arg == "requires":
+                names = Query("", ast.literal_eval(node.value)).requirements
+                lines += map(", ".join, names)
+    assert len(lines) > 50
+    assert [line for line in lines if not parse_needs_comments(f"-- needs {line}\n")] == []
+
+
+def test_rows_are_named_tuples_whatever_their_columns_are_called(store):
+    (row,) = store.rows('select 1 as "count", 2 as "from", 3 as "count", 4 as "a b"')
+    assert row._asdict() == {"count": 1, "_1": 2, "_2": 3, "_3": 4}
