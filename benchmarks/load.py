@@ -12,6 +12,7 @@ from pathlib import Path
 
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
+from pcmklog.process import raise_mmap_threshold
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.ingest import read
 from pcmklog.store import Store
@@ -25,6 +26,7 @@ def load(path: Path, database: Path, jobs: int = 1) -> None:
 
 
 def main() -> None:
+    raise_mmap_threshold()
     bundle, database, jobs = [*sys.argv[1:], *("-", "1")[len(sys.argv) - 2 :]]
     with tempfile.TemporaryDirectory() as folder:
         load(Path(bundle), Path(folder) / "kept" if database == "-" else Path(database), int(jobs))

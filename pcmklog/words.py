@@ -98,11 +98,6 @@ def in_utc() -> bool:
     return display_zone().is_utc
 
 
-def set_display_zone(zone: Zone) -> None:
-    """Show times in another zone from now on."""
-    _bound_zone.set(zone)
-
-
 def local(ts: float, zone: Zone | None = None) -> datetime:
     """Convert a timestamp to `zone`, by default the bound one."""
     return datetime.fromtimestamp(ts, (zone or display_zone()).rules)

@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.words import IN_UTC, set_display_zone
 from tests.support.browser import Browser
 from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder
@@ -60,12 +59,6 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     if missing := [tool for marker in item.iter_markers("needs") for tool in marker.args if not find_tool(tool)]:
         give_up = pytest.fail if item.config.getoption("--require-tools") else pytest.skip
         give_up(f"needs {' and '.join(missing)}")
-
-
-@pytest.fixture(autouse=True)
-def times_in_utc() -> None:
-    """No test is told times in the zone of what another one analysed."""
-    set_display_zone(IN_UTC)
 
 
 @pytest.fixture(scope="session")

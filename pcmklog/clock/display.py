@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta, tzinfo
 from pcmklog.clock.local_time import LocalTimes, zone_of
 from pcmklog.dating.zones import named
 from pcmklog.store import Store
-from pcmklog.words import IN_UTC, NODE_TIME, Zone, set_display_zone
+from pcmklog.words import IN_UTC, NODE_TIME, Zone
 
 NODE = "node"
 ZONE_NAME = re.compile(r"(?!UTC|GMT)[A-Za-z]")
@@ -24,13 +24,6 @@ def zone(text: str | None) -> Zone:
 
 
 def chosen(store: Store, text: str | None) -> Zone:
-    """Return the zone that was asked for, and make it that of the store."""
-    store.zone = _chosen(store, text)
-    set_display_zone(store.zone)
-    return store.zone
-
-
-def _chosen(store: Store, text: str | None) -> Zone:
     """The zone that was asked for, UTC without one; `node` is the one that most nodes have.
 
     Where nothing tells any node's zone, their times are not called UTC.

@@ -14,7 +14,7 @@ from typing import Protocol
 import duckdb
 import zstandard
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 
 PAGE = 1 << 13
@@ -48,7 +48,9 @@ class Spool:
             self._file.seek(place)
             self._file.write(frame)
         except OSError as error:
-            raise PcmklogError(f"The text of the bundle cannot be stored: {whole.in_temporary(error)}.") from error
+            raise PcmklogError(
+                f"The text of the bundle cannot be stored: {atomic_write.describe_temporary_error(error)}."
+            ) from error
         return place
 
     def read(self, place: int, size: int) -> bytes:

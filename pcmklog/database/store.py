@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 
 from pcmklog import daemons
-from pcmklog.database import tuning, whole
+from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEvents, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import Frames, Spool
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
@@ -63,7 +63,7 @@ class Store:
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:
         """The database, opened on first use: it has threads from then on, so the process must not fork any more."""
-        folder = whole.temporary_folder()
+        folder = atomic_write.make_temporary_folder()
         weakref.finalize(self, shutil.rmtree, folder, ignore_errors=True)
         self.connection = tuning.connect(folder)  # set here already, because creating the tables uses it
         if not self._bare:

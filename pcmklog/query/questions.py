@@ -11,10 +11,10 @@ from typing import Any, NamedTuple
 
 import duckdb
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 from pcmklog.query.errors import sentence
-from pcmklog.words import IN_UTC, Zone, display_zone
+from pcmklog.words import IN_UTC, Zone
 
 BATCH = 20_000
 PIECE = 1 << 20
@@ -52,12 +52,10 @@ class Answer(NamedTuple):
 class Questions:
     """Takes questions to a connection, which is closed off here; `folders` are those whose files it reads."""
 
-    def __init__(
-        self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = (), zone: Zone | None = None
-    ) -> None:
-        self._zone = zone or display_zone()
+    def __init__(self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = (), zone: Zone = IN_UTC) -> None:
+        self._zone = zone
         self._open = opened
-        self._folder = Path(whole.temporary_folder())
+        self._folder = Path(atomic_write.make_temporary_folder())
         weakref.finalize(self, shutil.rmtree, self._folder, ignore_errors=True)
         opened.execute(f"set temp_directory = '{quoted(self._folder)}'")
         allowed = ", ".join(f"'{quoted(folder)}'" for folder in (self._folder, *folders))
@@ -93,11 +91,6 @@ class Questions:
                 self._rows(told),
                 self._zone,
             )
-
-    def export(self, question: str, file: Path) -> None:
-        """Writes the answer to one question as a Parquet file."""
-        with whole.written(file) as stream:
-            stream.writelines(self.parquet(question))
 
     def parquet(self, question: str) -> Iterator[bytes]:
         """The answer to one question as a Parquet file has it, in pieces."""

@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-from pcmklog.database import whole
+from pcmklog.database import atomic_write
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"
@@ -34,7 +34,7 @@ def scores(store: Store, source: int | None) -> tuple[Score, ...]:
     text = content(store, source) if program else ""
     if not program or not text:
         return ()
-    with tempfile.TemporaryDirectory(prefix=whole.prefix()) as folder:
+    with tempfile.TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
         given = Path(folder) / "input.xml"
         given.write_text(text, "utf-8")
         try:

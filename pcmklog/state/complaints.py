@@ -37,8 +37,9 @@ SPARED = (
     r"^(?:cat|mv|rm|ls|cp|ln|grep|sed|awk|ch(?:own|mod)|touch|stat|kill|ps|head|tail|readlink): "
 )
 # ... or end before it: what an agent said last, and the operation that it was asked for.
-UNANSWERED = r"""
--- needs agent.complained, process.said
+UNANSWERED = Query(
+    requires="agent.complained | process.said",
+    sql=r"""
 with complaint as (
   select node, coalesce(fields->>'rsc', fields->>'agent') as rsc, max(id) as id,
     bool_and(fields->>'rsc' is null) as unnamed, arg_max(coalesce(fields->>'task', ''), id) as task
@@ -88,7 +89,8 @@ where (r.last is null or (r.last < c.id and a.id > r.last))
   -- the cluster goes on only when the operation succeeded
   and not exists (select 1 from asked b where b.id > c.id and starts_with(b.op_key, c.rsc || '_'))
 group by all order by e.ts, c.id
-""".replace("FAILS", f"'{FAILS}'").replace("SPARED", f"'{SPARED}'")
+""".replace("FAILS", f"'{FAILS}'").replace("SPARED", f"'{SPARED}'"),
+)
 # What a line speaks of, by operation; the first word in it counts.  Without one the agent mostly refused its
 # parameters, or missed a program or file, which shows when the resource is started.
 SPEAKS_OF = {

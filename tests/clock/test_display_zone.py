@@ -4,12 +4,18 @@ from __future__ import annotations
 
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
+from threading import Barrier
 
 import pytest
 
-from pcmklog.analyze import analyze
+from pcmklog import timeline as timelines
+from pcmklog.analyze import analyze, answers, examine, lines, timeline, told, transitions, whois
 from pcmklog.model import Given
+from pcmklog.query import profiles, transitions_text, write
 from pcmklog.report import render
+from pcmklog.timeline import Wanted, rawlines
+from pcmklog.words import clock
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 
 FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
@@ -70,3 +76,52 @@ def test_times_without_any_zone_are_not_called_utc(tmp_path):
     report = analyze([tmp_path])
     assert "10:00:00 node time" in render(report, "text").splitlines()[0]
     assert "10:00:00 UTC" in render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text").splitlines()[0]
+
+
+TOKYO, LIMA = "Asia/Tokyo", "America/Lima"
+PLANNED = """\
+2026-03-04T10:00:00+00:00 elm corosync[7]:   [TOTEM ] A processor failed, forming new configuration.
+2026-03-04T10:00:05+00:00 elm pacemaker-schedulerd[8]:  notice: Calculated transition 4, saving inputs in pe-input-9.bz2
+"""
+VIEWS = {
+    "report": (examine, (), lambda done: render(told(done), "text")),
+    "timeline": (timeline, (Wanted(),), lambda found: timelines.render(found, "text")),
+    "lines": (lines, (Wanted(),), lambda found: "".join(rawlines.render(found))),
+    "whois": (whois, ("f1",), lambda found: profiles.as_text(found, 100)),
+    "transitions": (transitions, ("4",), lambda found: transitions_text.as_text(found, 100)),
+    "sql": (answers, (), lambda found: "".join(write(next(found.ask("from events")), "table"))),
+}
+
+
+@pytest.fixture
+def log(tmp_path):
+    (tmp_path / "messages").write_text(PLANNED)
+    return [tmp_path / "messages"]
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_a_result_keeps_its_zone_whatever_is_analysed_later(log, view):
+    ask, arguments, show = VIEWS[view]
+    result = ask(log, *arguments, display_tz=TOKYO)
+    examine(log, display_tz=LIMA, select=["MEM401"])
+    shown = show(result)
+    assert "19:00:0" in shown
+    assert "05:00:0" not in shown
+    assert LIMA not in shown
+
+
+def test_an_analysis_leaves_no_zone_behind(log):
+    analyze(log, display_tz=TOKYO)
+    assert clock(0) == "00:00:00"
+
+
+def test_analyses_in_two_threads_keep_their_zones(log):
+    both = Barrier(2, timeout=120)
+
+    def find_title(zone):  # the threads take each step together
+        report = analyze(log, display_tz=zone, select=["MEM401"], jobs=1, steps=lambda *_: both.wait())
+        return report["findings"][0]["title"]
+
+    with ThreadPoolExecutor(2) as threads:
+        tokyo, lima = threads.map(find_title, (TOKYO, LIMA))
+    assert ("19:00:00" in tokyo, "05:00:00" in lima) == (True, True)

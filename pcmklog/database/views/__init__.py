@@ -25,15 +25,6 @@ def scripts() -> dict[str, str]:
     return {name: found[name].read_text("utf-8") for name in names}
 
 
-def create(connection: duckdb.DuckDBPyConnection, database: str) -> None:
-    """Makes the views, without `log`, in a database that has the tables; `connection` is used for nothing else."""
-    connection.execute(f"create schema if not exists {database}.{SCHEMA}")
-    connection.execute(f"use {database}.{SCHEMA}")
-    for name, script in scripts().items():
-        if name != LOG:
-            connection.execute(script.replace("create view", "create or replace view", 1))
-
-
 def query(name: str) -> str:
     """What gives the rows of a view, for a database that has the tables."""
     return scripts()[name].partition(";")[0].partition(" as\n")[2]

@@ -1,5 +1,0 @@
-"""DuckDB."""
-
-import duckdb
-
-__all__ = ["duckdb"]
