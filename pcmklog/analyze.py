@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
 from pcmklog.options import Options
+from pcmklog.report_types import Report
 
 if TYPE_CHECKING:
     from pcmklog.examined import Examined
     from pcmklog.export import Case
-    from pcmklog.pipeline import Report
     from pcmklog.privacy.shown import Shown
     from pcmklog.privacy.standins import StandIns
     from pcmklog.query import Answers

@@ -16,11 +16,12 @@ from pcmklog.model import PcmklogError
 from pcmklog.report import facts, wording
 from pcmklog.report.cells import cut, padded, taken
 from pcmklog.report.content.settings_matrix import TOLD
+from pcmklog.report.facts import Row
 from pcmklog.report.markup import plain
 from pcmklog.report.markup import table as as_table
+from pcmklog.report_types import Report
 from pcmklog.store import Store
 
-Report = Mapping[str, Any]
 FORMATS = ("text", "md", "json")
 NOTABLE = 1.0  # seconds by which a step took longer or shorter
 MOST = 40  # rows of a table in text and Markdown
@@ -95,7 +96,7 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
     return {"schema": "pcmklog.compare/1", "a": head, "b": head, "sequences": [pair]}
 
 
-def render(compared: Report, fmt: str, width: int = 80) -> str:
+def render(compared: Row, fmt: str, width: int = 80) -> str:
     """The comparison as text, Markdown or JSON, one of `FORMATS`."""
     if fmt == "json":
         return wording.tame_json(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
@@ -165,15 +166,15 @@ def _values(found: Sequence[str] | None) -> str | None:
     return None if found is None else ", ".join(found)
 
 
-def _findings(report: Report, *, same: bool) -> dict[tuple[str, str], list[Report]]:
-    found: dict[tuple[str, str], list[Report]] = {}
+def _findings(report: Report, *, same: bool) -> dict[tuple[str, str], list[Row]]:
+    found: dict[tuple[str, str], list[Row]] = {}
     for row in facts.rows(report, "findings"):
         where = (facts.whereabouts(row) if same else "a node") if row.get("node") else "cluster"
         found.setdefault((str(row["code"]), where), []).append(row)
     return found
 
 
-def _told(key: tuple[str, str], rows: list[Report]) -> dict[str, Any]:
+def _told(key: tuple[str, str], rows: list[Row]) -> dict[str, Any]:
     worst = min(rows, key=lambda row: facts.SEVERITIES.index(facts.severity(row)))
     return {
         "code": key[0],
@@ -185,7 +186,7 @@ def _told(key: tuple[str, str], rows: list[Report]) -> dict[str, Any]:
     }
 
 
-def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Report, Report | None]]:
+def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]]:
     """The starts and stops of A, each with that of B which it is compared with.
 
     They are of one kind and one node, of any where the nodes have other names.  First those with the same outcome find
@@ -193,13 +194,13 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Report, Report |
     start, is compared with the nearest though that is taken: it is what differs.
     """
     left = {str(row["id"]): row for row in facts.rows(b, "sequences")}
-    rows, found = facts.rows(a, "sequences"), dict[str, Report]()
+    rows, found = facts.rows(a, "sequences"), dict[str, Row]()
     places = [_places(each) for each in (a, b)]
 
-    def gap(row: Report, other: Report) -> float:
+    def gap(row: Row, other: Row) -> float:
         return abs(places[0][str(row["id"])] - places[1][str(other["id"])])
 
-    def likes(row: Report, others: Iterable[Report], *, outcome: bool = False) -> list[tuple[float, Report, Report]]:
+    def likes(row: Row, others: Iterable[Row], *, outcome: bool = False) -> list[tuple[float, Row, Row]]:
         return [
             (gap(row, other), row, other)
             for other in others
@@ -229,7 +230,7 @@ def _places(report: Report) -> dict[str, float]:
     }
 
 
-def _compared(matched: Sequence[tuple[Report, Report | None]], b: Report) -> Iterator[dict[str, Any]]:
+def _compared(matched: Sequence[tuple[Row, Row | None]], b: Report) -> Iterator[dict[str, Any]]:
     """A row for each start and stop of both bundles: which was compared with which, and how many steps differ."""
     for row, other in matched:
         yield _row(row, other)
@@ -239,7 +240,7 @@ def _compared(matched: Sequence[tuple[Report, Report | None]], b: Report) -> Ite
             yield _row(None, row)
 
 
-def _row(a: Report | None, b: Report | None) -> dict[str, Any]:
+def _row(a: Row | None, b: Row | None) -> dict[str, Any]:
     told = [_named(_sequence(row)) if row else None for row in (a, b)]
     alike = _pair(a, b)["steps"] if a and b else ()
     differ = f"{wording.count(len(alike), 'step')} differ" if len(alike) != 1 else "1 step differs"
@@ -251,7 +252,7 @@ def _row(a: Report | None, b: Report | None) -> dict[str, Any]:
     }
 
 
-def _pair(a: Report, b: Report, *, whole: bool = False) -> dict[str, Any]:
+def _pair(a: Row, b: Row, *, whole: bool = False) -> dict[str, Any]:
     """Two sequences step by step: seconds since the step before; of all steps, or of those that differ."""
     first, second = _steps(a), _steps(b)
     rows: list[dict[str, Any]] = [
@@ -270,7 +271,7 @@ def _lacks(step: str, first: Mapping[str, float], second: Mapping[str, float]) -
     return "a" if step not in first else "b" if step not in second else None
 
 
-def _steps(sequence: Report) -> dict[str, float]:
+def _steps(sequence: Row) -> dict[str, float]:
     """The seconds from the step before to the first of each step."""
     found: dict[str, float] = {}
     before = sequence.get("began")
@@ -280,7 +281,7 @@ def _steps(sequence: Report) -> dict[str, float]:
     return found
 
 
-def _sequence(row: Report) -> dict[str, Any]:
+def _sequence(row: Row) -> dict[str, Any]:
     length = wording.seconds(row.get("began"), row.get("ended"))
     named = {name: row.get(name) for name in ("id", "node", "stack", "began", "outcome")}
     return named | {"seconds": None if length is None else round(length, 3)}
@@ -289,7 +290,7 @@ def _sequence(row: Report) -> dict[str, Any]:
 # ---------------------------------------------------------------------- views
 
 
-def _tables(compared: Report) -> Iterator[tuple[str, tuple[str, ...], list[tuple[str, ...]]]]:
+def _tables(compared: Row) -> Iterator[tuple[str, tuple[str, ...], list[tuple[str, ...]]]]:
     """Title, heads and rows of what differs; parts without a row are left out."""
     for key, title, heads in PARTS:
         rows = [tuple(_cell(row[head]) for head in heads) for row in compared.get(key) or ()]
@@ -302,18 +303,18 @@ def _tables(compared: Report) -> Iterator[tuple[str, tuple[str, ...], list[tuple
             yield title, ("step, seconds after the previous one", "a", "b"), rows
 
 
-def _differ(compared: Report) -> bool:
+def _differ(compared: Row) -> bool:
     """Whether there is more than what both have."""
     return any(title not in ALIKE for title, _, _ in _tables(compared)) or any(
         row["result"] != "alike" for row in compared.get("pairs") or ()
     )
 
 
-def _named(sequence: Report) -> str:
+def _named(sequence: Row) -> str:
     return f"{sequence['id']} of {sequence['node']} {sequence['outcome']}, {wording.duration(sequence['seconds'])}"
 
 
-def _seconds(row: Report, which: str) -> str:
+def _seconds(row: Row, which: str) -> str:
     return "missing" if row["lacks"] == which else f"{row[which]:.3f}"
 
 
@@ -321,14 +322,14 @@ def _cell(value: object) -> str:
     return wording.UNKNOWN if value is None else wording.one_line(str(value))
 
 
-def _heads(compared: Report) -> Iterator[str]:
+def _heads(compared: Row) -> Iterator[str]:
     for letter in ("a", "b"):
         head = compared[letter]
         stretch = wording.brief(*(head.get("span") or (None, None)))
         yield f"{letter.upper()}: {head['name']}, {stretch} UTC; {', '.join(head['nodes'])}; {head['verdict']}"
 
 
-def _text(compared: Report, width: int) -> Iterator[str]:
+def _text(compared: Row, width: int) -> Iterator[str]:
     yield from (cut(wording.one_line(line), width) for line in _heads(compared))
     for title, heads, rows in _tables(compared):
         shown = [tuple(cut(cell, WIDEST) for cell in row[:-1]) + row[-1:] for row in (heads, *rows[:MOST])]
@@ -346,7 +347,7 @@ def _text(compared: Report, width: int) -> Iterator[str]:
         yield "No differences."
 
 
-def _markdown(compared: Report) -> Iterator[str]:
+def _markdown(compared: Row) -> Iterator[str]:
     yield "# Two bundles compared" if compared["a"] is not compared["b"] else "# Two sequences compared"
     for line in _heads(compared):
         yield f"\n{plain(line)}"

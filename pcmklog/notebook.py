@@ -15,12 +15,12 @@ from __future__ import annotations
 
 from functools import cached_property
 from pathlib import Path
-from typing import Any, Unpack
+from typing import Unpack
 
 import pandas as pd
 import plotly.graph_objects as go
 
-from pcmklog.analyze import Options, build_report, examine
+from pcmklog.analyze import Options, Report, build_report, examine
 from pcmklog.report import figure
 
 SECONDS = {
@@ -43,7 +43,7 @@ class Analysis:
         self._secrets, self._redact = options.get("secrets", False), options.get("redact")
 
     @cached_property
-    def report(self) -> dict[str, Any]:
+    def report(self) -> Report:
         """The report, in the shape of the JSON report."""
         return build_report(self._done, secrets=self._secrets, redact=self._redact)
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from itertools import count
 from pathlib import Path
 from shlex import join
-from typing import Any, Unpack
+from typing import Unpack, cast
 
 from pcmklog import clock, dating, sequences, state
 from pcmklog.bundle import Limits, open_bundle
@@ -32,11 +32,11 @@ from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.ingest import Progress, read
 from pcmklog.reading.proofread import proofread
 from pcmklog.report.content import assemble
+from pcmklog.report_types import Report
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.store import Query, Store
 from pcmklog.words import shown_in
 
-Report = dict[str, Any]
 Step = Callable[[], None]
 NO_OVERRIDES = Given()
 DERIVE_STEPS = 10  # the stages of `derive`, for the progress bar
@@ -227,7 +227,7 @@ def assemble_report(done: Examined, clean: Shown | None, *, page: bool = False) 
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
     ]
-    return clean.report(result) if clean else result
+    return cast("Report", clean.report(result) if clean else result)
 
 
 # ---------------------------------------------------------------------- helpers

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
+from pcmklog.report_types import Report
 
 SAME = ("name", "files", "bytes")
 """What tells one bundle from another, of the report's key `bundle`."""
@@ -39,7 +40,7 @@ def check_folder(folder: Path) -> None:
 
 
 def free_name(
-    report: dict[str, Any],
+    report: Report,
     folder: Path,
     stem: str,
     suffixes: Iterable[str],
@@ -56,7 +57,7 @@ def free_name(
     )
 
 
-def identity(report: dict[str, Any]) -> list[Any]:
+def identity(report: Report) -> list[Any]:
     """What tells the bundle of a report from others."""
     return [report["bundle"].get(key) for key in SAME]
 

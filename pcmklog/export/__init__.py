@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.database import atomic_write
 from pcmklog.query import Answers
+from pcmklog.report_types import Report
 
 Files = Iterator[tuple[str, Iterator[bytes]]]
 
@@ -23,7 +24,7 @@ class Case(NamedTuple):
     """An analysed bundle as exports need it: its views, and its report."""
 
     answers: Answers
-    report: Callable[[], dict[str, Any]]
+    report: Callable[[], Report]
 
     def rows(self, query: str) -> Iterator[dict[str, Any]]:
         """What a query of this package gives, each row by the names of its columns."""

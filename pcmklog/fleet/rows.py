@@ -6,12 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pcmklog.model import SEVERITIES
+from pcmklog.report_types import Report
 
 Row = dict[str, Any]
 Tables = dict[str, list[Row]]
 
 
-def rows(report: Mapping[str, Any]) -> Tables:
+def rows(report: Report) -> Tables:
     """All but the columns that say whose bundle it is and where it was."""
     incident_of = {name: incident["id"] for incident in report["incidents"] for name in incident["findings"]}
     codes = {finding["id"]: finding["code"] for finding in report["findings"]}
@@ -38,7 +39,7 @@ def owned(bundle: str, tables: Tables) -> Tables:
     return {table: [{"bundle": bundle, **row} for row in found] for table, found in tables.items()}
 
 
-def _bundle(report: Mapping[str, Any]) -> Row:
+def _bundle(report: Report) -> Row:
     bundle, cluster = report["bundle"], report["cluster"]
     grades = [SEVERITIES.index(finding["severity"]) for finding in report["findings"]]
     began, ended = bundle["span"] or (None, None)
@@ -65,7 +66,7 @@ def _numbers(release: str) -> tuple[int, ...]:
     return tuple(int(part) for part in release.replace("-", ".").split(".") if part.isdecimal())
 
 
-def _nodes(report: Mapping[str, Any]) -> Iterator[Row]:
+def _nodes(report: Report) -> Iterator[Row]:
     for node in report["nodes"]:
         yield {
             "name": node["name"],

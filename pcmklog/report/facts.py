@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.report import wording
+from pcmklog.report_types import Report as Report  # noqa: PLC0414 - the views import it from here
 
-Report = Mapping[str, Any]
 Row = Mapping[str, Any]
 
 ESTIMATED = ", estimated from its messages"
@@ -43,12 +43,12 @@ class Lives(NamedTuple):
     well: bool
 
 
-def rows(report: Report, key: str) -> list[Row]:
+def rows(report: Row, key: str) -> list[Row]:
     """Give a list of the report that may be absent or null."""
     return list(report.get(key) or ())
 
 
-def inner(report: Report, key: str) -> Row:
+def inner(report: Row, key: str) -> Row:
     """Give an object of the report that may be absent or null."""
     return report.get(key) or {}
 
@@ -59,7 +59,7 @@ def severity(finding: Row) -> str:
     return named if named in SEVERITIES else "info"
 
 
-def counts(report: Report) -> dict[str, int]:
+def counts(report: Row) -> dict[str, int]:
     """Count the findings by severity, the worst first, without zeros."""
     found = Counter(severity(finding) for finding in rows(report, "findings"))
     return {name: found[name] for name in SEVERITIES if found[name]}
@@ -70,7 +70,7 @@ def tally(report: Report) -> str:
     return ", ".join(_tallied(name, number) for name, number in counts(report).items())
 
 
-def mood(report: Report) -> str:
+def mood(report: Row) -> str:
     """Give the verdict as one word: `faulty`, `warned` or `healthy`."""
     found = counts(report)
     if "critical" in found or "error" in found:

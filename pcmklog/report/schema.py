@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Any
+from typing import Any, cast
 
 from pcmklog.report.facts import Report
 
@@ -36,12 +36,12 @@ SHAPE = {
 LISTS = frozenset({"against", "caused_by", "steps", "deviations", "files"})
 
 
-def complete(report: Report) -> dict[str, Any]:
+def complete(report: Report) -> Report:
     """Give the report with all the keys of its shape; what was lacking is null, or empty where a list belongs."""
     whole = {key: _completed(key, value) for key, value in report.items()}
     for row in whole.get("findings") or ():
         row["evidence"] = row["evidence"] or []
-    return whole
+    return cast("Report", whole)
 
 
 def _completed(key: str, value: object) -> Any:

@@ -30,6 +30,7 @@ from pcmklog.findings.verdict import next_step, urgent
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.reading.workers import forks, threads
 from pcmklog.report.content.incidents import incidents
+from pcmklog.report_types import IncidentRow
 from pcmklog.state.lost import unplanned
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
@@ -172,12 +173,15 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     return found
 
 
-def _describe_incident(store: Store, incident: Incident, row: Details, by_id: dict[str, Finding]) -> Details:
+def _describe_incident(store: Store, incident: Incident, row: IncidentRow, by_id: dict[str, Finding]) -> Details:
     headline, root = by_id[incident.headline], by_id[incident.root]
     proofs = list(dict.fromkeys([*headline.evidence[:1], *root.evidence[:1], *headline.evidence[1:]]))[:MAX_EVIDENCE]
     lines = [shown(lines[0]) for lines in store.evidences(proofs, most=1) if lines]
     return {
-        **{key: row[key] for key in ("severity", "began", "ended", "nodes")},
+        "severity": row["severity"],
+        "began": row["began"],
+        "ended": row["ended"],
+        "nodes": row["nodes"],
         "title": headline.title,
         "sentences": row["sentences"],
         "brief": row["brief"],

@@ -7,7 +7,7 @@ import sys
 from enum import StrEnum
 from pathlib import Path
 from shlex import join
-from typing import Annotated, Any
+from typing import Annotated
 
 import typer
 
@@ -17,6 +17,7 @@ from pcmklog.cli.outputs import input_paths, is_input, output_mode
 from pcmklog.cli.terminal import CLOSED, colour, columns, out
 from pcmklog.cli.words import wanted
 from pcmklog.model import PcmklogError
+from pcmklog.report_types import Report
 
 ARCHIVE = re.compile(
     r"(\.(tar|tgz|tbz2?|txz|tzst|zip|7z|rar|log|txt|journal|gz|bz2|xz|zst|lz4|lzo|lzma|Z|part\d+|00[01]))+$",
@@ -112,14 +113,14 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         return _status(report)
 
 
-def _status(report: dict[str, Any]) -> int:
+def _status(report: Report) -> int:
     """Whether there are faults in the time range; what only led to them does not count."""
     causes = (report["window"] or {}).get("causes", ())
     found = {finding["severity"] for finding in report["findings"] if finding["id"] not in causes}
     return FAULTS if GRAVE & found else FINE
 
 
-def _say_what_was_not_readable(report: dict[str, Any]) -> None:
+def _say_what_was_not_readable(report: Report) -> None:
     from pcmklog.bundle import DENIED
 
     for note in report["unread"]:
@@ -127,15 +128,13 @@ def _say_what_was_not_readable(report: dict[str, Any]) -> None:
             print(f"pcmklog: {note['text']}", file=sys.stderr)
 
 
-def _to_stdout(report: dict[str, Any], fmt: Format, color: When) -> None:
+def _to_stdout(report: Report, fmt: Format, color: When) -> None:
     from pcmklog.report import encoded
 
     out(f"{_summary(report, color).rstrip()}\n" if fmt is Format.TEXT else encoded(report, fmt))
 
 
-def _to_folder(
-    report: dict[str, Any], formats: list[Format], wanted: Path, inputs: list[Path], reading: Reading
-) -> list[Path]:
+def _to_folder(report: Report, formats: list[Format], wanted: Path, inputs: list[Path], reading: Reading) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
     from pcmklog.cli.report_files import check_folder, free_name
     from pcmklog.report import SUFFIXES, write
@@ -153,7 +152,7 @@ def _to_folder(
     return written
 
 
-def _summary(report: dict[str, Any], color: When) -> str:
+def _summary(report: Report, color: When) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
     from pcmklog.report import in_report_zone, text
 

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown, time
 from pcmklog.model import Finding
 from pcmklog.report.content.sections import MARKED_KINDS
+from pcmklog.report_types import Section
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import natural
 
-Report = dict[str, Any]
 MOST_MARKS = 1500  # more events than this are counted together, see `_coarseness`
 BUCKETS = 200  # of each strip of density
 ROOM = 0.5  # how much of its own length the strip around the findings has on each side
@@ -52,7 +51,7 @@ order by h.node, h.began
 )
 
 
-def chart(store: Store, findings: Sequence[Finding]) -> Report:
+def chart(store: Store, findings: Sequence[Finding]) -> Section:
     """The keys `timeline`, `marks`, `memberships`, `logs` and `density`."""
     return {
         "timeline": _lives(store),
@@ -63,7 +62,7 @@ def chart(store: Store, findings: Sequence[Finding]) -> Report:
     }
 
 
-def _lives(store: Store) -> list[Report]:
+def _lives(store: Store) -> list[Section]:
     return [
         {
             "node": row.node,
@@ -78,7 +77,7 @@ def _lives(store: Store) -> list[Report]:
     ]
 
 
-def _events(store: Store) -> list[Report]:
+def _events(store: Store) -> list[Section]:
     """Key events with the line that tells each; where there are too many, one for several of a kind."""
     store.execute(MARKED, list(MARKED_KINDS))
     rows = store.rows(MARKS, _coarseness(store))
@@ -115,7 +114,7 @@ def _coarseness(store: Store) -> float:
         step *= 2
 
 
-def _mark(finding: Finding) -> Report:
+def _mark(finding: Finding) -> Section:
     return {
         "node": finding.node or (finding.nodes[0] if finding.nodes else None),
         "lane": "findings",
@@ -130,7 +129,7 @@ def _mark(finding: Finding) -> Report:
     }
 
 
-def memberships(store: Store) -> list[Report]:
+def memberships(store: Store) -> list[Section]:
     """The memberships that were formed, in the order of time."""
     rows: list[Row] = store.rows(
         "select m.*, e.logged from membership m join event e on e.id = m.event order by m.ts, m.ring, m.event"
@@ -150,9 +149,9 @@ def memberships(store: Store) -> list[Report]:
     ]
 
 
-def _logs(store: Store) -> list[Report]:
+def _logs(store: Store) -> list[Section]:
     """From when to when each node's logs of the cluster go, and where a part of them is known to be missing."""
-    holes: dict[str, list[Report]] = {}
+    holes: dict[str, list[Section]] = {}
     for row in store.rows(HOLES):
         holes.setdefault(row.node, []).append(
             {
@@ -169,7 +168,7 @@ def _logs(store: Store) -> list[Report]:
     ]
 
 
-def _densities(store: Store, findings: Sequence[Finding]) -> list[Report]:
+def _densities(store: Store, findings: Sequence[Finding]) -> list[Section]:
     """How many lines each node logged in equal stretches: of all the time, and finer around the findings."""
     ends = store.one("select min(ts) as first, max(ts) as last from event where node is not null")
     if ends is None or ends.first is None:
@@ -184,7 +183,7 @@ def _densities(store: Store, findings: Sequence[Finding]) -> list[Report]:
     return [_density(store, first, last) for first, last in strips]
 
 
-def _density(store: Store, first: float, last: float) -> Report:
+def _density(store: Store, first: float, last: float) -> Section:
     """One strip; of a node only the stretches in which it logged, as [number, lines, severe lines]."""
     step = max(0.001, (last - first) / (BUCKETS - 1))
     nodes: dict[str, list[list[int]]] = {}

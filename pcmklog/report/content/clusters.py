@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
@@ -11,13 +10,13 @@ from pcmklog.findings.verdict import Verdict, verdict
 from pcmklog.model import SEVERITIES
 from pcmklog.report.content.chart import memberships
 from pcmklog.report.content.sections import sections
+from pcmklog.report_types import Section
 from pcmklog.words import listing
 
-Report = dict[str, Any]
 GRAVE = ("critical", "error")
 
 
-def verdict_rows(judged: Verdict) -> Report:
+def verdict_rows(judged: Verdict) -> Section:
     """A verdict as the report has it."""
     return {
         "summary": judged.summary,
@@ -28,10 +27,10 @@ def verdict_rows(judged: Verdict) -> Report:
     }
 
 
-def side_by_side(clusters: Sequence[Cluster], known: Sequence[Incident] = ()) -> tuple[Report, list[Report], Verdict]:
+def side_by_side(clusters: Sequence[Cluster], known: Sequence[Incident] = ()) -> tuple[Section, list[Section], Verdict]:
     """The sections of all clusters in one, the key `clusters`, and the verdict on all, in the order of incidents."""
-    whole: Report = {"memberships": []}
-    rows: list[tuple[tuple[int, int], Report, Verdict]] = []
+    whole: Section = {"memberships": []}
+    rows: list[tuple[tuple[int, int], Section, Verdict]] = []
     for cluster in clusters:
         doings = sections(cluster.store, cluster.findings)
         own = {one.id for one in cluster.findings}
@@ -68,7 +67,7 @@ def _of_all(judged: Sequence[tuple[str, Verdict]]) -> Verdict:
     )
 
 
-def _renumbered(doings: Report, whole: Report) -> Report:
+def _renumbered(doings: Section, whole: Section) -> Section:
     """The sections of a further cluster, with ids that no other has."""
     fencing, operations = len(whole.get("fencing", ())), len(whole.get("operations", ()))
     return doings | {
@@ -80,6 +79,6 @@ def _renumbered(doings: Report, whole: Report) -> Report:
     }
 
 
-def _add(whole: Report, more: Report) -> None:
+def _add(whole: Section, more: Section) -> None:
     for key, value in more.items():
         whole[key] = whole[key] + value if key in whole else value

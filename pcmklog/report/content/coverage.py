@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown
 from pcmklog.identity.releases import words
 from pcmklog.model import Line
+from pcmklog.report_types import Section
 from pcmklog.store import Store
 
-Report = dict[str, Any]
 MOST_UNEXPLAINED = 100  # texts
 # Errors and warnings that no template knows: equal but for numbers they are one text.
 UNEXPLAINED = """
@@ -21,7 +19,7 @@ order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), c
 """
 
 
-def coverage(store: Store) -> Report:
+def coverage(store: Store) -> Section:
     """The keys `unread` and `unexplained`: errors and warnings that no template knows, the gravest first."""
     return {
         "unread": [row._asdict() for row in store.rows("select path, code, text from note order by path, code, text")],
@@ -39,7 +37,7 @@ def coverage(store: Store) -> Report:
     }
 
 
-def releases(store: Store, node: str) -> dict[str, Report]:
+def releases(store: Store, node: str) -> dict[str, Section]:
     """By product what its lines, package lists and wordings tell of its release; `range` is in words."""
     return {
         row.product: {

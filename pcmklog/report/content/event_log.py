@@ -12,9 +12,9 @@ from typing import Any
 
 from pcmklog.model import Finding
 from pcmklog.report.content.sections import MARKED_KINDS
+from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
 
-Report = dict[str, Any]
 MOST_BYTES = 1_100_000  # of the texts, and of the columns as they are written
 MOST_EVENTS = 100_000
 ROW = 26  # bytes of a row in the columns, about
@@ -87,7 +87,7 @@ fitting as (
 """
 
 
-def events(store: Store, findings: Sequence[Finding]) -> Report:
+def events(store: Store, findings: Sequence[Finding]) -> Section:
     """The key `events`.
 
     Columns are texts with a number for each row, parted by blanks: places in the lists beside them, or what their
@@ -116,7 +116,7 @@ def events(store: Store, findings: Sequence[Finding]) -> Report:
     }
 
 
-def _columns(rows: Sequence[Row], by_event: Mapping[int, str]) -> Report:
+def _columns(rows: Sequence[Row], by_event: Mapping[int, str]) -> Section:
     lists: dict[str, dict[Any, int]] = {name: {} for name in ("nodes", "daemons", "levels", "files", "texts", "shifts")}
 
     def places(name: str, values: Iterable[Any]) -> str:

@@ -3,25 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from pcmklog.findings.evidence import time
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import account
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
+from pcmklog.report_types import IncidentRow
 from pcmklog.words import natural
 
-Report = dict[str, Any]
 
-
-def incidents(found: Sequence[Incident], findings: Sequence[Finding]) -> list[Report]:
+def incidents(found: Sequence[Incident], findings: Sequence[Finding]) -> list[IncidentRow]:
     """The key `incidents`, in the order of telling."""
     by_id = {finding.id: finding for finding in findings}
     return [_incident(incident, by_id) for incident in found]
 
 
-def _incident(incident: Incident, by_id: Mapping[str, Finding]) -> Report:
+def _incident(incident: Incident, by_id: Mapping[str, Finding]) -> IncidentRow:
     title, *sentences = account(incident, by_id)
     _, *brief = account(incident, by_id, followed=False)
     return {

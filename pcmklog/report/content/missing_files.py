@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Any
 
 from pcmklog.model import Finding
+from pcmklog.report_types import Section
 from pcmklog.state.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import clock, day, listing, natural
 
-Report = dict[str, Any]
 MOST = 12
 GRAVE = ("critical", "error")
 
@@ -22,9 +21,9 @@ order by c.node
 """
 
 
-def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Report]) -> list[Report]:
+def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
     """The key `lacks`: `what` is missing, `why` it matters, and the request to `collect` it."""
-    found: dict[str, Report] = {}
+    found: dict[str, Section] = {}
     for row in (
         *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(questions)
     ):  # fmt: skip
@@ -34,11 +33,11 @@ def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Report]
     return [*needed][:MOST]
 
 
-def _lack(what: str, why: str, collect: Request) -> Report:
+def _lack(what: str, why: str, collect: Request) -> Section:
     return {"what": what, "why": why, "collect": collect}
 
 
-def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Report]:
+def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
     """Members without logs: one command for all of them."""
     known = {row.name: row.has_logs for row in store.rows("select name, has_logs from node")}
     told = [finding for finding in findings if finding.severity in GRAVE]
@@ -54,7 +53,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Report]:
     )
 
 
-def _holes(store: Store) -> Iterator[Report]:
+def _holes(store: Store) -> Iterator[Section]:
     for row in store.rows(
         "-- needs rotation\nselect h.*, o.path as older_path, n.path as newer_path from log_hole h "
         "join source o on o.id = h.older join source n on n.id = h.newer order by h.began, h.older"
@@ -67,7 +66,7 @@ def _holes(store: Store) -> Iterator[Report]:
         )
 
 
-def _spans(findings: Sequence[Finding]) -> Iterator[Report]:
+def _spans(findings: Sequence[Finding]) -> Iterator[Section]:
     for finding in findings:
         if finding.code == "LOG005" and len(finding.nodes) > 1 and finding.until is not None:
             yield _lack(
@@ -77,7 +76,7 @@ def _spans(findings: Sequence[Finding]) -> Iterator[Report]:
             )
 
 
-def _clocks(store: Store) -> Iterator[Report]:
+def _clocks(store: Store) -> Iterator[Section]:
     """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
     adrift = [row.node for row in store.rows(ADRIFT)]
     if adrift:
@@ -89,10 +88,10 @@ def _clocks(store: Store) -> Iterator[Report]:
         )
 
 
-def _answers(questions: Sequence[Report]) -> Iterator[Report]:
+def _answers(questions: Sequence[Section]) -> Iterator[Section]:
     """What would answer the open questions: one entry for all of a case that the same logs answer."""
     for case in questions:
-        asked: dict[str, list[Report]] = {}
+        asked: dict[str, list[Section]] = {}
         for answer in case["answers"]:
             if answer["verdict"] == "unknown" and answer["collect"]:
                 asked.setdefault(_source(answer), []).append(answer)
@@ -102,7 +101,7 @@ def _answers(questions: Sequence[Report]) -> Iterator[Report]:
             yield _lack(what, f"{case['title']}, and this is open: {open_}", answers[0]["collect"])
 
 
-def _source(answer: Report) -> str:
+def _source(answer: Section) -> str:
     """Name what answers a question: the logs that its command collects, else what the answer misses."""
     asked = answer["collect"]
     if not isinstance(asked, LogRequest):

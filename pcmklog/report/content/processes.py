@@ -6,17 +6,16 @@ from collections import Counter
 from collections.abc import Iterator
 from math import inf
 from operator import attrgetter
-from typing import Any
 
 from pcmklog.database.rows import coalesce, extended
 from pcmklog.findings.evidence import time
+from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
 
-Report = dict[str, Any]
 MOST = 600  # lives; of more, those that did not end well
 
 
-def processes(store: Store) -> list[Report]:
+def processes(store: Store) -> list[Section]:
     """The key `processes`: the lives of all daemons; `parent` is the id of another, `run` counts the incarnations."""
     rows = [*_lives(store)]
     if len(rows) > MOST:
@@ -26,7 +25,7 @@ def processes(store: Store) -> list[Report]:
     return [_process(row, *places.get(row.proof, (None, None))) for row in rows]
 
 
-def _process(row: Row, file: str | None, line: int | None) -> Report:
+def _process(row: Row, file: str | None, line: int | None) -> Section:
     return {
         "id": row.id,
         "parent": row.parent,

@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any
 
 from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown, time
 from pcmklog.model import Finding, Line
+from pcmklog.report_types import Section
 from pcmklog.state.answers import Case
 from pcmklog.state.failed import failed_resources
 from pcmklog.state.lost import lost_nodes, proofs_of
 from pcmklog.store import Row, Store
 
-Report = dict[str, Any]
-Prove = Callable[[Iterable[int | Line | None], int], list[Report]]
+Prove = Callable[[Iterable[int | Line | None], int], list[Section]]
 MOST_STATES = 2000  # spells; the report says how many more there were
 MOST_PROOFS = 6  # lines of one request, move or answer
 MARKED_KINDS = (
@@ -45,7 +44,7 @@ MARKED_KINDS = (
 """Kinds of events that stand on the timeline."""
 
 
-def sections(store: Store, findings: Sequence[Finding]) -> Report:
+def sections(store: Store, findings: Sequence[Finding]) -> Section:
     """The keys `state`, `invariants`, `fencing`, `operations` and `questions`, and how much of them was left out."""
     nodes, more_nodes = lost_nodes(store)
     resources, more_resources = failed_resources(store)
@@ -75,14 +74,14 @@ def _prover(store: Store, cases: list[Case]) -> Prove:
     proofs = list(wanted)
     known = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
 
-    def prove(events: Iterable[int | Line | None], most: int = MOST_PROOFS) -> list[Report]:
+    def prove(events: Iterable[int | Line | None], most: int = MOST_PROOFS) -> list[Section]:
         found = [known[event][0] for event in events if event is not None and known.get(event)]
         return [shown(evidence) for evidence in dict.fromkeys(found)][:most]
 
     return prove
 
 
-def _state(row: Row, file: str, line: int) -> Report:
+def _state(row: Row, file: str, line: int) -> Section:
     return {
         "node": row.node,
         "aspect": row.aspect,
@@ -94,8 +93,8 @@ def _state(row: Row, file: str, line: int) -> Report:
     }
 
 
-def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list[Report]:
-    breaches: dict[int, list[Report]] = {}
+def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list[Section]:
+    breaches: dict[int, list[Section]] = {}
     for row in ordered(store.table("breach"), "invariant", "ts"):
         breaches.setdefault(row.invariant, []).append(
             {
@@ -121,7 +120,7 @@ def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list
     ]
 
 
-def _fencing(store: Store, prove: Prove) -> list[Report]:
+def _fencing(store: Store, prove: Prove) -> list[Section]:
     return [
         {
             "id": row.id,
@@ -146,8 +145,8 @@ def _fencing(store: Store, prove: Prove) -> list[Report]:
     ]
 
 
-def _operations(store: Store, prove: Prove) -> list[Report]:
-    moves: dict[int, list[Report]] = {}
+def _operations(store: Store, prove: Prove) -> list[Section]:
+    moves: dict[int, list[Section]] = {}
     for row in store.table("operation_move"):
         moves.setdefault(row.operation, []).append(
             {
@@ -180,7 +179,7 @@ def _operations(store: Store, prove: Prove) -> list[Report]:
     ]
 
 
-def _case(case: Case, prove: Prove) -> Report:
+def _case(case: Case, prove: Prove) -> Section:
     return {
         "kind": case.kind,
         "subject": case.subject,

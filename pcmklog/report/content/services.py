@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pcmklog.findings.evidence import shown, time
+from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
-Report = dict[str, Any]
 MOST = 500  # services; those that were down longest stand first
 SERVICES = """
 select * from service where form not in ('fencing', 'connection')
@@ -17,9 +15,9 @@ order by coalesce(downtime, 0) desc, resource limit ?
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began nulls first, role"
 
 
-def services(store: Store) -> list[Report]:
+def services(store: Store) -> list[Section]:
     """The key `services`: those that were down longest first."""
-    outages: dict[str, list[Report]] = {}
+    outages: dict[str, list[Section]] = {}
     for row in store.rows(OUTAGES):
         outages.setdefault(row.resource, []).append(outage(row))
     rows = store.rows(SERVICES, MOST)
@@ -40,7 +38,7 @@ def services(store: Store) -> list[Report]:
     ]
 
 
-def outage(row: Row) -> Report:
+def outage(row: Row) -> Section:
     """A row of the table `outage`."""
     return {
         "resource": row.resource,

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Any
-
+from pcmklog.report_types import Section
 from pcmklog.store import Store
 
-Report = dict[str, Any]
 MOST = 400  # values; those that differ stand first
 # What is configured, and what is installed.  Of the CIB the options of the cluster: its resources are no setting of a
 # node.  Passwords are shown to nobody.
@@ -23,7 +21,7 @@ order by list_position(['packages', 'corosync.conf', 'cluster.conf', 'pacemaker.
 """
 
 
-def settings(store: Store) -> list[Report]:
+def settings(store: Store) -> list[Section]:
     """The key `settings`: file, path, `values` by node (`""`: of a file of the whole cluster), whether they differ."""
     having: dict[str, set[str]] = {}
     values: dict[tuple[str, str], dict[str, str]] = {}

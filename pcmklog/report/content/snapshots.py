@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pcmklog.findings.evidence import time
+from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
 
-Report = dict[str, Any]
 MOST_FACTS = 400  # of one snapshot
 SNAPSHOTS = """
 select s.*, f.path, f.first_line from snapshot s join source f on f.id = s.source order by s.ts nulls last, s.id
 """
 
 
-def snapshots(store: Store) -> list[Report]:
+def snapshots(store: Store) -> list[Section]:
     """One entry for each run of a command, in the order of time; all times are on the cluster's clock."""
     if not store.has("snapshot"):
         return []
@@ -24,7 +22,7 @@ def snapshots(store: Store) -> list[Report]:
     return [_snapshot(row, facts.get(row.id, [])) for row in store.rows(SNAPSHOTS)]
 
 
-def _snapshot(row: Row, facts: list[Row]) -> Report:
+def _snapshot(row: Row, facts: list[Row]) -> Section:
     quorum = next((fact.state for fact in facts if fact.subject == "quorum"), None)
     return {
         "tool": row.tool,

@@ -1,0 +1,117 @@
+"""The type of the report: the dictionary that `analyze` returns and the JSON report holds (docs/json.md).
+
+Times are ISO 8601 strings in UTC.
+"""
+
+from __future__ import annotations
+
+from typing import Any, TypedDict
+
+Section = dict[str, Any]
+"""A part or row of the report that has no type of its own."""
+
+
+class FindingRow(TypedDict):
+    """An element of `findings`."""
+
+    id: str
+    key: str
+    code: str
+    name: str
+    severity: str
+    node: str | None
+    nodes: list[str]
+    at: str | None
+    until: str | None
+    local: str | None  # `at` on the node's own clock
+    title: str
+    explanation: str
+    advice: str
+    confidence: float
+    caused_by: list[str]  # ids of findings
+    evidence: list[Section]
+    against: list[str]
+
+
+class IncidentRow(TypedDict):
+    """An element of `incidents`; `headline`, `root` and `findings` are ids of findings."""
+
+    id: str
+    severity: str
+    began: str | None
+    ended: str | None
+    nodes: list[str]
+    title: str
+    sentences: list[str]
+    brief: list[str]
+    headline: str
+    root: str
+    findings: list[str]
+    services: list[Section]
+    returned: list[Section]
+
+
+class NodeRow(TypedDict):
+    """An element of `nodes`."""
+
+    name: str
+    nodeid: str | None
+    addresses: list[str]
+    stack: str | None
+    plugin_ver: int | None
+    versions: dict[str, str | None]
+    releases: Section
+    clock: Section
+    span: list[str | None]
+    files: list[str]
+
+
+class Report(TypedDict, total=False):
+    """The report.  `events` and `origins` are missing with `page=False`, and later keys in reports of old releases."""
+
+    schema: str
+    generator: dict[str, str]
+    display_timezone: str
+    window: Section | None
+    bundle: Section
+    cluster: Section
+    clusters: list[Section]
+    nodes: list[NodeRow]
+    # What went wrong
+    verdict: Section
+    incidents: list[IncidentRow]
+    findings: list[FindingRow]
+    accepted: list[Section]
+    open_lines: list[Section]
+    context: dict[str, list[Section]]
+    origins: dict[str, list[str]]
+    rules: dict[str, dict[str, str]]
+    # What the cluster did
+    sequences: list[Section]
+    processes: list[Section]
+    memberships: list[Section]
+    state: list[Section]
+    state_left_out: int
+    invariants: list[Section]
+    fencing: list[Section]
+    operations: list[Section]
+    questions: list[Section]
+    questions_left_out: int
+    services: list[Section]
+    settings: list[Section]
+    changes: list[Section]
+    snapshots: list[Section]
+    events: Section
+    # The drawn timeline
+    timeline: list[Section]
+    marks: list[Section]
+    logs: list[Section]
+    density: list[Section]
+    # What was read, and what is missing
+    sources: list[Section]
+    unread: list[Section]
+    unexplained: list[Section]
+    not_checked: list[Section]
+    lacks: list[Section]
+    collect: str | None
+    collect_steps: list[Section]
