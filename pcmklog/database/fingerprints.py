@@ -17,6 +17,7 @@ MARKS = ("schema", "reading", "deriving")
 # The rules and their engine.
 JUDGING = frozenset(
     [
+        "advice",
         "findings",
         "rule.py",
         "rules",
