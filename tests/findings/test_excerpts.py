@@ -158,7 +158,7 @@ def test_a_daemon_that_pacemaker_misses_is_no_lost_member(tmp_path):
     with (tmp_path / "node1/syslog").open("a") as more:
         more.write("Nov 22 10:05:00 node1 pacemaker-controld[57]:  notice: Node node2 state is now lost\n")
         more.write(
-            "Nov 22 10:05:00 node1 pacemaker-controld[57]:  warning: Stonith/shutdown of node2 was not expected\n"
+            "Nov 22 10:05:00 node1 pacemaker-controld[57]: warning: Stonith/shutdown of node node2 was not expected\n"
         )
     assert log == []
     assert "MEM407" not in {finding["code"] for finding in analyze([tmp_path])["findings"]}

@@ -49,6 +49,7 @@ SAID = {  # where the samples of the messages do not say what makes a fault of t
 }
 SAID |= {
     "Diff 0.9.1 -> 0.9.2 not applied to 0.9.1: Failed application of an update diff": "cib",
+    "Could not commit transaction for client crmd: Update does not conform to the configured schema": "cib",
     "node 192.0.2.1: is dead": "heartbeat",
     "cpg_join failed: 14": "pmxcfs",
     "reset successfully delivered to node2": "sbd",
