@@ -191,7 +191,11 @@ class Finding:
 
     `evidence` holds event ids (all witnesses of the event count) and `Line` addresses, the strongest proof first.
     `severity` is critical, error, warning or info; None means the rule's default.
-    `at` and `until` are cluster times.  `causes` are hints for the cause graph: codes that may have led to this one.
+    `at` and `until` are cluster times.  `extra` has values for the placeholders of the advice.
+
+    The last fields say what it is about, so that nobody has to read the title: the `resources` and their `operation`,
+    the `daemon` with its `pid` (`other_pids` where it names more processes), and the `variant`, which is the form of
+    the fault where a rule knows several.
     """
 
     node: str | None
@@ -209,6 +213,12 @@ class Finding:
     id: str = ""
     caused_by: tuple[str, ...] = ()
     extra: Mapping[str, str] = field(default_factory=dict)
+    resources: tuple[str, ...] = ()
+    operation: str = ""
+    daemon: str = ""
+    pid: int | None = None
+    other_pids: tuple[int, ...] = ()
+    variant: str = ""
 
 
 SEVERITIES = ("info", "warning", "error", "critical")

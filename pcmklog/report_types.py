@@ -31,6 +31,12 @@ class FindingRow(TypedDict):
     caused_by: list[str]  # ids of findings
     evidence: list[Section]
     against: list[str]
+    resources: list[str]
+    operation: str | None
+    daemon: str | None
+    pid: int | None
+    other_pids: list[int]
+    variant: str | None
 
 
 class IncidentRow(TypedDict):
@@ -82,7 +88,9 @@ class Report(TypedDict, total=False):
     incidents: list[IncidentRow]
     findings: list[FindingRow]
     accepted: list[Section]
+    dropped: list[Section]
     open_lines: list[Section]
+    open_lines_left_out: int
     context: dict[str, list[Section]]
     origins: dict[str, list[str]]
     rules: dict[str, dict[str, str]]

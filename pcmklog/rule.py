@@ -6,7 +6,8 @@
 The docstring of the module says what the rule finds, why it matters and what to do, under the headings
 `## What it finds`, `## Why it matters` and `## What to do`; reports take explanation and advice from it.
 Commands in the advice are references to one table, see `advice/render.py`.
-Nodes of a stack with commands of its own get theirs from `rules/advice/<stack>.toml`.
+A TOML file beside the module has the rest: line and status entries, the impact, and advice for other stacks.
+`docs/writing-rules.md` describes both.
 """
 
 from __future__ import annotations
@@ -18,22 +19,24 @@ import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, cached_property
+from functools import cached_property
 from pathlib import Path
 
-from pcmklog import packaged
 from pcmklog.advice.arguments import Arguments, Proofs
 from pcmklog.advice.environment import Environment, stack_environment
 from pcmklog.advice.render import lay_out_template, render_advice, render_for_finding
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.describe import describe_detectors
+from pcmklog.detectors.limit import limit_findings
+from pcmklog.detectors.status import detect_entry
+from pcmklog.detectors.tables import RuleTable, find_table, load_user_tables
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
-from pcmklog.state.stacks import WITHOUT_PACEMAKER, has_pacemaker, stack_of
+from pcmklog.state.stacks import has_pacemaker, stack_of
 from pcmklog.store import Store
-from pcmklog.words import clock, dated, day, hosted
+from pcmklog.words import dated, hosted
 
 Find = Callable[[Store], Iterator[Finding]]
 SECTION = re.compile(r"^## (.+?)\n", re.MULTILINE)
-MOST = 50
-"""Findings of one rule on one node that are told one by one."""
 WHAT, WHY, REMEDY = "What it finds", "Why it matters", "What to do"
 
 
@@ -79,6 +82,28 @@ class Rule:
         head, heading, _ = self.doc.partition(f"## {REMEDY}\n")
         return f"{head}{heading}{self.remedy}\n" if heading and "`@" in self._sections[REMEDY] else self.doc
 
+    @property
+    def table(self) -> RuleTable:
+        """The line and status entries, the impact and the further advice of the rule."""
+        return find_table(self.code)
+
+    @property
+    def detect_status(self) -> Callable[[Store], Iterator[Candidate]] | None:
+        """The function of this name in the rule's module, if it has one."""
+        return getattr(sys.modules.get(self.find.__module__), "detect_status", None)
+
+    @property
+    def detectors(self) -> str:
+        """All the ways in which the rule finds its fault, as a Markdown list."""
+        return "\n".join(describe_detectors(self.find, self.detect_status, self.table))
+
+    def status_candidates(self, store: Store) -> Iterator[Candidate]:
+        """Yield what the rule detects in status output."""
+        for entry in self.table.statuses:
+            yield from detect_entry(store, entry)
+        if self.detect_status is not None:
+            yield from self.detect_status(store)
+
     def findings(self, store: Store) -> Iterator[Finding]:
         """The findings with code, name, default severity, explanation and advice filled in."""
         every = [*self.find(store)]
@@ -90,14 +115,15 @@ class Rule:
         stack = stack_of(store, found)
         by_pacemaker = has_pacemaker(store, stack) and self.code.startswith(("RSC", "FEN"))
         own = {} if by_pacemaker else self._templates_on(stack)
-        template = own.get("advice") or found.advice or self._sections.get(REMEDY, "")
+        variant = self.table.variants.get(found.variant, {})
+        template = own.get("advice") or found.advice or variant.get("advice") or self._sections.get(REMEDY, "")
         return replace(
             found,
             title=TWO_ENDS.sub("", hosted(dated(found.title))),
             code=self.code,
             name=self.name,
             severity=found.severity or self.severity,
-            explanation=own.get("why") or found.explanation or self.why,
+            explanation=own.get("why") or found.explanation or variant.get("why") or self.why,
             advice=render_for_finding(template, Arguments(proofs or Proofs(store, [found]), found)),
         )
 
@@ -108,48 +134,12 @@ class Rule:
         return {key: render_advice(text, environment) if key == "advice" else text for key, text in texts.items()}
 
     def _templates_on(self, stack: str | None) -> Mapping[str, str]:
-        return _load_stack_texts(stack).get(self.code, {}) if stack in WITHOUT_PACEMAKER else {}
-
-
-@cache
-def _load_stack_texts(stack: str) -> Mapping[str, Mapping[str, str]]:
-    """Return the texts of `rules/advice/<stack>.toml`, by code."""
-    table = packaged.table("pcmklog.rules", f"advice/{stack}.toml")
-    return {code: {name: lay_out_template(text) for name, text in texts.items()} for code, texts in table.items()}
+        return {key: lay_out_template(text) for key, text in self.table.stacks.get(stack or "", {}).items()}
 
 
 def bounded(findings: Sequence[Finding]) -> list[Finding]:
-    """The findings of a rule; where a node has very many, the first ones, and one that counts and dates the others."""
-    by_node: dict[str | None, list[Finding]] = {}
-    for finding in findings:
-        by_node.setdefault(finding.node, []).append(finding)
-    kept: list[Finding] = []
-    for found in by_node.values():
-        ordered = sorted(found, key=lambda one: (one.at is None, one.at or 0.0)) if len(found) > MOST + 1 else found
-        kept += ordered if len(found) <= MOST + 1 else [*ordered[:MOST], _rest(ordered[MOST:])]
-    return kept
-
-
-def _rest(more: Sequence[Finding]) -> Finding:
-    """One finding for many of a kind, as grave as the gravest of them, with the strongest proof of the first."""
-    first, last = more[0], more[-1]
-    where, when = f" on {first.node}" if first.node else "", _stretch(first.at, last.at)
-    return replace(
-        first,
-        title=f"{len(more):,} more findings of this kind{where}{when}, not listed one by one.",
-        until=max((one.until or one.at or 0.0 for one in more), default=0.0) or None,
-        nodes=tuple(dict.fromkeys(name for one in more for name in one.nodes)),
-        evidence=tuple(dict.fromkeys(proof for one in more for proof in one.evidence[:1]))[:40],
-        severity=max((one.severity or "info" for one in more), key=SEVERITIES.index),
-        confidence=min(one.confidence for one in more),
-    )
-
-
-def _stretch(first: float | None, last: float | None) -> str:
-    if first is None or last is None:
-        return ""
-    begin, end = (f"{day(at)} " if day(first) != day(last) else "" for at in (first, last))
-    return f", from {begin}{clock(first)} to {end}{clock(last)}"
+    """Return the findings of a rule; of too many, the latest of each node and resource and a summary."""
+    return limit_findings(findings)[0]
 
 
 TWO_ENDS = re.compile(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
@@ -185,6 +175,7 @@ def rules(folders: Sequence[Path] = ()) -> list[Rule]:
         del _registered[code]
     for folder in folders:
         _load_folder(folder)
+    load_user_tables(folders, [*_registered])
     return [_registered[code] for code in sorted(_registered)]
 
 

@@ -62,7 +62,11 @@ def labelled() -> dict[str, dict[str, int]]:
 def rules_page(known: Iterable[Rule]) -> Iterator[str]:
     """The reference of rules, by family."""
     known = list(known)
-    yield from ("<!-- Made by `make docs` from the docstrings of pcmklog/rules: do not edit. -->", "# Rules", "")
+    yield from (
+        "<!-- Made by `make docs` from the docstrings and tables of pcmklog/rules: do not edit. -->",
+        "# Rules",
+        "",
+    )
     yield from (USE.rstrip(), "")
     for family, title in FAMILIES.items():
         own = [rule for rule in known if rule.code.startswith(family)]
@@ -77,8 +81,9 @@ def rules_page(known: Iterable[Rule]) -> Iterator[str]:
 def _sections(rule: Rule) -> Iterator[str]:
     """The text behind the summary, its headings one level below that of the rule."""
     for heading in (WHAT, WHY, REMEDY):
-        after = rule.doc.split(f"## {heading}\n", 1)[1]
+        after = rule.page.split(f"## {heading}\n", 1)[1]
         yield from (f"#### {heading}", "", after.split("\n## ", 1)[0].strip(), "")
+    yield from ("#### Detectors", "", rule.detectors, "")
     if page := documentation(rule.code):
         yield from (f"Documentation: [{page.title}]({page.url})", "")
 
@@ -129,46 +134,8 @@ USE = """
 `pcmklog rules list` and `pcmklog rules show ORD101` print the same on the terminal. `pcmklog analyze --select ORD,FRK2`
 applies only these codes or families, `--ignore CLK,LOG` leaves them out.
 
-Your own rules can be in any folder (`--rules DIR`): `*.py` with rules, and `*.toml` with messages that the catalogue
-does not have. A message that a resource agent of yours writes, and a rule that reports it:
-
-    # site/agents.toml
-    [[message]]
-    kind     = "site.licence_missing"
-    template = "licence for <product:word> not found"
-    emitter  = ["appserver"]
-    from     = "our own agent"
-    sample   = "licence for billing not found"
-
-    # site/lic001_licence_missing.py
-    \"\"\"An application had no licence on this node.
-
-    ## What it finds
-    Messages of the agent appserver about a missing licence.
-
-    ## Why it matters
-    The start fails on this node, and the resource moves.
-
-    ## What to do
-    Copy the licence to every node that may run the resource.
-    \"\"\"
-
-    from pcmklog.model import Finding
-    from pcmklog.rule import rule
-
-
-    @rule("LIC001", "licence-missing", "error", reads=("site.licence_missing",))
-    def licence_missing(store):
-        for event in store.events("site.licence_missing"):
-            yield Finding(
-                event.node,
-                f"{event.fields['product']} had no licence on {event.node}.",
-                at=event.ts,
-                evidence=(event.id,),
-            )
-
-A template is the text of the message without its header, with `<name>` for any text, `<name:int>` for a number and
-`<name:word>` for a word; `emitter` are the programs that log it. Your entries come before those of the package.
+Your own rules can be in any folder (`--rules DIR`): see [Writing rules](writing-rules.md), which also explains the
+detectors that are listed below.
 """
 
 

@@ -18,6 +18,7 @@ MARKS = ("schema", "reading", "deriving")
 JUDGING = frozenset(
     [
         "advice",
+        "detectors",
         "findings",
         "rule.py",
         "rules",

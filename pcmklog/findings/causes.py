@@ -13,9 +13,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
-from typing import Any
+from itertools import product
+from typing import NamedTuple
 
 from pcmklog import packaged
+from pcmklog.detectors.strict_toml import read_section
 from pcmklog.model import SEVERITIES, Finding
 
 STAMP_SLACK = 2.0  # seconds: stamps of whole seconds, and witnesses that write late
@@ -35,45 +37,65 @@ class Edge:
     rank: int
     same_node: bool
     dated: bool = False
-    says: str = ""
+    variant: str = ""
+    daemon: str = ""
+
+    def allows(self, cause: Finding) -> bool:
+        """Return whether a finding of the right code can be the cause, whatever its node and time."""
+        if cause.severity == "info" or (cause.at is None and (self.dated or cause.variant in graph().of_any_age)):
+            return False
+        return self.variant in ("", cause.variant) and self.daemon in ("", cause.daemon)
+
+
+class Graph(NamedTuple):
+    """The content of `causes.toml`, which describes its keys; `edges` are by the code of the effect."""
+
+    edges: Mapping[str, Sequence[Edge]]
+    seldom: tuple[str, ...]
+    aside: tuple[str, ...]
+    lasting: tuple[str, ...]
+    background: tuple[str, ...]
+    remarks: tuple[str, ...]
+    about_bundle: tuple[str, ...]
+    of_any_age: tuple[str, ...]
 
 
 @cache
-def edges() -> dict[str, tuple[Edge, ...]]:
-    """The possible causes by the code of the effect."""
+def graph() -> Graph:
+    """Load the graph of causes."""
     by_effect: dict[str, list[Edge]] = defaultdict(list)
-    for rank, entry in enumerate(_table()["edge"]):
-        for cause in entry["cause"]:
-            for effect in (code for code in entry["effect"] if code != cause):
-                after = float(entry.get("after", -STAMP_SLACK))
-                anywhere, same_node = (bool(entry.get(name, False)) for name in ("anywhere", "same_node"))
-                dated, says = entry.get("dated", False), entry.get("says", "")
-                edge = Edge(cause, effect, float(entry["within"]), anywhere, after, rank, same_node, dated, says)
-                by_effect[effect].append(edge)
-    return {effect: tuple(found) for effect, found in by_effect.items()}
+    with read_section(packaged.table("pcmklog.findings", "causes.toml"), "causes.toml") as table:
+        for rank, entry in enumerate(table.entries("edge")):
+            entry.require("cause", "effect", "within")
+            terms = (
+                entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -STAMP_SLACK), rank,
+                entry.flag("same_node"), entry.flag("dated"), entry.get("variant", ""), entry.get("daemon", ""),
+            )  # fmt: skip
+            for cause, effect in product(entry.strings("cause"), entry.strings("effect")):
+                if cause != effect:
+                    by_effect[effect].append(Edge(cause, effect, *terms))
+        return Graph(dict(by_effect), *map(table.strings, Graph._fields[1:]))
 
 
-@cache
-def seldom() -> frozenset[str]:
-    """The codes that are seldom a beginning."""
-    return frozenset(_table()["seldom"])
+def is_fault(finding: Finding) -> bool:
+    """Return whether a finding reports a fault, as opposed to information or background on logs and stack."""
+    return finding.severity != "info" and not finding.code.startswith(graph().background)
 
 
-@cache
-def lasting() -> frozenset[str]:
-    """The codes whose time is the beginning of what then hung."""
-    return frozenset(_table()["lasting"])
+def is_remark(finding: Finding) -> bool:
+    """Return whether a finding is about configuration, versions, clocks or logs, and nothing failed."""
+    return finding.code.startswith(graph().remarks) and finding.severity not in ("critical", "error")
+
+
+def is_about_bundle(finding: Finding) -> bool:
+    """Return whether a finding says what the bundle lacks."""
+    return finding.code.startswith(graph().about_bundle)
 
 
 def number(findings: Sequence[Finding]) -> list[Finding]:
     """The findings in the order of the report (time, then severity), with their ids."""
     ordered = sorted(findings, key=lambda f: (f.at is None, f.at or 0.0, -_grave(f), f.code, f.node or ""))
     return [replace(finding, id=f"f{n}") for n, finding in enumerate(ordered, 1)]
-
-
-@cache
-def _table() -> dict[str, Any]:
-    return packaged.table("pcmklog.findings", "causes.toml")
 
 
 def link(findings: Sequence[Finding]) -> list[Finding]:
@@ -93,7 +115,7 @@ def roots(findings: Sequence[Finding]) -> list[Finding]:
     """What nothing caused, the most likely beginning first; information is none."""
     weight = _followers(findings)
     found = [f for f in findings if not f.caused_by and f.severity != "info"]
-    first = min((f.at for f in found if f.at is not None and f.code not in seldom()), default=None)
+    first = min((f.at for f in found if f.at is not None and f.code not in graph().seldom), default=None)
     return sorted(found, key=lambda f: (-_score(f, weight[f.id], first), f.at is None, f.at or 0.0))
 
 
@@ -121,8 +143,8 @@ def _grave(finding: Finding) -> int:
 def _score(finding: Finding, followers: int, first: float | None) -> float:
     """How likely it began here: by what followed, how grave it is, and whether anything else was earlier."""
     score = _grave(finding) + min(followers, 6) * 0.7 + finding.confidence * 0.5
-    aside = finding.severity == "warning" and not followers and finding.code in _table()["aside"]
-    if aside or finding.code in seldom():
+    aside = finding.severity == "warning" and not followers and finding.code in graph().aside
+    if aside or finding.code in graph().seldom:
         return score - 4.0
     return score + (EARLIEST if first is not None and finding.at == first else 0.0)
 
@@ -141,7 +163,7 @@ class _Dated:
         yield from self._always
         if effect.at is None:
             return
-        last = max(effect.at - edge.after, effect.until or effect.at if effect.code in lasting() else effect.at)
+        last = max(effect.at - edge.after, effect.until or effect.at if effect.code in graph().lasting else effect.at)
         first = bisect_left(self._times, effect.at - edge.within - LONG)
         yield from self._dated[first : bisect_right(self._times, last)]
 
@@ -149,9 +171,9 @@ class _Dated:
 def _cause(finding: Finding, by_code: Mapping[str, _Dated], parents: dict[str, str]) -> str | None:
     """The best possible cause: the strongest kind of edge first, then the nearest in time."""
     best: tuple[float, float, str] | None = None
-    for edge in edges().get(finding.code, ()):
+    for edge in graph().edges.get(finding.code, ()):
         for other in by_code[edge.cause].near(finding, edge) if edge.cause in by_code else ():
-            if other.severity == "info" or (edge.dated and other.at is None) or edge.says not in other.title:
+            if not edge.allows(other):
                 continue
             gap = _gap(other, finding, edge.after)
             if gap is None or gap > edge.within or _descends(other.id, finding.id, parents):
@@ -181,7 +203,7 @@ def _gap(cause: Finding, effect: Finding, after: float) -> float | None:
         return 0.0
     if effect.at is None:
         return None
-    if effect.code in lasting() and effect.until is not None and effect.at <= cause.at <= effect.until:
+    if effect.code in graph().lasting and effect.until is not None and effect.at <= cause.at <= effect.until:
         return 0.0
     if effect.at - cause.at < after:
         return None

@@ -9,12 +9,13 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from pcmklog.findings.causes import is_about_bundle
 from pcmklog.model import Finding
+from pcmklog.report_types import Section
 from pcmklog.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 
-Report = dict[str, Any]
 NEAR = 60.0  # seconds around a finding in which a hole or an unexplained line may concern it
 END = 5.0  # seconds between the last line of a node and what was found, in which it is the end of the log
 MOST = 5
@@ -35,7 +36,6 @@ NODES = """
 select n.name, n.has_logs, coalesce(c.anchors, 0) as anchors, coalesce(c.given, false) as given
 from node n left join clock c on c.node = n.name
 """
-WHOLE = "select id from event where id in (select unnest(?::bigint[])) and digits <= 0"
 
 
 class Caveat(NamedTuple):
@@ -48,7 +48,7 @@ class Caveat(NamedTuple):
 class Caveats:
     """What of the bundle can weaken a finding, looked up once."""
 
-    def __init__(self, store: Store, missed: Sequence[Report]) -> None:
+    def __init__(self, store: Store, missed: Sequence[Section]) -> None:
         self.nodes = {row.name: row for row in store.rows(NODES)}
         self.covered = coverage(store)
         self.holes: dict[str, list[Row]] = {}
@@ -64,7 +64,7 @@ class Caveats:
 
     def of(self, finding: Finding, evidence: Sequence[Mapping[str, Any]]) -> list[Caveat]:
         """What weakens the finding, the weightiest first; nothing where nothing in the bundle does."""
-        if finding.code.startswith("LOG"):
+        if is_about_bundle(finding):
             return []  # they say themselves what is missing
         nodes = list(dict.fromkeys(node for node in (finding.node, *finding.nodes) if node))
         said = [

@@ -6,14 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from functools import lru_cache
 from hashlib import sha256
-from typing import Any
 
 from pcmklog.clock.local_time import LocalTimes
 from pcmklog.findings.caveats import Caveats, confidence
 from pcmklog.model import Evidence, Finding, Line
+from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
 
-Report = dict[str, Any]
 MOST_EVIDENCE = 40  # lines of one finding; the strongest stand first
 CONTEXT = 5  # lines before and after a proof
 IN_CONTEXT = 12  # lines of proof that are shown in their surroundings
@@ -28,12 +27,12 @@ def time(ts: float | None) -> str | None:
     return datetime.fromtimestamp(round(ts, 3), UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def shown(evidence: Evidence) -> Report:
+def shown(evidence: Evidence) -> Section:
     """An evidence as the report has it."""
     return {"node": evidence.node, "file": evidence.file, "line": evidence.line, "text": evidence.text}
 
 
-def told(store: Store, findings: Sequence[Finding], missed: Sequence[Report]) -> list[Report]:
+def told(store: Store, findings: Sequence[Finding], missed: Sequence[Section]) -> list[Section]:
     """The key `findings`; `missed` is the key `not_checked`."""
     caveats = Caveats(store, missed)
     faces = LocalTimes(store).at([(f.node or next(iter(f.nodes), None), f.at) for f in findings])
@@ -49,7 +48,7 @@ def told(store: Store, findings: Sequence[Finding], missed: Sequence[Report]) ->
     return rows
 
 
-def context(store: Store, findings: Sequence[Report]) -> dict[str, list[Report]]:
+def context(store: Store, findings: Sequence[Section]) -> dict[str, list[Section]]:
     """The key `context`: by the id of a finding its proofs in their surroundings."""
     paths = {line["file"] for finding in findings for line in finding["evidence"][:IN_CONTEXT]}
     found = store.rows("select path, id, first_line from source where path in (select unnest(?::varchar[]))", [*paths])
@@ -60,7 +59,7 @@ def context(store: Store, findings: Sequence[Report]) -> dict[str, list[Report]]
     return {finding["id"]: told[finding["id"]] for finding in findings}
 
 
-def _finding(finding: Finding, evidence: list[Report], face: str | None) -> Report:
+def _finding(finding: Finding, evidence: list[Section], face: str | None) -> Section:
     return {
         "id": finding.id,
         "code": finding.code,
@@ -78,17 +77,23 @@ def _finding(finding: Finding, evidence: list[Report], face: str | None) -> Repo
         "evidence": evidence,
         "key": _key(finding, evidence),
         "local": face,
+        "resources": list(finding.resources),
+        "operation": finding.operation or None,
+        "daemon": finding.daemon or None,
+        "pid": finding.pid,
+        "other_pids": list(finding.other_pids),
+        "variant": finding.variant or None,
     }
 
 
-def _key(finding: Finding, evidence: Sequence[Report]) -> str:
+def _key(finding: Finding, evidence: Sequence[Section]) -> str:
     """The same for the same bundle, whatever else is found in it: code, node and the strongest proof make it."""
     proof = next((f"{line['file']}:{line['line']}" for line in evidence), finding.title)
     digest = sha256("\n".join((finding.code, finding.node or "", proof)).encode("utf-8", "surrogatepass"))
     return f"{finding.code}-{digest.hexdigest()[:8]}"
 
 
-def _proofs(store: Store, findings: Sequence[Finding]) -> Iterator[list[Report]]:
+def _proofs(store: Store, findings: Sequence[Finding]) -> Iterator[list[Section]]:
     """The lines behind the proofs of each finding: first the best line of each, then their further witnesses."""
     wanted: dict[int | Line, None] = dict.fromkeys(proof for f in findings for proof in _strongest(f))
     known = dict(zip(wanted, store.evidences([*wanted]), strict=True))
@@ -104,9 +109,9 @@ def _strongest(finding: Finding) -> list[int | Line]:
     return list(dict.fromkeys(finding.evidence))[: 2 * MOST_EVIDENCE]
 
 
-def _context(store: Store, sources: Mapping[str, Row], evidence: list[Report]) -> list[Report]:
+def _context(store: Store, sources: Mapping[str, Row], evidence: list[Section]) -> list[Section]:
     """Proofs that stand near each other share one excerpt."""
-    by_file: dict[str, list[Report]] = {}
+    by_file: dict[str, list[Section]] = {}
     for line in evidence[:IN_CONTEXT]:
         by_file.setdefault(line["file"], []).append(line)
     excerpts = []

@@ -14,14 +14,13 @@ from dataclasses import dataclass, field, replace
 
 from pcmklog.database.rows import ordered
 from pcmklog.findings import causes
-from pcmklog.findings.impact import impacts
+from pcmklog.findings.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
 BEFORE, AFTER = 10.0, 120.0  # seconds before and after an incident in which a service that goes down belongs to it
-REMARKS = ("CFG", "CLK", "FRK206", "LOG", "QRM503", "VER")
 OUTAGES = """
 select resource, role, cause, began, ended, seconds, source, target from outage
 where form not in ('fencing', 'connection') and cause <> 'stopped' and began is not null
@@ -156,7 +155,7 @@ def _grave(group: Iterable[Finding]) -> int:
 
 def _is_remark(group: Sequence[Finding]) -> bool:
     """Whether all of it is about configuration, versions, clocks or logs, and nothing failed."""
-    return all(f.code.startswith(REMARKS) and f.severity not in ("critical", "error") for f in group)
+    return all(map(causes.is_remark, group))
 
 
 def _outages(outages: Sequence[Row], groups: Sequence[Sequence[Finding]]) -> list[tuple[Row, ...]]:
@@ -174,10 +173,9 @@ def _outages(outages: Sequence[Row], groups: Sequence[Sequence[Finding]]) -> lis
 def _incident(
     number: int, group: Sequence[Finding], outages: tuple[Row, ...], returns: Mapping[str, float]
 ) -> Incident:
-    order = {code: at for at, code in enumerate(impacts())}
     by_id = {f.id: f for f in group}
     headline = min(
-        group, key=lambda f: (-SEVERITIES.index(f.severity or "info"), order.get(f.code, len(order)), f.at or 0.0, f.id)
+        group, key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id)
     )
     roots = causes.roots([f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in group])
     root = by_id[roots[0].id] if roots else headline

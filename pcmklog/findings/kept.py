@@ -38,4 +38,11 @@ def _of(row: Row) -> Finding:
         id=row.id,
         caused_by=tuple(row.caused_by),
         extra=json.loads(row.extra),
+        # The first release saved none of these.
+        resources=tuple(getattr(row, "resources", ())),
+        operation=getattr(row, "operation", ""),
+        daemon=getattr(row, "daemon", ""),
+        pid=getattr(row, "pid", None),
+        other_pids=tuple(getattr(row, "other_pids", ())),
+        variant=getattr(row, "variant", ""),
     )

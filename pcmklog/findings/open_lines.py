@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.findings.harmless import USUAL, is_harmless
-from pcmklog.findings.single_lines import UNKNOWN
+from pcmklog.findings.suppress import usual_errors, why_harmless
 from pcmklog.findings.window import Window
-from pcmklog.model import Event, Finding
+from pcmklog.model import Finding
 from pcmklog.store import Store
 
-MOST = 20  # texts
-FEW = 12  # equal lines that are looked at one by one; more stay open
+MAX_LISTED_TEXTS = 20
+BATCH = 1000  # events that are fetched at once
 # The controller only warns that no action of a transition could be run any more, though some were left (`Transition
 # failed: terminated`), or no fencing.  Beside findings it is one of their consequences.
 LEFT = ("transition.failed", "transition.ended", "ipc.fencer_lost")
@@ -20,7 +19,7 @@ LEFT = ("transition.failed", "transition.ended", "ipc.fencer_lost")
 # equal lines a finding has the first among its evidence: it explains the others of that node as well.
 OPEN = """
 with said as (
-  select e.id, e.ts, e.node, e.daemon, e.level, e.text, coalesce(d.family, '') = 'system' as system,
+  select e.id, e.kind, e.ts, e.node, e.daemon, e.level, e.text, coalesce(d.family, '') = 'system' as system,
     regexp_replace(left(e.text, 400), '0x[0-9a-fA-F]+|[0-9]+', '#', 'g') as words,
     e.id in (select unnest(?::bigint[])) as used
   from event e left join daemon d on d.name = e.daemon
@@ -29,7 +28,8 @@ with said as (
     and (e.kind <> 'transition.ended' or e.text like '%): Terminated%'))) and not list_contains(?::varchar[], e.kind)
 )
 select daemon, level, arg_min(text, id) as text, count(*) as often, min(id) as event, min(ts) as ts,
-  list_sort(list_distinct(list(node))) as nodes, min(id, FEW) as events
+  list_sort(list_distinct(list(node))) as nodes,
+  case when bool_and(kind <> 'log.unexplained') then list(id order by id) end as events
 from said s
 where (?::double is null or ts between ? and ?) and not exists (
   select 1 from said u where u.used and u.words = s.words and u.daemon = s.daemon
@@ -37,8 +37,7 @@ where (?::double is null or ts between ? and ?) and not exists (
 )
 group by daemon, level, words, system
 order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), system, often desc, event
-limit ?
-""".replace("FEW", str(FEW))
+"""
 
 
 class OpenLine(NamedTuple):
@@ -57,16 +56,16 @@ def open_lines(store: Store, findings: Sequence[Finding], window: Window | None 
     """The errors that no finding has among its evidence, the gravest first; with a window those in it."""
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
-    rows = store.rows(OPEN, used, [] if findings else [*LEFT], list(USUAL), since, since, until, 2 * MOST)
-    few = [event for row in rows if row.often <= FEW for event in row.events]
-    events = store.known(few) if few else {}
+    rows = store.rows(OPEN, used, [] if findings else [*LEFT], sorted(usual_errors()), since, since, until)
+    first = store.known([row.event for row in rows if row.events])
     return [
         OpenLine(row.daemon, row.level, row.text, row.often, row.event, row.ts, tuple(n for n in row.nodes if n))
         for row in rows
-        if row.often > FEW or not all(_is_explained(store, events[event]) for event in row.events)
-    ][:MOST]
+        if not (row.events and why_harmless(store, first[row.event]) and _are_harmless(store, row.events[1:]))
+    ]
 
 
-def _is_explained(store: Store, event: Event) -> bool:
-    """Whether it is a known message that is normal among its neighbours."""
-    return event.kind != UNKNOWN and is_harmless(store, event)
+def _are_harmless(store: Store, ids: Sequence[int]) -> bool:
+    """Return whether all these known messages are normal among their neighbours."""
+    batches = (store.known(ids[start : start + BATCH]) for start in range(0, len(ids), BATCH))
+    return all(why_harmless(store, event) for batch in batches for event in batch.values())

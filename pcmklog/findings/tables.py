@@ -22,7 +22,8 @@ create table finding (
   evidence varchar,       -- JSON: ids of events, and [source, line] for other lines
   extra varchar,          -- JSON
   cluster varchar,        -- where the bundle has several
-  file varchar, line bigint, text varchar   -- the strongest proof
+  file varchar, line bigint, text varchar,  -- the strongest proof
+  resources varchar[], operation varchar, daemon varchar, pid bigint, other_pids bigint[], variant varchar
 );
 create table incident (
   id varchar, severity varchar, began double, ended double, title varchar, headline varchar, root varchar,
@@ -91,6 +92,12 @@ def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidenc
         "file": proof.file if proof else None,
         "line": proof.line if proof else None,
         "text": proof.text if proof else None,
+        "resources": list(finding.resources),
+        "operation": finding.operation,
+        "daemon": finding.daemon,
+        "pid": finding.pid,
+        "other_pids": list(finding.other_pids),
+        "variant": finding.variant,
     }
 
 

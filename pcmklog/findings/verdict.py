@@ -7,13 +7,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from pcmklog.advice.next_step import first_safe_step
 from pcmklog.findings import causes
-from pcmklog.findings.impact import happened, impacts, phrase
+from pcmklog.findings.impact import happened, impact_of, phrase
 from pcmklog.findings.incidents import Incident, incidents
 from pcmklog.findings.open_lines import OpenLine
 from pcmklog.model import Finding
 from pcmklog.store import Row
-from pcmklog.words import NOBODY, clock, day, duration, first_step, full_stop, listing, natural
+from pcmklog.words import NOBODY, clock, day, duration, full_stop, listing, natural
 
 Section = Mapping[str, Any]
 EFFECTS = 4  # consequences that are named; the rest is counted
@@ -38,7 +39,6 @@ OPEN = {
     "What did the agent print?": "what the agent printed",
     "What did the cluster do, and was the resource recovered?": "what the cluster did",
 }
-MISSING = ("LOG001", "LOG002", "LOG003", "LOG004", "LOG005")
 
 
 @dataclass(frozen=True)
@@ -88,18 +88,21 @@ def verdict(
 
 def urgent(headline: Finding, root: Finding) -> Finding:
     """What to deal with first: the root, unless all recovery waits for a fencing that failed."""
-    blocked = headline.code == "FEN602" and headline.severity == "critical"  # a success would be the headline
+    blocked = (
+        impact_of(headline.code).blocks_recovery and headline.severity == "critical"
+    )  # else a success would head it
     return headline if blocked else root
 
 
 def next_step(finding: Finding) -> str:
     """What to do first about a finding, and on which node where the command is for one."""
-    step, node = first_step(finding.advice), finding.node
+    step, node = first_safe_step(finding.advice), finding.node
     if (
         not node
         or node == NOBODY
         or not LOCAL.search(step)
         or node in step
+        or re.search(r"\sOn [^:`]+:", step)  # the table of commands has named the place
         or re.search(r"\b(?:nodes?|ends|host)\b", step)
     ):
         return step
@@ -192,8 +195,7 @@ def _phrases(below: Sequence[Finding]) -> str:
     for finding in below:
         if finding.severity != "info":
             by_code.setdefault(finding.code, []).append(finding)
-    order = list(impacts())
-    ranked = sorted(by_code, key=lambda code: order.index(code) if code in order else len(order))
+    ranked = sorted(by_code, key=lambda code: impact_of(code).rank)
     named = sorted(ranked[:EFFECTS], key=lambda code: (happened(by_code[code][0]) is None, happened(by_code[code][0])))
     said = [phrase(by_code[code]) for code in named]
     left = sum(len(by_code[code]) for code in ranked[EFFECTS:])
@@ -217,7 +219,7 @@ def _short(finding: Finding) -> str:
 def _unknown(findings: Sequence[Finding], told: Section) -> Iterator[str]:
     """What the bundle lacks for a whole account."""
     for finding in findings:
-        if finding.code in MISSING:
+        if causes.is_about_bundle(finding):
             yield _short(finding)
     cases: dict[str, list[str]] = {}
     for case in told.get("questions") or ():

@@ -168,7 +168,9 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
         "Signal": "" if row.signal is None else str(row.signal),
         "Its processes": ", ".join(row.children or ()),
     }
-    of_it = [one for one in findings if f"[{row.pid}]" in one.title and row.node in (one.node, *one.nodes, None)]
+    of_it = [
+        one for one in findings if row.pid in (one.pid, *one.other_pids) and row.node in (one.node, *one.nodes, None)
+    ]
     lines = ends(store, re.compile(rb"\[%d\]" % row.pid), [row.node])
     name = f"{row.daemon}[{row.pid}]"
     return Profile(name, f"a process on {row.node}", _told(facts), _findings(of_it), *(lines or ()))

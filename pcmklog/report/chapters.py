@@ -61,7 +61,7 @@ def title(part: Part) -> str:
 
 
 def again(fold: Fold) -> str:
-    """Say how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: MEM407`."""
+    """Say how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: CODE`."""
     where = sorted({facts.whereabouts(each.finding) for each in fold.repeats}, key=natural)
     return f"{len(fold.repeats):,} more on {facts.enumerated(where)}: {fold.entry.finding.get('code')}"
 

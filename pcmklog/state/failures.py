@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -19,6 +20,8 @@ LOSS = 15.0  # seconds in which the interrupted operations of a lost remote node
 SERIES = 300.0  # seconds without a further failure of an operation that end a series
 LOOKED_AT = 5
 RAN = 900.0  # seconds that an operation may have run: the scheduler names the time when it began
+ZONE_STEP_S, MAX_ZONE_SHIFT_S = 900.0, 26 * 3600.0  # zones differ by quarters of an hour
+MAX_REPORT_DELAY_S = 120.0  # from the time that is named to the line, where that is to prove another zone
 FINE = {"", "ok", "not running", "promoted", "master", "cancelled", "pending", "degraded"}
 EXPECTED = {"ok", "not running", "not installed", "promoted", "master"}  # what a probe may find
 PLAIN = {"", "error", "error occurred", "unknown error", "ok", "timed out"}
@@ -150,6 +153,7 @@ def failures(store: Store) -> list[Failure]:
     zones = {row.node: row.utc_offset for row in store.table("node_zone") if row.utc_offset is not None}
     nodes = [node.name for node in store.table("node")]
     found: dict[tuple[str, str, str], _Groups] = {}
+    shifts: dict[str, float] = defaultdict(float)  # from the zone of a node's messages to that of their timestamps
     for row in _told(store):
         if row.node is None or not _failed(row) or _of_connection(row, remotes):
             continue
@@ -159,7 +163,9 @@ def failures(store: Store) -> list[Failure]:
         groups = found.setdefault((node, _primitive(row), task), _Groups())
         began = _began(row, zones) if row.trust == 2 else None
         if began is not None:
-            began += _clocks(store).get(node, 0.0)
+            began += _clocks(store).get(node, 0.0) + shifts[row.observer]
+            shift = _zone_shift(groups, row, began)
+            began, shifts[row.observer] = began + shift, shifts[row.observer] + shift
         group = _same(groups, row, began)
         if group is not None:
             group.rows.append(row)
@@ -207,6 +213,23 @@ def _same(groups: _Groups, row: Row, began: float | None) -> _Group | None:
     if began is not None:
         return groups.first(began - MOMENT, began + RAN)
     return groups.last(row.ts + MOMENT)
+
+
+def _zone_shift(groups: _Groups, row: Row, began: float) -> float:
+    """Return by how much a time in a message is off because the log was exported with timestamps of another zone.
+
+    The scheduler names the latest failure of an operation.  So the time is that of the last result before the line,
+    and never later than the line itself.
+    """
+    if row.ts is None or row.at.strip().isdigit() or _same(groups, row, began) is not None:
+        return 0.0
+    latest = groups.last(row.ts + MOMENT)
+    anchors = [latest.ts] if latest is not None and latest.ts is not None and latest.rows[0].trust < 2 else []
+    for anchor in [*anchors, *([row.ts] if began > row.ts + MOMENT else [])]:
+        steps, delay = divmod(anchor - began + MOMENT, ZONE_STEP_S)
+        if delay <= MAX_REPORT_DELAY_S and abs(steps * ZONE_STEP_S) <= MAX_ZONE_SHIFT_S:
+            return steps * ZONE_STEP_S
+    return 0.0
 
 
 def _began(row: Row, zones: dict[str, float]) -> float | None:

@@ -1,7 +1,6 @@
 """The graph of causes over small lists of findings, and what its table promises."""
 
 import re
-from pathlib import Path
 
 import pytest
 
@@ -38,16 +37,21 @@ def first_root(*findings):
 
 
 def edges():
-    return [edge for found in causes.edges().values() for edge in found]
+    return [edge for found in causes.graph().edges.values() for edge in found]
 
 
 def test_edges_name_codes_of_rules_only():
-    named = {code for edge in edges() for code in (edge.cause, edge.effect)} | causes.seldom() | causes.lasting()
+    named = {code for edge in edges() for code in (edge.cause, edge.effect)} | {
+        *causes.graph().seldom,
+        *causes.graph().lasting,
+    }
     assert sorted(named - set(DEFAULTS)) == []
 
 
 def test_every_family_of_rules_is_in_the_graph():
-    named = {code[:3] for edge in edges() for code in (edge.cause, edge.effect)} | {c[:3] for c in causes.seldom()}
+    named = {code[:3] for edge in edges() for code in (edge.cause, edge.effect)} | {
+        c[:3] for c in causes.graph().seldom
+    }
     assert {code[:3] for code in DEFAULTS} - named == set()
 
 
@@ -205,9 +209,16 @@ def test_ids_follow_the_order_of_time_and_gravity():
 
 
 def test_the_table_names_codes_as_the_contract_writes_them():
-    text = (Path(causes.__file__).parent / "causes.toml").read_text("utf-8")
-    named = re.findall(r'"([^"]+)"', re.sub(r"(?m)^says = .*", "", text))
+    graph = causes.graph()
+    named = [
+        *(code for edge in edges() for code in (edge.cause, edge.effect)),
+        *graph.seldom,
+        *graph.aside,
+        *graph.lasting,
+    ]
     assert [code for code in named if not CONTRACT.fullmatch(code)] == []
+    prefixes = (*graph.background, *graph.remarks, *graph.about_bundle)
+    assert [prefix for prefix in prefixes if not any(code.startswith(prefix) for code in DEFAULTS)] == []
 
 
 def test_a_full_shared_memory_keeps_pacemaker_from_the_messaging_layer():

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.findings.harmless import GRAVE, excuses
-from pcmklog.findings.single_lines import faults
-from pcmklog.rules._excerpts import MOST
+from pcmklog.detectors.patterns import ERROR_LEVELS
+from pcmklog.detectors.tables import packaged_tables
+from pcmklog.findings.suppress import excuses
+from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from tests.support.catalog import CATALOG
 from tests.support.few_lines import cases, told
 
@@ -19,7 +20,7 @@ def batches():
     """As many pastes at once as still count as an excerpt."""
     batch = []
     for expected, *lines in cases(Path(__file__).with_name("harmless.txt").read_text()):
-        if len(batch) == HOURS or sum(len(other) for _, other in batch) + len(lines) > MOST:
+        if len(batch) == HOURS or sum(len(other) for _, other in batch) + len(lines) > MAX_EXCERPT_LINES:
             yield batch
             batch = []
         batch.append((expected, lines))
@@ -33,8 +34,11 @@ def test_only_what_failed_is_accused(batch, tmp_path):
 
 
 def test_the_table_names_kinds_that_exist():
-    stated = {kind for fault in faults() if not fault.always for kind in fault.kinds}
-    errors = {message.kind for message in CATALOG.templates if message.level in GRAVE}  # else listed as unexplained
+    entries = (entry for table in packaged_tables().values() for entry in table.lines)
+    stated = {kind for entry in entries if entry.scope != "any" for kind in entry.pattern.kinds}
+    errors = {
+        message.kind for message in CATALOG.templates if message.level in ERROR_LEVELS
+    }  # else listed as unexplained
     for excuse in excuses():
-        assert excuse.kinds <= stated | errors
-        assert {*excuse.then, *excuse.after, *excuse.unless} <= CATALOG.kinds
+        assert excuse.pattern.kinds <= stated | errors
+        assert {kind for context in (*excuse.needs_any, excuse.unless_near) for kind in context.lines} <= CATALOG.kinds

@@ -93,3 +93,17 @@ def test_an_error_of_the_lock_manager_in_the_kernel_is_told(report):
 def test_the_level_of_rgmanager_stands_in_brackets(report):
     (line,) = report("Nov 22 07:00:05 node1 clurgmgrd: [50]: <err> The frobnicator is out of sorts")["open_lines"]
     assert line["text"] == "The frobnicator is out of sorts"
+
+
+@pytest.mark.parametrize("often", [3, 40])
+def test_a_harmless_error_is_not_unexplained_however_often_it_was_logged(report, often):
+    lines = (f"Nov 22 07:01:{n:02} node1 crmd[50]:    error: Fencing daemon disconnected" for n in range(often))
+    assert report(*lines)["open_lines"] == []
+
+
+def test_errors_beyond_those_that_are_listed_are_counted(report):
+    found = report(
+        *(f"Nov 22 07:00:05 node1 corosync[40]:   [VOTEQ ] error: the fr{'o' * n}b is sad" for n in range(25))
+    )
+    assert (len(found["open_lines"]), found["open_lines_left_out"]) == (20, 5)
+    assert "25 errors" in found["verdict"]["summary"]

@@ -1,4 +1,4 @@
-"""People copy the one line that names a fault: two tables say which lines do, and each is told alone."""
+"""People copy the one line that names a fault: line entries say which lines do, and each is told alone."""
 
 from __future__ import annotations
 
@@ -9,7 +9,8 @@ from functools import cache
 import pytest
 
 from pcmklog.analyze import analyze, load_rules
-from pcmklog.findings.single_lines import STEPS, TURNS, faults
+from pcmklog.detectors.patterns import named_contexts
+from pcmklog.detectors.tables import packaged_tables
 from pcmklog.model import Event
 from pcmklog.reading.catalog import HOLE
 from tests.support.catalog import CATALOG
@@ -146,7 +147,8 @@ WARNED = {
     "Couldn't stop RAID for /dev/md0 (rc=1)": "Raid1(md)",
     "Couldn't unmount /srv; trying cleanup with TERM": "Filesystem(srv)",
 }
-FAULTS = {f"{number}-{fault.code}": fault for number, fault in enumerate(faults())}
+ENTRIES = sorted((entry for table in packaged_tables().values() for entry in table.lines), key=lambda one: one.priority)
+FAULTS = {f"{entry.priority}-{entry.code}": entry for entry in ENTRIES}
 
 
 @cache
@@ -164,7 +166,7 @@ def line_of():
     for text, daemon, kind in (*samples, *others, *unknown, *warned):
         level = "warning" if kind == "agent.complained" else ""
         event = Event(0, None, None, None, daemon, "", None, kind, level, text, {}, 0, 0)
-        name = next((name for name, one in FAULTS.items() if one.fits(event)), None)
+        name = next((name for name, one in FAULTS.items() if one.match(event) is not None), None)
         level = {"log.unexplained": "error: ", "agent.complained": "WARNING: "}.get(kind, "")
         found.setdefault(name, (daemon, text if daemon == "kernel" else f"{level}{text}"))
     return found
@@ -175,7 +177,7 @@ def told(tmp_path_factory):
     """The codes that a line of each entry is evidence of, each on a node of its own and long after the one before."""
     found = {name: set() for name in FAULTS}
     for undated in (False, True):
-        lines = [(name, *line_of()[name]) for name, fault in FAULTS.items() if fault.undated is undated]
+        lines = [(name, *line_of()[name]) for name, fault in FAULTS.items() if (fault.scope == "undated") is undated]
         for first in range(0, len(lines), AT_ONCE):
             some = dict(enumerate(lines[first : first + AT_ONCE]))
             folder = tmp_path_factory.mktemp("logs")
@@ -190,7 +192,8 @@ def told(tmp_path_factory):
 
 
 @pytest.mark.parametrize("name", FAULTS)
-def test_a_line_that_names_a_fault_is_enough(name, told):
+def test_each_entry_is_reached_by_a_line_that_it_matches(name, told):
+    """The entry picks its own line: this proves that nothing hides it, not that the line means its fault."""
     assert FAULTS[name].code in told[name]
 
 
@@ -200,14 +203,16 @@ def test_the_table_names_what_messages_and_rules_have():
     for message in CATALOG.templates:
         holes[message.kind].update(hole[1] for hole in HOLE.finditer(f"{message.text} {message.detail}"))
     for fault in FAULTS.values():
-        assert fault.kinds <= {*CATALOG.kinds, "log.unexplained", "agent.complained"}
+        assert fault.pattern.kinds <= {*CATALOG.kinds, "log.unexplained", "agent.complained"}
         assert fault.code in codes
-        assert all(any(code.startswith(told) for code in codes) for told in fault.unless)
-        known = GIVEN.union(re.compile(fault.says).groupindex, *(holes.get(kind, ()) for kind in fault.kinds))
+        known = GIVEN.union(
+            re.compile(fault.pattern.text).groupindex, *(holes.get(kind, ()) for kind in fault.pattern.kinds)
+        )
         named = {name for _, name, _, _ in string.Formatter().parse(fault.title) if name}
         assert named <= known
-        assert not fault.subject or fault.subject in known
-    assert {*TURNS, *STEPS} <= CATALOG.kinds
+        assert not fault.node_field or fault.node_field in known
+    contexts = (*named_contexts().values(), *(one for entry in ENTRIES for one in entry.ignore_near + entry.info_near))
+    assert {kind for context in contexts for kind in context.lines} <= CATALOG.kinds
 
 
 @pytest.mark.parametrize("when", ["Nov 22 10:00:05 ", ""])

@@ -1,7 +1,7 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
+from pcmklog.detectors.tables import packaged_tables
 from pcmklog.findings import causes
-from pcmklog.findings.impact import impacts
 from pcmklog.findings.verdict import verdict
 from tests.support.findings import NOON, SEVERITY, finding
 
@@ -98,7 +98,7 @@ def test_it_says_what_it_does_not_know():
 
 
 def test_every_fault_that_is_worded_exists():
-    assert set(impacts()) <= set(SEVERITY)
+    assert set(packaged_tables()) <= set(SEVERITY)
 
 
 def test_the_first_numbered_step_is_the_next_one_with_its_command():

@@ -37,7 +37,6 @@ WRITTEN = (
 )
 GENERATED = {"rules.md", "faults.md"}  # made from texts that are checked where they are written
 TABLE_FOLDERS = ("rules", "findings", "advice")
-UNCHECKED = "machine_lines.toml"
 BANNED = {
     r"stamps?|stamped": "timestamp",
     r"(?:a|the|no|each|one) start (?:and|or) stop|starts (?:and|or) stops(?! (?:it|them|[A-Z]))": "startup, shutdown",
@@ -104,8 +103,6 @@ def tables() -> Iterator[Said]:
     """Every text in the tables of rules, findings and advice."""
     for folder in TABLE_FOLDERS:
         for path in sorted((ROOT / "pcmklog" / folder).rglob("*.toml")):
-            if path.name == UNCHECKED:
-                continue
             for place, words in strings(tomllib.loads(path.read_text("utf-8"))):
                 yield Said(f"{path.relative_to(ROOT)} {place}", words)
 

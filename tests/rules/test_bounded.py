@@ -1,43 +1,39 @@
 """Findings of a rule that are too many to be told one by one: none is lost, the rest is counted and dated."""
 
-import re
-
+from pcmklog.detectors.limit import MAX_LISTED
 from pcmklog.model import Finding
-from pcmklog.rule import MOST, bounded
+from pcmklog.rule import bounded
 
 HOUR = 3600.0
 
 
 def many(number, node="node1", every=HOUR):
     return [
-        Finding(
-            node, f"Number {n}.", at=n * every, evidence=(n,), severity="critical" if n == number - 1 else "warning"
-        )
+        Finding(node, f"Number {n}.", at=n * every, evidence=(n,), severity="critical" if n == 1 else "warning")
         for n in range(number)
     ]
 
 
 def test_as_many_as_are_told_one_by_one_stay_as_they_are():
-    assert bounded(many(MOST + 1)) == many(MOST + 1)
+    assert bounded(many(MAX_LISTED + 1)) == many(MAX_LISTED + 1)
 
 
-def test_more_are_counted_in_one_finding_that_tells_when_and_how_grave():
-    *told, rest = bounded(many(MOST + 30)[::-1])
-    assert [finding.title for finding in told] == [f"Number {n}." for n in range(MOST)]
-    assert re.match(
-        r"30 more findings of this kind on node1, from 1970-01-03 02:00:00 to 1970-01-04 07:00:00, not listed",
-        rest.title,
+def test_the_older_ones_are_counted_in_one_finding_that_tells_when_and_how_grave():
+    rest, *told = bounded(many(MAX_LISTED + 30)[::-1])
+    assert [finding.title for finding in told] == [f"Number {n}." for n in range(30, MAX_LISTED + 30)]
+    assert rest.title == (
+        "30 earlier findings of this kind on node1, from 1970-01-01 00:00:00 to 1970-01-02 05:00:00; "
+        "only the latest 50 of each node are listed one by one."
     )
-    assert (rest.at, rest.until) == (MOST * HOUR, (MOST + 29) * HOUR)
-    assert rest.severity == "critical"
-    assert rest.evidence == tuple(range(MOST, MOST + 30))
+    assert (rest.at, rest.until, rest.severity) == (0.0, 29 * HOUR, "critical")
+    assert rest.evidence == tuple(range(30))
 
 
 def test_each_node_is_counted_for_itself():
-    found = bounded(many(MOST + 5, "node1", 1.0) + many(3, "node2", 1.0))
-    assert len([finding for finding in found if finding.node == "node1"]) == MOST + 1
+    found = bounded(many(MAX_LISTED + 5, "node1", 1.0) + many(3, "node2", 1.0))
+    assert len([finding for finding in found if finding.node == "node1"]) == MAX_LISTED + 1
     assert [finding.title for finding in found if finding.node == "node2"] == ["Number 0.", "Number 1.", "Number 2."]
     assert any(
-        finding.title.startswith("5 more findings of this kind on node1, from 00:00:50 to 00:00:54, not listed")
+        finding.title.startswith("5 earlier findings of this kind on node1, from 00:00:00 to 00:00:04;")
         for finding in found
     )

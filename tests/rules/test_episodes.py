@@ -1,7 +1,7 @@
 """Events of one node that follow each other closely are told once, with what they say together."""
 
 from pcmklog import analyze
-from pcmklog.rules._episodes import episodes
+from pcmklog.state.episodes import episodes
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
 LOST = "[TOTEM ] A processor failed, forming new configuration."

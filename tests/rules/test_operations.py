@@ -169,3 +169,31 @@ def test_a_stuck_cpu_is_no_process_that_waits_for_storage(tmp_path):
     (finding,) = found(loaded(tmp_path, {"node1/messages": f"{line}\n"}), "SYS954")
     assert finding.title == "The kernel reported a stuck CPU on node1 at 10:00:05."
     assert "multipath" not in finding.advice
+
+
+@pytest.mark.parametrize("local", ["Mar 04 10:00:00", "Mar 04 11:00:00", "Mar 04 04:30:00"])
+@pytest.mark.parametrize("with_result", [True, False])
+def test_a_failure_is_one_whichever_zone_the_scheduler_names_its_time_in(tmp_path, local, with_result):
+    result = "pacemaker-controld[65]: notice: Result of monitor operation for vip on node1: error"
+    recorded = (
+        "pacemaker-schedulerd[64]: warning: Unexpected result (error) was recorded for monitor of vip on node1 "
+        f"at {local} 2025"
+    )
+    counted = "pacemaker-attrd[63]: notice: Setting fail-count-vip#monitor_10000[node1]: (unset) -> 1"
+    lines = [
+        *[("10:00:00", result)] * with_result,
+        ("10:00:01", counted),
+        ("10:00:01", recorded),
+        ("10:15:20", recorded),
+    ]
+    store = loaded(tmp_path, {"messages": "".join(f"2025-03-04T{at}+00:00 node1 {line}\n" for at, line in lines)})
+    assert len(failures(store)) == 1
+
+
+def test_an_earlier_failure_that_only_the_scheduler_remembers_stays_apart(tmp_path):
+    log = (
+        "2025-03-04T09:50:00+00:00 node1 pacemaker-schedulerd[64]: warning: Unexpected result (error) was recorded "
+        "for monitor of vip on node1 at Mar 04 09:00:00 2025\n"
+        "2025-03-04T10:00:00+00:00 node1 pacemaker-controld[65]: notice: Result of monitor operation for vip on node1: error\n"  # noqa: E501
+    )
+    assert len(failures(loaded(tmp_path, {"messages": log}))) == 2

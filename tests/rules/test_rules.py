@@ -70,15 +70,19 @@ class Seen(NamedTuple):
 
     proofs: tuple[int, ...]
     kinds: frozenset[str]
+    severities: set[str]
+    by_function: bool
 
 
 @cache
 def seen(code, sample):
     store = Store()
     analyze.load([SAMPLES / code / sample], store)
-    found = list(RULES[code].findings(store))
+    found = [one for one in analyze.find(store, [*RULES.values()]) if one.code == code]
+    assert store.rows("from note where text like 'It failed%'") == []
     proofs = tuple(sum(len(store.evidence(proof, f.node)) for proof in f.evidence) for f in found)
-    return Seen(proofs, frozenset(row.kind for row in store.rows("select distinct kind from event")))
+    kinds = frozenset(row.kind for row in store.rows("select distinct kind from event"))
+    return Seen(proofs, kinds, {one.severity for one in found}, any(RULES[code].find(store)))
 
 
 @pytest.fixture(params=RULES.values(), ids=lambda rule: f"{rule.code}-{rule.name}")
@@ -94,7 +98,16 @@ def test_has_a_bad_and_a_good_sample(rule):
 @pytest.mark.parametrize("sample", FAULTY)
 def test_finds_the_bad_sample(sample):
     """`bad` is the fault as it is seen most, `bad-<variant>` another face of it: a release, a stack, a daemon."""
-    assert any(seen(*sample.split("/")).proofs), f"nothing is found, or nothing is proved, in {sample}"
+    found = seen(*sample.split("/"))
+    assert any(found.proofs), f"nothing is found, or nothing is proved, in {sample}"
+    assert found.by_function
+
+
+@pytest.mark.parametrize("code", sorted(path.parent.name for path in SAMPLES.glob("*/excerpt")))
+def test_a_line_that_only_an_excerpt_makes_a_finding_is_no_error(code):
+    found = seen(code, "excerpt")
+    assert found.severities in ({"info"}, {"warning"})
+    assert not found.by_function
 
 
 def test_the_good_sample_shows_what_the_rule_reads(rule):
@@ -135,8 +148,8 @@ def test_module_and_code_go_together(rule):
     assert rule.severity in SEVERITIES
 
 
-def test_codes_and_names_are_those_of_the_list():
-    assert {code: rule.name for code, rule in RULES.items() if code[:3] in ("ORD", "FRK", "VER")} == NAMES
+def test_released_codes_keep_their_names():
+    assert NAMES.items() <= {code: rule.name for code, rule in RULES.items()}.items()
 
 
 def test_no_name_is_used_twice():

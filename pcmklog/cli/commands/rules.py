@@ -44,5 +44,6 @@ def rules_show(
             raise PcmklogError(message)
         page = documentation(found.code)
         more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
+        heading = f"{found.code} {found.name} ({found.severity})"
         with paged():
-            out(f"{found.code} {found.name} ({found.severity})\n\n{found.doc.strip()}\n{more}")
+            out(f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}")

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import PurePosixPath
-from typing import Any
 
 from pcmklog import __version__, dating
 from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.findings import evidence
 from pcmklog.findings.clusters import Cluster
+from pcmklog.findings.dropped import report_dropped
 from pcmklog.findings.evidence import shown, time
 from pcmklog.findings.incidents import Incident
-from pcmklog.findings.open_lines import OpenLine, open_lines
+from pcmklog.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
 from pcmklog.findings.origins import origins
 from pcmklog.findings.verdict import verdict
 from pcmklog.findings.window import Window
@@ -33,11 +33,11 @@ from pcmklog.report.content.sections import sections
 from pcmklog.report.content.services import services
 from pcmklog.report.content.settings_matrix import settings
 from pcmklog.report.content.snapshots import snapshots
+from pcmklog.report_types import Section
 from pcmklog.rule import Rule
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, in_utc, listing, natural
 
-Report = dict[str, Any]
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
 FILES = "select node, list(path order by path) as paths from source where role in ('log', 'config') group by node"
@@ -55,7 +55,7 @@ def report(  # noqa: PLR0913 - all that was found
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
     page: bool = True,
-) -> Report:
+) -> Section:
     """The report in the shape of the contract, with more keys for the views at its end.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to;
@@ -90,7 +90,9 @@ def report(  # noqa: PLR0913 - all that was found
         "sequences": _sequences(store),
         "incidents": incidents(told_as, findings),
         "findings": told,
-        "open_lines": _open_lines(store, unexplained),
+        "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
+        "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
+        "dropped": [row for own in [part.store for part in parts] or [store] for row in report_dropped(own)],
         "verdict": verdict_rows(judged),
         **chart(store, findings),
         **doings,
@@ -107,7 +109,7 @@ def report(  # noqa: PLR0913 - all that was found
     } | ({"events": events(store, findings), "origins": _origins(store, told)} if page else {})
 
 
-def _origins(store: Store, findings: Sequence[Report]) -> dict[str, list[str]]:
+def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
     """By the id of a finding where the message of each of its proofs comes from, for the page."""
     lines = {(line["file"], line["line"]): line["text"] for finding in findings for line in finding["evidence"]}
     known = origins(store, Catalog.load(), lines)
@@ -122,7 +124,7 @@ def _has_logs(store: Store) -> bool:
     return store.has("event")
 
 
-def _window(window: Window) -> Report:
+def _window(window: Window) -> Section:
     """The key `window`: the time range of the report, and how much lies outside of it."""
     return {
         "since": time(window.since),
@@ -132,7 +134,7 @@ def _window(window: Window) -> Report:
     }
 
 
-def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Report]:
+def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Section]:
     """The key `open_lines`: errors that no finding explains, the gravest first."""
     proofs = store.evidences([line.event for line in lines], most=1)
     return [
@@ -149,7 +151,7 @@ def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Report]:
     ]
 
 
-def _bundle(store: Store, bundle: Bundle) -> Report:
+def _bundle(store: Store, bundle: Bundle) -> Section:
     total = store.one(
         "select count(*) as files, sum(bytes)::bigint as bytes, sum(lines)::bigint as lines, "
         "sum(parsed)::bigint as parsed, "
@@ -168,7 +170,7 @@ def _bundle(store: Store, bundle: Bundle) -> Report:
     }
 
 
-def _cluster(store: Store, nodes: list[Report]) -> Report:
+def _cluster(store: Store, nodes: list[Section]) -> Section:
     name = store.one(
         "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
         "order by source, line limit 1"
@@ -183,7 +185,7 @@ def _cluster(store: Store, nodes: list[Report]) -> Report:
     }
 
 
-def _nodes(store: Store) -> list[Report]:
+def _nodes(store: Store) -> list[Section]:
     found = []
     clocks, zones, spans, files = (
         {row.node: row for row in rows}
@@ -244,8 +246,8 @@ def _zone(seconds: float) -> str:
     return f"UTC{'+' if seconds > 0 else '-'}{minutes // 60:02d}:{minutes % 60:02d}"
 
 
-def _sequences(store: Store) -> list[Report]:
-    steps: dict[int, list[Report]] = {}
+def _sequences(store: Store) -> list[Section]:
+    steps: dict[int, list[Section]] = {}
     rows = store.rows("select p.*, e.logged from step p left join event e on e.id = p.event order by sequence, n")
     events = list(dict.fromkeys(row.event for row in rows if row.event is not None))
     proofs = dict(zip(events, store.evidences(events, most=1), strict=True))
@@ -260,7 +262,7 @@ def _sequences(store: Store) -> list[Report]:
                 "evidence": next((shown(proof) for proof in proofs.get(row.event, ())), None),
             }
         )
-    deviations: dict[int, list[Report]] = {}
+    deviations: dict[int, list[Section]] = {}
     for row in ordered(store.table("deviation"), "sequence", "n"):
         deviations.setdefault(row.sequence, []).append(
             {"kind": row.kind, "step": row.step, "after": row.after, "seconds": row.seconds}
@@ -281,7 +283,7 @@ def _sequences(store: Store) -> list[Report]:
     ]
 
 
-def _not_checked(store: Store, rules: Sequence[Rule]) -> list[Report]:
+def _not_checked(store: Store, rules: Sequence[Rule]) -> list[Section]:
     """Rules that could find nothing, because nobody speaks who says what they read: in the bundle, or on one node."""
     nodes = sorted(node.name for node in store.table("node") if node.has_logs)
     speakers: dict[str, set[str]] = {}

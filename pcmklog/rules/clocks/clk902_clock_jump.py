@@ -22,8 +22,8 @@ from collections import Counter
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding, Line
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
 

@@ -36,9 +36,9 @@ from pcmklog.database.rows import coalesce, extended, hole
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
-from pcmklog.rules._ids import shared_ids
-from pcmklog.rules._lives import started
+from pcmklog.rules.config._ids import shared_ids
+from pcmklog.state import config_files
+from pcmklog.state.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -104,7 +104,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """What the logs of CMAN show of a `nodename` that was copied, where the file is not in the bundle."""
     cman = {row.name for row in store.rows("select name from node where stack = 'cman'")}
     for row in store.rows(CALLED):
-        if row.node not in told and _files.short(row.name) != _files.short(row.node):
+        if row.node not in told and config_files.short(row.name) != config_files.short(row.node):
             told.add(row.node)
             yield Finding(
                 row.node,
@@ -150,21 +150,21 @@ def _loopback(store: Store) -> Iterator[Finding]:
 
 def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
     """Hosts whose own file names others only, or gives them the name of another."""
-    for file in (*_files.files(store, "cluster.conf"), *_files.files(store, "corosync.conf")):
+    for file in (*config_files.files(store, "cluster.conf"), *config_files.files(store, "corosync.conf")):
         if file.node not in hosts:
             continue
         nodename = file.get("cluster.cman.nodename")
-        if nodename and _files.short(nodename) != _files.short(file.node or ""):
+        if nodename and config_files.short(nodename) != config_files.short(file.node or ""):
             yield Finding(
                 file.node,
                 f"nodename in the configuration of {file.node} is {nodename}, not the name of the host.",
                 evidence=tuple(file.lines("cluster.cman.nodename")),
             )
             continue
-        named = [entry for entry in _files.entries(file) if entry.name]
+        named = [entry for entry in config_files.entries(file) if entry.name]
         if not named or any(path.startswith("nodelist.") for path in file.values):
             continue
-        if _files.short(file.node or "") not in {_files.short(entry.name) for entry in named}:
+        if config_files.short(file.node or "") not in {config_files.short(entry.name) for entry in named}:
             yield Finding(
                 file.node,
                 f"cluster.conf of {file.node} has no entry for this host, only for "
@@ -177,13 +177,13 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
 
 
 def _ran_otherwise(store: Store) -> Iterator[Finding]:
-    configured = _files.files(store, "corosync.conf")
+    configured = config_files.files(store, "corosync.conf")
     for life in _alone(store):
         expected = [
             (file, entry)
             for file in configured
-            for entry in _files.entries(file)
-            if entry.name and _files.short(entry.name) == _files.short(life.node)
+            for entry in config_files.entries(file)
+            if entry.name and config_files.short(entry.name) == config_files.short(life.node)
         ]
         if not expected:
             continue
@@ -200,7 +200,7 @@ def _ran_otherwise(store: Store) -> Iterator[Finding]:
         )
 
 
-Expected = list[tuple[_files.File, _files.Entry]]
+Expected = list[tuple[config_files.File, config_files.Entry]]
 Wrong = tuple[str, tuple[Line, ...], int]
 
 
@@ -210,7 +210,7 @@ def _wrong_id(life: Row, expected: Expected) -> Wrong | None:
         return None
     event, own = life.nodeid.values() if isinstance(life.nodeid, dict) else life.nodeid
     others = [(file, entry) for file, entry in expected if entry.nodeid and entry.nodeid != own]
-    taken = any(e.nodeid == own for file, entry in others for e in _files.entries(file) if e.name != entry.name)
+    taken = any(e.nodeid == own for file, entry in others for e in config_files.entries(file) if e.name != entry.name)
     if taken or 2 * len(others) <= len(expected):
         return None
     whose = listing(file.node or "the cluster" for file, _ in others)
@@ -224,7 +224,7 @@ def _wrong_address(life: Row, expected: Expected) -> Wrong | None:
         return None
     event, own = life.address.values() if isinstance(life.address, dict) else life.address
     known = {address for _, entry in expected for address in entry.addresses}
-    if not known or not all(_files.is_address(address) for address in (own, *known)):
+    if not known or not all(config_files.is_address(address) for address in (own, *known)):
         return None
     if ip_address(own) in {ip_address(address) for address in known}:
         return None

@@ -26,8 +26,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
-from pcmklog.rules._ids import SharedId, shared_ids
+from pcmklog.rules.config._ids import SharedId, shared_ids
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing, times
 
@@ -128,17 +128,17 @@ def _listed(store: Store, nodeid: str, node: str | None = None) -> Iterator[Line
 def _by_id(store: Store) -> dict[str, list[tuple[str | None, Line]]]:
     """By node id: the lines of the files that give it, and whose file each is in."""
     found: dict[str, list[tuple[str | None, Line]]] = {}
-    for file in _files.files(store, "corosync.conf"):
-        for entry in _files.entries(file):
+    for file in config_files.files(store, "corosync.conf"):
+        for entry in config_files.entries(file):
             found.setdefault(entry.nodeid, []).extend((file.node, line) for line in entry.lines[:1])
     return found
 
 
 def _files_only(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """An id that stands twice in one file."""
-    for file in (*_files.files(store, "corosync.conf"), *_files.files(store, "cluster.conf")):
-        seen: dict[str, list[_files.Entry]] = {}
-        for entry in _files.entries(file):
+    for file in (*config_files.files(store, "corosync.conf"), *config_files.files(store, "cluster.conf")):
+        seen: dict[str, list[config_files.Entry]] = {}
+        for entry in config_files.entries(file):
             if entry.nodeid:
                 seen.setdefault(entry.nodeid, []).append(entry)
         for nodeid, entries in seen.items():

@@ -27,7 +27,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, times
 
@@ -127,7 +127,7 @@ def _secauth(store: Store) -> Secauth:
             file.get("totem.secauth", "on").lower() not in ("off", "no", "0"),
             tuple(file.lines("totem.secauth")),
         )
-        for file in _files.files(store, "corosync.conf")
+        for file in config_files.files(store, "corosync.conf")
         if file.node is not None
     }
     return found if len({on for on, _ in found.values()}) > 1 else {}
@@ -141,6 +141,6 @@ def _mutual(store: Store, unread: list[Row], secauth: Secauth) -> bool:
         return False
     if any(row.old for row in unread):
         return True  # without `secauth` Corosync 1.x says nothing of what it cannot read
-    files = [file for file in _files.files(store, "corosync.conf") if file.node is not None]
+    files = [file for file in config_files.files(store, "corosync.conf") if file.node is not None]
     settings = {tuple(file.get(path, "none").lower() for path in CRYPTO) for file in files}
     return len(settings) < 2 and not secauth and (len(unread) > 1 or len(logged) < 2)

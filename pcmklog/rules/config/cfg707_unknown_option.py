@@ -23,7 +23,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Store
 
 # corosync.conf(5) and votequorum(5) of 1.x, 2.x and 3.x; coroparse.c and totemconfig.c for what these leave out.
@@ -52,7 +52,7 @@ LIKENESS = 0.84  # `tokn` and `token` have 0.89
 @rule("CFG707", "unknown-option", "warning", reads=("corosync.started", "corosync.config_read"))
 def unknown_option(store: Store) -> Iterator[Finding]:
     """Keys that nearly are a known one."""
-    for file in _files.files(store, "corosync.conf"):
+    for file in config_files.files(store, "corosync.conf"):
         for path in file.values:
             match = re.fullmatch(r"(totem|quorum|logging)\.([^.\[]+)", path)
             if match is None or match[2] in NAMES[match[1]]:

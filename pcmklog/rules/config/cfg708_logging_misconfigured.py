@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -57,7 +57,7 @@ def logging_misconfigured(store: Store) -> Iterator[Finding]:
                 at=row.ts,
                 evidence=(row.id,),
             )
-    for file in _files.files(store, "corosync.conf"):
+    for file in config_files.files(store, "corosync.conf"):
         fault = _fault(file)
         if fault and file.node not in told:
             words, paths = fault
@@ -68,7 +68,7 @@ def logging_misconfigured(store: Store) -> Iterator[Finding]:
             )
 
 
-def _fault(file: _files.File) -> tuple[str, tuple[str, ...]] | None:
+def _fault(file: config_files.File) -> tuple[str, tuple[str, ...]] | None:
     """The first thing that is wrong, and the settings that show it."""
     to_file = any(file.get(path, "no").lower() not in OFF for path in TO_FILE)
     syslog = file.get("logging.to_syslog", "yes").lower() not in OFF

@@ -28,8 +28,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.state.status_facts import by_snapshot
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -107,3 +110,17 @@ def _title(row: Row, at: float | None) -> str:
         "empty configuration.",
         "cib.backup_used": f"Pacemaker started from a backup of the CIB {where} {when}.",
     }.get(row.kind, f"Pacemaker could not use cib.xml {where} {when}{reason}.")
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """A CIB that `crm_verify` refused for another reason than a missing fencing device."""
+    for facts in by_snapshot(store):
+        warnings = {fact.name: fact for fact in facts if fact.subject == "warning"}
+        if fact := warnings.get("invalid configuration"):
+            what = f"The cluster configuration (CIB) was not valid{f' on {fact.host}' if fact.host else ''}"
+            node = fact.node or fact.host
+            finding = status_finding(fact, node, what, variant="invalid-configuration", reason=fact.reason)
+            candidate = status_candidate(store, fact, finding, stage=AFTER_FACTS)
+            if "no fencing device" in warnings:
+                candidate = candidate._replace(suppressed="the missing fencing device alone makes the CIB invalid")
+            yield candidate

@@ -21,7 +21,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -45,12 +45,12 @@ def stale_node(store: Store) -> Iterator[Finding]:
     """Left-overs in the files, then changes in the logs; each name once."""
     told: set[str] = set()
     members = _members(store)
-    for file in _files.files(store, "cib.xml"):
+    for file in config_files.files(store, "cib.xml"):
         listed = _listed(file)
         for name, rows in listed.items():
             if name in told:
                 continue
-            ids = _files.plain(file.get(f"{section}.id") for section, _ in rows)
+            ids = config_files.plain(file.get(f"{section}.id") for section, _ in rows)
             lines = tuple(Line(file.source, row.line) for _, row in rows)
             if len(ids) > 1:
                 told.add(name)
@@ -61,7 +61,7 @@ def stale_node(store: Store) -> Iterator[Finding]:
                     nodes=(name,),
                     advice=TWO_IDS,
                 )
-            elif members and _files.short(name) not in members:
+            elif members and config_files.short(name) not in members:
                 told.add(name)
                 yield Finding(
                     name,
@@ -83,17 +83,17 @@ def stale_node(store: Store) -> Iterator[Finding]:
 
 def _members(store: Store) -> set[str]:
     """All names that the messaging layer's files give; empty where a file leaves names to the system."""
-    names = {_files.short(row.name) for row in store.rows(KNOWN)}
+    names = {config_files.short(row.name) for row in store.rows(KNOWN)}
     given: set[str] = set()
-    for file in (*_files.files(store, "corosync.conf"), *_files.files(store, "cluster.conf")):
-        entries = _files.entries(file)
+    for file in (*config_files.files(store, "corosync.conf"), *config_files.files(store, "cluster.conf")):
+        entries = config_files.entries(file)
         if any(not entry.name for entry in entries):
             return set()
-        given |= {_files.short(entry.name) for entry in entries}
+        given |= {config_files.short(entry.name) for entry in entries}
     return given | names if given else set()
 
 
-def _listed(file: _files.File) -> dict[str, list[tuple[str, Row]]]:
+def _listed(file: config_files.File) -> dict[str, list[tuple[str, Row]]]:
     """The cluster nodes of a CIB by their names, each with its section and the row of its name."""
     found: dict[str, list[tuple[str, Row]]] = {}
     for path, row in file.values.items():

@@ -2,7 +2,7 @@
 
 ## What it finds
 `Could not set SCHED_RR at priority <n>`, and a refused memory lock if Corosync was paused later (MEM405). Without
-such pauses it is information; a refused memory lock alone is normal in containers and not reported.
+such pauses it is information; a refused memory lock alone is normal in containers: only an excerpt mentions it.
 
 ## Why it matters
 The node may be dropped from the cluster and fenced under load or while the host swaps, because Corosync can then be

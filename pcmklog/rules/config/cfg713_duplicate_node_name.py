@@ -27,7 +27,7 @@ from itertools import pairwise
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, times
 
@@ -80,7 +80,7 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
     for row in store.rows(SAID):
         names.setdefault(row.name, []).append(row)
     for name, rows in names.items():
-        nodes = tuple(_files.plain(row.node for row in rows))
+        nodes = tuple(config_files.plain(row.node for row in rows))
         finding = Finding(
             name,
             f"Two nodes use the name {name} according to {listing(nodes) or 'the log'} ({clock(rows[0].ts)}).",
@@ -95,9 +95,9 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
 def _called(store: Store) -> Iterator[tuple[Finding, str]]:
     """A host that CMAN calls by the name of another host of the bundle."""
     rows = store.rows(CALLED)
-    hosts = {_files.short(row.name) for row in store.rows("select name from node where has_logs")}
+    hosts = {config_files.short(row.name) for row in store.rows("select name from node where has_logs")}
     for row in rows:
-        if _files.short(row.name) == _files.short(row.node) or _files.short(row.name) not in hosts:
+        if config_files.short(row.name) == config_files.short(row.node) or config_files.short(row.name) not in hosts:
             continue
         flips = store.rows(FLIPPED, row.node, row.name)
         finding = Finding(
@@ -130,6 +130,6 @@ def _flipped(store: Store) -> Iterator[tuple[Finding, str]]:
             at=row.began,
             until=events[-1].ts,
             evidence=tuple(event.id for event in events[:12]),
-            nodes=tuple(_files.plain((row.name, row.node))),
+            nodes=tuple(config_files.plain((row.name, row.node))),
         )
         yield finding, row.name

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 from pcmklog.changes import Change, changes
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._operations import READS
+from pcmklog.rules.resources._operations import READS
 from pcmklog.state.failures import Failure, failures
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
@@ -84,4 +84,6 @@ def _finding(change: Change, failure: Failure, edits: list[str]) -> Finding:
         nodes=tuple(dict.fromkeys(name for name in (failure.node, change.node) if name)),
         explanation=f"Changed: {'; '.join(edits)}. The resource had worked before, and had not failed in these logs.",
         extra={"resource": failure.rsc},
+        resources=(failure.rsc,),
+        operation=failure.task,
     )

@@ -23,10 +23,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.near import Near
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import ASKED, READS, Operation, operations
+from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
 from pcmklog.state.fencing import TRIED
+from pcmklog.state.fencing_operations import ASKED, READS, Operation, operations
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
@@ -154,3 +157,20 @@ def _why(operation: Operation, began: float | None) -> str:
         f"Everything that ran on {operation.target} was down until another node took it over. "
         f"Reason given by the scheduler: {reason.removeprefix('because ').rstrip('.')}.{took}"
     )
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Successful fencing in the history of the last day, and unclean nodes whose fencing was under way."""
+    for fact in facts_about(store, "fencing", "successful"):
+        if fact.action not in ("on", "unfencing", "list", "status", "monitor"):
+            by_hand = "stonith_admin" in fact.said
+            what = f"{name_target(fact)} was fenced ({fact.action}){name_executioner(fact)}"
+            if by_hand:
+                finding = status_finding(fact, fact.name, f"{what} by hand", variant="by-hand", severity="info")
+            else:
+                finding = status_finding(fact, fact.name, what)
+            yield history_candidate(store, fact, finding)
+    for fact in facts_about(store, "node", "unclean"):
+        if fact.says_online and is_being_fenced(store, fact):
+            what = f"{fact.name} was being fenced, and was still online"
+            yield status_candidate(store, fact, status_finding(fact, fact.name, what, variant="pending"), ("FEN",))

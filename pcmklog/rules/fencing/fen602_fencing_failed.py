@@ -26,10 +26,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import READS, Operation, operations
+from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
 from pcmklog.state.fence_agents import Complaint, between, reason
+from pcmklog.state.fencing_operations import READS, Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -61,6 +64,7 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
         said = _agents(store, operation)
         results = (row.result for row in operation.of(("fenced.agent_result",)) if row.result != "success")
         why = reason(said) or next((row.reason for row in failed if row.reason), "") or next(filter(None, results), "")
+        no_device = any(words in why for words in ("No fence device", "No such device")) and not said
         yield Finding(
             operation.target,
             f"Fencing of {operation.target} failed at {clock(first)}{_count(operation)}{f': {why}' if why else ''}"
@@ -69,9 +73,8 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
             until=last if first is not None and last is not None and last > first else None,
             evidence=tuple(_proofs(operation, said)[:PROOFS]),
             nodes=tuple(dict.fromkeys((operation.target, *(row.node for row in failed if row.node)))),
-            advice=NO_DEVICE
-            if any(words in why for words in ("No fence device", "No such device")) and not said
-            else "",
+            advice=NO_DEVICE if no_device else "",
+            variant="no-device" if no_device else "",
         )
 
 
@@ -88,6 +91,7 @@ def _not_told(store: Store) -> Iterator[Finding]:
                 nodes=tuple(name for name in (event.fields.get("target"), event.node) if name),
                 severity="error",
                 advice=NOT_TOLD,
+                variant="cman-not-told",
                 extra={"target": event.fields.get("target", "")},
             )
 
@@ -116,3 +120,21 @@ def _then(operation: Operation) -> str:
     done = [row.ts for row in operation.done if row.ts is not None]
     how = "an administrator confirmed it" if operation.confirmed else "it succeeded"
     return f"; {how} at {clock(done[0])}" if done else ""
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Failed or unfinished fencing in the history of the last day, and unclean nodes that were still online."""
+    for fact in facts_about(store, "fencing"):
+        what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
+        if fact.state.startswith("failed"):
+            later = "; a later attempt succeeded" if "successful" in fact.state else ""
+            what = f"{what} failed{f' ({fact.reason})' if fact.reason else ''}{later}"
+            finding = status_finding(fact, fact.name, what, severity="warning" if later else None)
+            yield history_candidate(store, fact, finding)
+        elif fact.state == "pending":
+            finding = status_finding(fact, fact.name, f"{what} had not finished", variant="pending", severity="warning")
+            yield history_candidate(store, fact, finding, ("FEN",))
+    for fact in facts_about(store, "node", "unclean"):
+        if fact.says_online and not is_being_fenced(store, fact):
+            what = f"{fact.name} had to be fenced, and was still online"
+            yield status_candidate(store, fact, status_finding(fact, fact.name, what, variant="still-online"), ("FEN",))

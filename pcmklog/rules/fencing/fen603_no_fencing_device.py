@@ -15,11 +15,11 @@ run there, which can destroy data. After a failed stop the resource stays blocke
    @list-fence-agents on=any
 2. Configure a fencing device for every node:
    @create-fence-device
-3. Test it:
+3. Without power switches or management boards use sbd with a watchdog.
+4. Test the fencing:
    @reboot-node
-4. Enable fencing:
+5. Enable fencing:
    @enable-fencing
-5. Without power switches or management boards use sbd with a watchdog.
 """
 
 from __future__ import annotations
@@ -27,12 +27,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding, Line
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
-from pcmklog.rules._operations import episodes
-from pcmklog.rules._ring import losses
+from pcmklog.rules.resources._operations import episodes
+from pcmklog.rules.resources.rsc810_resource_not_running import down
+from pcmklog.state.member_losses import losses
 from pcmklog.state.properties import fencing_disabled
+from pcmklog.state.status_facts import by_snapshot
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -239,3 +243,17 @@ def _needs(store: Store) -> Iterator[Need]:
             continue
         if loss.back > loss.ts and store.one(MET, loss.observer, loss.peer, loss.ts):
             yield Need(loss.ts, loss.peer, "dropped out of the cluster", loss.events)
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """The warning that fencing is enabled and no device is configured, with the resources that wait for one."""
+    for facts in by_snapshot(store):
+        for fact in facts:
+            if fact.subject == "warning" and fact.name == "no fencing device":
+                stopped = down(facts)
+                names = listing(dict.fromkeys(one.name for one in stopped[:3]))
+                needed = bool(stopped) or any(one.subject == "node" and one.state == "unclean" for one in facts)
+                effect = f"; {names} cannot start without one" if stopped else ""
+                what = f"Fencing is enabled, but no fencing device is configured{effect}"
+                finding = status_finding(fact, None, what, variant="no-device", severity=None if needed else "warning")
+                yield status_candidate(store, fact, finding, stage=AFTER_FACTS)

@@ -26,7 +26,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import ASKED, DONE, READS, Operation, operations
+from pcmklog.state.fencing_operations import ASKED, DONE, READS, Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock
 

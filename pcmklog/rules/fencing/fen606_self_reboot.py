@@ -22,7 +22,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
+from pcmklog.state.episodes import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock
 

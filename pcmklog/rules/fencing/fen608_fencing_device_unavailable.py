@@ -30,8 +30,8 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import Operation, operations
 from pcmklog.state.fence_agents import complaints, plain
+from pcmklog.state.fencing_operations import Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -182,4 +182,5 @@ def _finding(group: list[Trouble], failed: list[float]) -> Finding:
         advice={DISK: DISK_ADVICE, WATCHDOG: WATCHDOG_ADVICE}.get(first.what, ""),
         confidence=0.9 if len(group) > 1 else 0.7,
         extra={"device": disk} if disk else {},
+        daemon="sbd" if first.what in (DISK, WATCHDOG) else "",
     )

@@ -33,7 +33,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._endings import episodes
+from pcmklog.rules.forks._endings import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

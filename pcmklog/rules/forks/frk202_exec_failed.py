@@ -29,8 +29,8 @@ from pcmklog import daemons
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Ending, of_unit
-from pcmklog.rules._endings import endings, episodes
+from pcmklog.rules.forks._ending import Ending, of_unit
+from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -84,6 +84,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
                 evidence=tuple(dict.fromkeys(proof for failure in group[:PROOFS] for proof in failure.proofs)),
+                daemon=what if daemons.role(what) else "",
             )
 
 

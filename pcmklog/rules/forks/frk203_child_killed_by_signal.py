@@ -27,11 +27,13 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Ending
-from pcmklog.rules._endings import endings, episodes
-from pcmklog.rules._loops import GAP, loops, members
+from pcmklog.rules.forks._ending import Ending
+from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._loops import GAP, loops, members
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -86,6 +88,10 @@ def _finding(group: list[Ending]) -> Finding:
         evidence=tuple(dict.fromkeys(event for each in group for event in each.events)),
         explanation=" ".join(LEFT.split()) if end.role == "messaging" else "",
         advice=_advice(end),
+        daemon=end.daemon,
+        pid=end.pid,
+        other_pids=tuple(each.pid for each in group[1:] if each.pid is not None),
+        variant="oom-killed" if end.teller == "kernel.oom_killed" else "crashed" if end.signal in CRASHES else "",
     )
 
 
@@ -115,3 +121,8 @@ def _teller(end: Ending) -> str:
         "child.terminated": ", according to pacemakerd",
         "unit.main_exited": ", according to systemd",
     }.get(end.teller, "")
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Units whose process was killed or dumped core."""
+    return failed_units(store, "killed")

@@ -30,12 +30,14 @@ from dataclasses import dataclass, field
 
 from pcmklog import daemons
 from pcmklog.database.near import near
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Endings
-from pcmklog.rules._endings import endings
-from pcmklog.rules._loops import loops, members
-from pcmklog.rules._units import failures
+from pcmklog.rules.forks._ending import Endings
+from pcmklog.rules.forks._endings import endings
+from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._loops import loops, members
+from pcmklog.state.units import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -105,6 +107,7 @@ class Group:
     last: float
     names: list[str] = field(default_factory=list)
     proofs: list[int] = field(default_factory=list)
+    processes: list[tuple[str, int | None]] = field(default_factory=list)  # daemon and pid
 
 
 @rule(
@@ -127,19 +130,25 @@ def child_exited(store: Store) -> Iterator[Finding]:
     groups = _reported(store, known)
     _own_words(store, known, groups)
     for group in sorted((group for found in groups.values() for group in found), key=lambda group: group.first):
+        variant, because, killed = _because(known, store, group)
+        (daemon, pid), *others = group.processes
         yield Finding(
             group.node,
-            f"{listing(group.names)} on {group.node} exited at {clock(group.first)}{_because(known, store, group)}.",
+            f"{listing(group.names)} on {group.node} exited at {clock(group.first)}{because}.",
             at=group.first,
             until=group.last if group.last > group.first else None,
             evidence=tuple(dict.fromkeys(group.proofs))[:PROOFS],
+            daemon=daemon,
+            pid=pid,
+            other_pids=tuple(filter(None, (*(other for _, other in others), killed))),
+            variant=variant,
         )
     yield from _unseen(store)
     for failure in failures(store):
         if not failure.starting:
             yield Finding(
                 failure.node, failure.words(), at=failure.at, evidence=tuple(event.id for event in failure.events),
-                confidence=0.6,
+                confidence=0.6, daemon=failure.daemon, variant="unit-failed",
             )  # fmt: skip
 
 
@@ -156,6 +165,7 @@ def _reported(store: Store, known: Endings) -> dict[str, list[Group]]:
         if not found or end.ts - found[-1].first > TOGETHER:
             found.append(Group(end.node, end.ts, end.ts))
         found[-1].last = end.ts
+        found[-1].processes.append((end.daemon, end.pid))
         found[-1].names.append(f"{end.name} ({f'status {end.status}' if sign is None else 'on SIGTERM'})")
         found[-1].proofs.extend((*((sign.id,) if sign is not None else ()), *end.events))
     return groups
@@ -178,15 +188,18 @@ def _own_words(store: Store, known: Endings, groups: dict[str, list[Group]]) -> 
             if _parentless(store).between([node], rows[0].ts - CAUSE, rows[-1].ts + CAUSE):
                 names = dict.fromkeys(row.daemon if row.pid is None else f"{row.daemon}[{row.pid}]" for row in rows)
                 proofs = [row.id for row in rows]
-                groups[node].append(Group(node, rows[0].ts, rows[-1].ts, list(names), proofs))
+                processes = [*dict.fromkeys((row.daemon, row.pid) for row in rows)]
+                groups[node].append(Group(node, rows[0].ts, rows[-1].ts, list(names), proofs, processes))
 
 
-def _because(known: Endings, store: Store, group: Group) -> str:
+def _because(known: Endings, store: Store, group: Group) -> tuple[str, str, int | None]:
+    """Return the variant, the same in words, and the pid of a daemon whose death came first."""
     for end in known.between(group.first - CAUSE, group.first + CAUSE):
         if end.node == group.node and end.died and not end.ordered:
-            return f" after {end.name} was killed or crashed"
+            variant = "lost-corosync" if end.daemon == "corosync" else "lost-daemon"
+            return variant, f" after {end.name} was killed or crashed", end.pid
     lost = _lost(store).between([group.node], group.first - 4, group.last + 1)
-    return " after losing Corosync" if lost else ""
+    return ("lost-corosync", " after losing Corosync", None) if lost else ("", "", None)
 
 
 def _unseen(store: Store) -> Iterator[Finding]:
@@ -198,4 +211,12 @@ def _unseen(store: Store) -> Iterator[Finding]:
             f"{name} on {row.node} exited before {clock(row.ts)} while pacemakerd was not running.",
             at=row.ts,
             evidence=(row.began_event, *(row.adopted or [])),
+            daemon=row.daemon,
+            pid=row.pid,
+            variant="without-parent",
         )
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Units whose process exited with an error or is gone."""
+    return failed_units(store, "exited")

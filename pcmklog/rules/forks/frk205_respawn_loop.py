@@ -28,8 +28,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Ending
-from pcmklog.rules._loops import Loop, loops
+from pcmklog.rules.forks._ending import Ending
+from pcmklog.rules.forks._loops import Loop, loops
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -60,6 +60,7 @@ def respawn_loop(store: Store) -> Iterator[Finding]:
             at=loop.first,
             until=loop.last,
             evidence=tuple(dict.fromkeys([*(event.id for event in lines), *ends])),
+            daemon=loop.daemon,
         )
 
 

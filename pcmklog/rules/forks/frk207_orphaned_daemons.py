@@ -29,8 +29,8 @@ from typing import NamedTuple
 from pcmklog import daemons
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import of_program
-from pcmklog.rules._endings import episodes
+from pcmklog.rules.forks._ending import of_program
+from pcmklog.rules.forks._endings import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -80,6 +80,8 @@ class Orphan(NamedTuple):
     name: str
     ts: float
     proofs: tuple[int, ...]
+    daemon: str = ""
+    pid: int | None = None
 
 
 @rule(
@@ -97,12 +99,16 @@ def orphaned_daemons(store: Store) -> Iterator[Finding]:
         orphans.sort(key=lambda pair: (pair[0], pair[1].proofs))
         for group in episodes(orphans, EPISODE):
             first, last = group[0], group[-1]
+            others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
             yield Finding(
                 node,
                 f"{listing(_names(group))} on {node} kept running at {clock(first.ts)} without a parent.",
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
                 evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:PROOFS],
+                daemon=first.daemon,
+                pid=first.pid,
+                other_pids=tuple(filter(None, others)),
             )
 
 
@@ -126,7 +132,10 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
             yield event.node, Orphan(name, event.ts, (event.id,))
         elif daemons.role(name) in ROLES:
             pid = fields.get("pid") or (event.pid if event.text.startswith("Received quit") else None)
-            yield event.node, Orphan(f"{name}[{pid}]" if pid else name, event.ts, (event.id,))
+            yield (
+                event.node,
+                Orphan(f"{name}[{pid}]" if pid else name, event.ts, (event.id,), name, int(pid) if pid else None),
+            )
 
 
 def _heard(store: Store) -> Iterator[tuple[str, Orphan]]:
@@ -135,4 +144,4 @@ def _heard(store: Store) -> Iterator[tuple[str, Orphan]]:
     for row in store.rows(LATER, list(ROLES)):
         seen[row.death, row.daemon] += 1
         if seen[row.death, row.daemon] <= 3:
-            yield row.node, Orphan(f"{row.daemon}[{row.pid}]", row.ts, (row.id, row.death))
+            yield row.node, Orphan(f"{row.daemon}[{row.pid}]", row.ts, (row.id, row.death), row.daemon, row.pid)

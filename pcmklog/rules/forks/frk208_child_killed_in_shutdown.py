@@ -28,8 +28,8 @@ from collections.abc import Iterator
 from pcmklog import daemons
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Ending, of_program
-from pcmklog.rules._endings import endings, episodes
+from pcmklog.rules.forks._ending import Ending, of_program
+from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -69,6 +69,7 @@ def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
                 f"and was killed at {clock(first.ts)}.",
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
+                daemon=_name(forced[0]),
                 evidence=(
                     *(event.id for event in forced[:PROOFS]),
                     *(event.id for event in sorted(near, key=lambda e: -e.id)[:PROOFS]),
@@ -95,6 +96,9 @@ def _by_others(store: Store) -> Iterator[Finding]:
                 at=group[0].ts,
                 until=group[-1].ts if len(group) > 1 else None,
                 evidence=tuple(dict.fromkeys(event for end in group for event in end.events)),
+                daemon=group[0].daemon,
+                pid=group[0].pid,
+                other_pids=tuple(filter(None, (end.pid for end in group[1:]))),
             )
 
 

@@ -29,9 +29,9 @@ from collections.abc import Iterator
 from pcmklog import daemons
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ending import Ending, number
-from pcmklog.rules._endings import endings, episodes
-from pcmklog.rules._loops import loops
+from pcmklog.rules.forks._ending import Ending, number
+from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._loops import loops
 from pcmklog.store import Store, once
 from pcmklog.words import clock, times
 
@@ -65,6 +65,7 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
                 until=last.ts if last is not first else None,
                 evidence=tuple(event.id for event in (*kills, *group))[:PROOFS] + _deaths(store, node, role, group),
                 severity=None if kills else "warning",
+                daemon=first.fields.get("child", ""),
             )
 
 

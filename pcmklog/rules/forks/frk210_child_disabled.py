@@ -29,7 +29,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._endings import episodes
+from pcmklog.rules.forks._endings import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -74,4 +74,5 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
         f"{listing(names)} on {node} exited at {clock(first)} with a fatal status; {after}.",
         at=first,
         evidence=tuple(event.id for event in (*proofs, *(event for event in group if event not in proofs))),
+        daemon=names[0],
     )

@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from pcmklog.database.rows import grouped
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
+from pcmklog.state.episodes import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

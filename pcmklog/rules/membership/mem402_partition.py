@@ -32,9 +32,9 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._ring import Loss, losses, splits
-from pcmklog.rules._snapshots import Stated, of_one_time, stated
+from pcmklog.state.episodes import episodes
+from pcmklog.state.member_losses import Loss, losses, splits
+from pcmklog.state.status_facts import Stated, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

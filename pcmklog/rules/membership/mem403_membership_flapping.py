@@ -23,8 +23,8 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing
 

@@ -32,12 +32,14 @@ from contextlib import suppress
 
 from pcmklog.database.near import Near, near, within
 from pcmklog.database.rows import record
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import operations
-from pcmklog.rules._heartbeat import cut_off, dead_links
-from pcmklog.rules._ring import Stops, member_names
-from pcmklog.rules._undated import moment, timed
+from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
+from pcmklog.state.fencing_operations import operations
+from pcmklog.state.member_losses import Stops, member_names
+from pcmklog.state.undated import moment, timed
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing, times
 
@@ -328,3 +330,13 @@ def _between(group: list[Event], known: dict[str, str]) -> str:
         return f"between {listing(sorted(frozenset.union(*pairs)))}"
     others = sorted(frozenset.union(*pairs) - {shared[0]})
     return f"between {shared[0]} and {others[0]}" if len(others) == 1 else f"from {shared[0]} to {listing(others)}"
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Links and rings that were down or faulty."""
+    for fact in facts_about(store, "link", "faulty", "down"):
+        link = f"Link {fact.name}" if fact.name else "A link"
+        to = f" to node {fact.node}" if fact.node else ""
+        what = f"{link}{to} was {fact.state}{f' on {fact.host}' if fact.host else ''}"
+        finding = status_finding(fact, None, what)
+        yield status_candidate(store, fact, finding, ("MEM407", "MEM402", "MEM408"))

@@ -24,9 +24,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import repeats
-from pcmklog.rules._excerpts import is_excerpt
+from pcmklog.state.episodes import repeats
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 

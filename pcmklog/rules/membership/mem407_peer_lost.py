@@ -31,13 +31,15 @@ from collections.abc import Iterator
 
 from pcmklog import daemons
 from pcmklog.database.near import near
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._departures import VICTIMS
-from pcmklog.rules._excerpts import is_excerpt
-from pcmklog.rules._heartbeat import never_heard, took_over
-from pcmklog.rules._ring import FOREVER, Loss, Stops, all_losses, losses, member_names, splits
-from pcmklog.rules._undated import moment
+from pcmklog.state.departures import VICTIMS
+from pcmklog.state.heartbeat import never_heard, took_over
+from pcmklog.state.member_losses import FOREVER, Loss, Stops, all_losses, losses, member_names, splits
+from pcmklog.state.undated import moment
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
@@ -71,6 +73,7 @@ order by ts nulls first, id
 LOGGED = "select name from node where has_logs"
 TROUBLE = ("totem.token_lost", "totem.left_without_leave", "node.unclean", "fencing.scheduled", "fencing.planned")
 STOPPING = ("cib.peer_stopping", "controller.peer_stopped", "attrd.set", "cpg.left")
+WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955", "MEM408")
 
 
 @rule(
@@ -221,3 +224,13 @@ def _title(store: Store, group: list[Loss], peers: list[str], witnesses: list[st
 def _afterwards(store: Store) -> set[int]:
     """Lines that deal with a lost node, any time after the loss."""
     return {event.id for event in store.events(*VICTIMS, "node.unclean")}
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Nodes that were offline and unclean."""
+    for fact in facts_about(store, "node", "unclean"):
+        if not fact.says_online:
+            finding = status_finding(fact, fact.name, f"{fact.name} was offline and unclean", variant="unclean")
+            candidate = status_candidate(store, fact, finding, WHY_GONE)
+            # A node may be unclean because it never started well: what its logs say of that is the fault.
+            yield candidate._replace(merge=candidate.merge._replace(by_any="error"))

@@ -30,9 +30,9 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, ordered, record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._lives import started
-from pcmklog.rules._undated import dated, moment
 from pcmklog.state.members import listed, names
+from pcmklog.state.process_index import started
+from pcmklog.state.undated import dated, moment
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -29,8 +29,8 @@ from collections.abc import Iterator
 from pcmklog.database.near import within
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._ring import Stops
+from pcmklog.state.episodes import episodes
+from pcmklog.state.member_losses import Stops
 from pcmklog.state.members import names
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, times

@@ -27,7 +27,7 @@ from itertools import islice
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._ring import losses, splits
+from pcmklog.state.member_losses import losses, splits
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

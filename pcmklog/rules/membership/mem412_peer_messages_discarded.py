@@ -2,7 +2,8 @@
 
 ## What it finds
 `Discarding ... message from` repeatedly for the same sender although both nodes are members, or messages that cannot
-be read (`Invalid message`, `Nodeid mismatch`). A single discarded message while a node joins or leaves is normal.
+be read (`Invalid message`, `Nodeid mismatch`). A single discarded message while a node joins or leaves is normal:
+in an excerpt it is information.
 
 ## Why it matters
 The cluster does not learn what happens on that node: changes of the configuration, results of operations, joins and

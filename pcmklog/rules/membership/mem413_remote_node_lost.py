@@ -117,4 +117,5 @@ def _finding(store: Store, node: str, episode: list[Row]) -> Finding:
         nodes=tuple(dict.fromkeys(filter(None, (node, first[0].observer)))) if hosted else (),
         advice=GUEST if what == "guest node" else "",
         extra={"resource": node},
+        resources=(node,),
     )

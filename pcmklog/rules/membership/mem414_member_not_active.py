@@ -28,9 +28,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.model import Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
-from pcmklog.rules._snapshots import Stated, stated
+from pcmklog.state.status_facts import Stated, has_dated_logs, stated
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -42,7 +42,7 @@ WORDS = {
     "disallowed": "not allowed to take part (disallowed by CMAN)",
 }
 GONE = ("offline", "pending")
-LOGGED = "select 1 as one from event where ts is not null limit 1"
+
 ERRORS = "select 1 as one from event where level in ('emerg', 'alert', 'crit', 'error') limit 1"
 STACK = ("corosync", "pacemaker", "cman", "heartbeat")
 TURNS = ("pacemakerd.started", "pacemakerd.stopping", "pacemaker.shutdown_asked", "corosync.stopped_by_admin")
@@ -53,7 +53,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
     """One finding for each node and state, at the first time that it is shown."""
     told: set[tuple[str, str]] = set()
     facts = stated(store)
-    alone = not store.rows(LOGGED)
+    alone = not has_dated_logs(store)
     # A few lines beside the answer do not tell why, unless they are errors, or of a start or a stop.
     unexplained = alone or (is_excerpt(store) and not store.has(*TURNS) and not store.rows(ERRORS))
     remote = {fact.host for fact in facts if (fact.name, fact.state) == ("pacemaker_remote", "active")}

@@ -27,7 +27,7 @@ from itertools import pairwise
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
+from pcmklog.state.episodes import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

@@ -27,10 +27,10 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._lives import messaging
-from pcmklog.rules._proxmox import unserved
+from pcmklog.rules.ordering._proxmox import unserved
 from pcmklog.sequences.coverage import coverage
+from pcmklog.state.episodes import episodes
+from pcmklog.state.process_index import messaging
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 

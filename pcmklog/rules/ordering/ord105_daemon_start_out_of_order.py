@@ -28,8 +28,8 @@ from pcmklog import daemons
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._lives import started
 from pcmklog.sequences import child_order
+from pcmklog.state.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

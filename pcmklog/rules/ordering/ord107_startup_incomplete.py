@@ -38,9 +38,11 @@ from pcmklog import daemons
 from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._units import failures
+from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.state.units import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, times
 
@@ -231,3 +233,8 @@ def _controllers(store: Store) -> Iterator[Row]:
 
 def _tries(events: list[Row]) -> int:
     return len({hole(event, "tries") for event in events} - {None})
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Units that could not be started, or timed out."""
+    return failed_units(store, "not-started")

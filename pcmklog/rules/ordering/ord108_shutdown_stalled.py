@@ -30,8 +30,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
@@ -165,3 +167,8 @@ def _proofs(store: Store, stop: Row, signs: list[int]) -> tuple[int, ...]:
     steps = [row.id for row in _steps(store).between([stop.node], stop.stopping - 1, stop.stopping + 3)[:MOST_STEPS]]
     own = [event for event in (stop.stopping_event, stop.ended_event) if event is not None]
     return tuple(dict.fromkeys((*signs[:25], *own, *steps)))
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Units that could not be stopped."""
+    return failed_units(store, "not-stopped")

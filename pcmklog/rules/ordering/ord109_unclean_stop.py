@@ -26,7 +26,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._breaks import Break, nodes, parents
+from pcmklog.rules.ordering._breaks import Break, nodes, parents
 from pcmklog.store import Store
 from pcmklog.words import clock
 

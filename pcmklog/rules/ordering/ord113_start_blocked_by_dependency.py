@@ -26,10 +26,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._units import unit
+from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.state.episodes import episodes
+from pcmklog.state.units import unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -107,3 +109,8 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys((*(event.id for event in group), *(row.id for row in failures)))),
     )
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Units that were not started because one that they require failed."""
+    return failed_units(store, "blocked")

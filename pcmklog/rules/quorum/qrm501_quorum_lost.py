@@ -26,11 +26,14 @@ from math import inf
 from pcmklog.daemons import family
 from pcmklog.database.near import near
 from pcmklog.database.rows import coalesce, record
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._lives import Lives
-from pcmklog.rules._ring import Stops, losses
+from pcmklog.sequences.coverage import coverage
+from pcmklog.state.member_losses import Stops, losses
 from pcmklog.state.members import names
+from pcmklog.state.process_index import Lives
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -138,3 +141,15 @@ def _under_pacemaker(store: Store) -> Iterator[Row]:
             ran = controllers.running(life.node, life.ended - 0.5, life.ended)
             if any(one.began != life.ended and coalesce(one.stopping, inf) >= life.ended - 0.5 for one in ran):
                 yield record(node=life.node, ts=life.ended)
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """A partition without quorum, unless the host's logs of that time say whether it was lost or not yet there."""
+    for fact in facts_about(store, "quorum", "no"):
+        votes = f" ({fact.said})" if fact.said.endswith("votes") else ""
+        finding = status_finding(fact, fact.host, f"{fact.host or 'The partition'} had no quorum{votes}")
+        candidate = status_candidate(store, fact, finding, ("QRM502",))
+        is_logged = fact.host is not None and any(store.events("quorum.*", node=fact.host))
+        if is_logged and fact.taken is not None and coverage(store).shows(fact.taken, 0.0, fact.host or ""):
+            candidate = candidate._replace(suppressed="the logs of the node cover that time and speak of quorum")
+        yield candidate

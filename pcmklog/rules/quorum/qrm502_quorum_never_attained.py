@@ -29,10 +29,10 @@ from collections.abc import Iterator
 from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, extended, ordered
 from pcmklog.model import Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
-from pcmklog.rules._lives import started
 from pcmklog.sequences.coverage import coverage
+from pcmklog.state.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
 

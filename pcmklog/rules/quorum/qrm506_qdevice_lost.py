@@ -29,8 +29,8 @@ from collections.abc import Iterator, Mapping
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._ring import Stops
+from pcmklog.state.episodes import episodes
+from pcmklog.state.member_losses import Stops
 from pcmklog.state.members import names
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing, times
@@ -111,6 +111,7 @@ def _evicted(store: Store, known: Mapping[str, str]) -> Iterator[Finding]:
             until=group[-1].ts if group[-1].ts != group[0].ts else None,
             evidence=tuple(event.id for event in group[:20]),
             nodes=(node, by),
+            variant="evicted",
         )
 
 

@@ -26,11 +26,13 @@ from dataclasses import replace
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._fencing import operations
-from pcmklog.rules._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._status import abandoned_resources, failed_operations
 from pcmklog.state.fencing import TRIED
+from pcmklog.state.fencing_operations import operations
 from pcmklog.store import Store
 
 SOON = 10.0  # seconds in which the scheduler reacts
@@ -47,3 +49,9 @@ def stop_failed(store: Store) -> Iterator[Finding]:
             then = "the node was to be fenced, and the result is not in this log"
             found = replace(found, title=f"{found.title.rstrip('.')}; {then}.")
         yield found
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Stops that failed, and services that rgmanager could not stop."""
+    yield from failed_operations(store, lambda fact: fact.action == "stop")
+    yield from abandoned_resources(store, ("clustat",), "{name} failed and could not be stopped", "rgmanager-gave-up")

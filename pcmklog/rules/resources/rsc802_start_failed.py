@@ -28,9 +28,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.failures import failures
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -62,4 +64,20 @@ def _given_up(store: Store) -> Iterator[Finding]:
                 until=lines[-1].ts if lines[-1].ts != at else None,
                 evidence=tuple(event.id for event in lines[:12]),
                 extra={"resource": resource},
+                resources=(resource,),
+                variant="proxmox-gave-up",
             )
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Starts, promotions and migrations that failed, and guests that Proxmox HA gave up on."""
+    yield from failed_operations(
+        store, lambda fact: fact.action not in ("stop", "monitor", "probe") and not timed_out(fact)
+    )
+    yield from abandoned_resources(
+        store,
+        ("ha-manager status", "ha-manager"),
+        "Proxmox HA gave up on {name}{where} (error state)",
+        "proxmox-gave-up",
+        ("RSC801",),
+    )

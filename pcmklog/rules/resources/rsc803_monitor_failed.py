@@ -22,9 +22,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.store import Store
 
 
@@ -33,3 +35,15 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
     """Monitors that failed, by node."""
     for episode in episodes(store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out):
         yield episode.finding()
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Monitors and probes that failed, and resources in the state FAILED."""
+    yield from failed_operations(store, lambda fact: fact.action in ("monitor", "probe") and not timed_out(fact))
+    yield from abandoned_resources(
+        store,
+        ("crm_mon", "pcs status", "crm status"),
+        "{name} was in the state FAILED{where}",
+        "state-failed",
+        ("RSC80",),
+    )

@@ -19,9 +19,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._status import failed_operations, timed_out
 from pcmklog.store import Store
 
 
@@ -30,3 +32,8 @@ def operation_timeout(store: Store) -> Iterator[Finding]:
     """Operations other than stops that timed out, by node."""
     for episode in episodes(store, lambda failure: failure.timed_out and failure.task != "stop"):
         yield episode.finding()
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Operations other than stops that timed out."""
+    return failed_operations(store, timed_out)

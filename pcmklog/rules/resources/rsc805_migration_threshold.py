@@ -48,4 +48,5 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
             until=row.last if row.last is not None and row.last > row.first else None,
             evidence=tuple(row.events[:PROOFS]),
             extra={"resource": row.resources[0]} if row.resources else {},
+            resources=tuple(filter(None, row.resources or ())),
         )

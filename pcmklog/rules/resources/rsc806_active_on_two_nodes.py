@@ -24,7 +24,7 @@ from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._heartbeat import owned_twice
+from pcmklog.state.episodes import episodes
 from pcmklog.state.invariants import Breach, breaches
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
@@ -70,7 +70,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
             groups.append([row])
     told = [(group[0].ts, group[-1].ts) for group in groups if group[0].ts is not None and group[-1].ts is not None]
     yield from _proved(list(breaches(store, "once-active")), told)
-    yield from owned_twice(store)
+    yield from _owned_twice(store)
     probes = _probes(store, groups)
     for n, group in enumerate(groups):
         first, last = group[0].ts, group[-1].ts
@@ -88,6 +88,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
             evidence=(*(row.id for row in group[:PROOFS]), *(row.id for row in found)),
             nodes=nodes,
             extra=_named(row.rsc for row in group if row.rsc),
+            resources=tuple(dict.fromkeys(row.rsc for row in group if row.rsc)),
         )
 
 
@@ -120,6 +121,7 @@ def _proved(found: list[Breach], told: list[tuple[float, float]]) -> Iterator[Fi
             severity="info" if brief else None,
             explanation=f"{group[0].text.rstrip('.')}.",
             extra=_named(breach.text.partition(" ")[0] for breach in group),
+            resources=tuple(dict.fromkeys(breach.text.partition(" ")[0] for breach in group)),
         )
 
 
@@ -132,3 +134,17 @@ def _named(resources: Iterable[str]) -> dict[str, str]:
     """The resource that the commands of the advice name."""
     first = next(iter(resources), None)
     return {"resource": first} if first else {}
+
+
+def _owned_twice(store: Store) -> Iterator[Finding]:
+    """What Heartbeat says when both nodes claim the same resources."""
+    for node, lines in episodes(store.events("heartbeat.resources_owned_twice"), EPISODE):
+        yield Finding(
+            None,
+            f"Both nodes held the same resource groups at {clock(lines[0].ts)}, according to {node}.",
+            at=lines[0].ts,
+            until=lines[-1].ts if lines[-1].ts != lines[0].ts else None,
+            evidence=tuple(event.id for event in lines[:12]),
+            nodes=(node,),
+            variant="heartbeat",
+        )

@@ -22,10 +22,10 @@ from collections.abc import Iterator
 
 from pcmklog.database.near import near
 from pcmklog.model import Finding
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
-from pcmklog.rules._excerpts import is_excerpt
-from pcmklog.rules._lives import lives
 from pcmklog.state.failures import failures
+from pcmklog.state.process_index import lives
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -82,6 +82,8 @@ def left_running(store: Store) -> Iterator[Finding]:
             at=row.moment,
             evidence=(*row.events[:PROOFS], *own, *((mode,) if mode is not None else ())),
             severity="warning" if unknown else None if mode is None else "info",
+            resources=tuple(row.resources or ()),
+            operation="stop",
         )
 
 

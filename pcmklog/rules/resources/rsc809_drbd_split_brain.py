@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._drbd import volume
+from pcmklog.rules.resources._drbd import volume
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -79,4 +79,6 @@ def _finding(name: str, episode: list[Row]) -> Finding:
         explanation="" if open_ else RESOLVED,
         advice="" if open_ else LOST_CHANGES,
         extra={"resource": name},
+        resources=(name,),
+        variant="" if open_ else "resolved",
     )

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._snapshots import Stated, of_one_time, stated
+from pcmklog.state.status_facts import Stated, by_snapshot, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -54,6 +54,7 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
                 at=at,
                 evidence=tuple(fact.proof for fact in new),
                 extra={"resource": names[0]},
+                resources=tuple(names),
             )
     yield from _unrecovered(store)
 
@@ -85,15 +86,9 @@ def _unrecovered(store: Store) -> Iterator[Finding]:
             at=at,
             until=lines[-1].ts if lines[-1].ts != at else None,
             evidence=tuple(event.id for event in lines[:PROOFS]),
+            resources=(resource,),
+            variant="not-recovered",
         )
-
-
-def by_snapshot(store: Store) -> list[list[Stated]]:
-    """The facts of each snapshot."""
-    groups: dict[int, list[Stated]] = {}
-    for fact in stated(store):
-        groups.setdefault(fact.snapshot, []).append(fact)
-    return list(groups.values())
 
 
 def down(facts: list[Stated]) -> list[Stated]:

@@ -22,7 +22,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
+from pcmklog.state.episodes import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -46,4 +46,5 @@ def ticket_lost(store: Store) -> Iterator[Finding]:
             f"The site of {node} lost ticket {tickets} at {clock(at)}: {why}.",
             at=at,
             evidence=(*(event.id for event in lost[:PROOFS]), *before[-3:]),
+            resources=tuple(dict.fromkeys(event.fields["ticket"] for event in lost)),
         )

@@ -26,12 +26,16 @@ become read-only, and services on it hang or stop. Without its local disk a node
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._drbd import volume
+from pcmklog.rules.resources._drbd import volume
+from pcmklog.state.status_facts import Stated
 from pcmklog.store import Store
-from pcmklog.words import clock, times
+from pcmklog.words import clock, listing, times
 
 EPISODE = 300.0  # seconds without a further word that end an episode
 ORDERLY = 10.0  # seconds in which a resource that is taken down says so
@@ -39,6 +43,16 @@ PROOFS = 12
 BROKEN = {"NetworkFailure", "Timeout", "BrokenPipe", "ProtocolError"}
 ALONE = "Until the nodes are connected again, changes are written on one of them only."
 LOST = ("drbd.quorum_lost", "drbd.disk_failed", "drbd.no_data")
+COPY_STATES = {
+    "no quorum": "{names} had no quorum{where}, and could not be written there",
+    "suspended": "I/O on {names} was suspended{where}",
+    "no data": "{names} had no usable copy{where}",
+    "no disk": "{names} did not use the local disk{where}",
+    "standalone": "{names} {were} not replicated{where}: the connection to {peers} was StandAlone",
+    "cut off": "{names} {were} not connected to {peers}{where}",
+    "behind": "{names} {were} not up to date{where}",
+}
+MILD_STATES = ("cut off", "behind")
 
 
 @rule("RSC812", "drbd-unavailable", "error", reads=(*LOST, "drbd.connection", "drbd.refused"))
@@ -81,6 +95,8 @@ def _changes(store: Store) -> Iterator[Finding]:
             severity="warning",
             explanation="Until the nodes agree, the resource does not connect and cannot be promoted or taken down.",
             extra={"resource": name},
+            resources=(name,),
+            variant="change-aborted",
         )
 
 
@@ -113,6 +129,8 @@ def _connections(store: Store) -> Iterator[Finding]:
             severity=None if refused else "warning",
             explanation=ALONE,
             extra={"resource": name},
+            resources=(name,),
+            variant="refused" if refused else "connection-lost",
         )
 
 
@@ -146,4 +164,41 @@ def _finding(name: str, episode: Sequence[Event], gained: Sequence[Event] | None
         until=end if end != first.ts else None,
         evidence=tuple(event.id for event in (*episode[:PROOFS], *([back] if back is not None else []))),
         extra={"resource": name},
+        resources=(name,),
+        variant="disk-failed" if gained is None else "no-quorum",
     )
+
+
+def detect_status(store: Store) -> Iterator[Candidate]:
+    """Copies that had no quorum, disk or connection, or were not up to date; those with one trouble are one finding."""
+    devices = _resources_of_devices(store)
+    groups: dict[tuple[int, str, str, str], list[Stated]] = {}
+    for fact in facts_about(store, "replica", *COPY_STATES):
+        groups.setdefault((fact.snapshot, fact.state, fact.reason, fact.node or fact.host or ""), []).append(fact)
+    for (_, state, peers, node), group in groups.items():
+        names = tuple(dict.fromkeys(devices.get(fact.name, fact.name) for fact in group))
+        many = "s" if len(names) > 1 else ""
+        what = COPY_STATES[state].format(
+            names=f"DRBD resource{many} {listing(names)}" if names[0] else "a DRBD resource",
+            were="were" if many else "was",
+            where=f" on {node}" if node else "",
+            peers=listing(peers.split()) or "its peer",
+        )
+        severity = "warning" if state in MILD_STATES else None
+        what = what[0].upper() + what[1:]
+        finding = replace(
+            status_finding(group[0], node, what, variant=state.replace(" ", "-"), severity=severity),
+            evidence=tuple(fact.proof for fact in group[:PROOFS]),
+            extra={"resource": names[0]},
+            resources=tuple(filter(None, names)),
+        )
+        yield status_candidate(store, group[0], finding, ("RSC809",), same_resources=True, stage=AFTER_FACTS)
+
+
+def _resources_of_devices(store: Store) -> dict[str, str]:
+    """Map devices such as `drbd0` to their resources, as far as some output names them: /proc/drbd does not."""
+    names: dict[str, set[str]] = {}
+    for fact in facts_about(store, "replica"):
+        if fact.action and fact.name != fact.action:
+            names.setdefault(fact.action, set()).add(fact.name)
+    return {device: known.pop() for device, known in names.items() if len(known) == 1}

@@ -46,4 +46,5 @@ def segfault(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in group[:PROOFS]),
             severity=None if ours else "warning",
             explanation="" if ours else OTHER,
+            daemon=program,
         )

@@ -2,7 +2,8 @@
 
 ## What it finds
 `No space left on device` in lines of the cluster's daemons, syslog and journal, and, if a daemon died of SIGBUS, a
-Corosync without room in /dev/shm. If the CIB is no longer written, that is SYS957.
+Corosync without room in /dev/shm; in an excerpt that alone is a warning.
+If the CIB is no longer written, that is SYS957.
 
 ## Why it matters
 Pacemaker cannot save its configuration, resource agents fail, and logs have gaps. With /dev/shm full the cluster's

@@ -22,8 +22,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes
-from pcmklog.rules._undated import moment, timed
+from pcmklog.state.episodes import episodes
+from pcmklog.state.undated import moment, timed
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

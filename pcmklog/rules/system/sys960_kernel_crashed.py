@@ -4,7 +4,9 @@
 Kernel panics, after which the machine stands still until something resets it, and errors in the kernel after which it
 went on without the process that met them (an oops): `BUG: unable to handle`, `kernel BUG at`, `general protection
 fault`. A call trace after which the machine started again without a shutdown is reported with lower confidence, and so
-are hardware errors (machine checks) in an excerpt.
+are hardware errors (machine checks) and other call traces in an excerpt.
+A crash dump is dated by the name of its folder: one from before the logs is
+only a remark, and one without a date is not taken for the cause of anything.
 
 ## Why it matters
 After a panic the node is gone for the cluster: the others wait for the token and fence it. After an oops locks of the
@@ -21,12 +23,13 @@ process are never released, so that file systems, DRBD or DLM may hang until the
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes, named
-from pcmklog.rules._undated import moment, timed
+from pcmklog.state.crash_dumps import crash_dumps
+from pcmklog.state.episodes import episodes, named
+from pcmklog.state.undated import moment, timed
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -57,7 +60,7 @@ BY_HAND = "It was triggered by hand (sysrq)."
 def kernel_crashed(store: Store) -> Iterator[Finding]:
     """What the kernel of one node says within a minute; a panic that a watchdog wanted is SYS955."""
     events = store.events("kernel.oops", "kernel.oops_process", "kernel.panicked")
-    for node, group in episodes(named(timed(events), UNNAMED), EPISODE):
+    for node, group in _crashes(store, events):
         panic = next((event for event in group if event.text.startswith(PANIC)), None)
         bugs = [event for event in group if event.kind == "kernel.oops"]
         first = bugs[0] if bugs else panic
@@ -83,6 +86,16 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
             evidence=(row.id, row.boot),
             confidence=0.6,
         )
+
+
+def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[Event]]]:
+    """Group the lines of one crash; those of different crash dumps have no times, but never belong together."""
+    dumps = crash_dumps(store)
+    by_dump: dict[int | None, list[Event]] = {}
+    for event in events:
+        by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
+    for own in by_dump.values():
+        yield from episodes(named(timed(own), UNNAMED), EPISODE)
 
 
 def _count(bugs: list[Event]) -> int:

@@ -30,8 +30,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules._episodes import episodes, named
-from pcmklog.rules._undated import moment, timed
+from pcmklog.state.episodes import episodes, named
+from pcmklog.state.undated import moment, timed
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

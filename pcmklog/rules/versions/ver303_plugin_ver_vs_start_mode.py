@@ -26,7 +26,7 @@ from math import inf
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -105,8 +105,8 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
 
 
 def _block(store: Store, node: str) -> Iterator[Line]:
-    for file in _files.files(store, "corosync.conf"):
+    for file in config_files.files(store, "corosync.conf"):
         if file.node in (node, None):
-            for section, name, _ in _files.services(file):
+            for section, name, _ in config_files.services(file):
                 if name == "pacemaker":
                     yield from file.lines(f"{section}.ver", f"{section}.name")

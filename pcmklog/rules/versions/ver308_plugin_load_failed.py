@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -40,7 +40,7 @@ order by ts nulls first, id
 @rule("VER308", "plugin-load-failed", "critical", reads=("corosync.engine_failed", "corosync.engine_loaded"))
 def plugin_load_failed(store: Store) -> Iterator[Finding]:
     """Engines that were asked for and could not be loaded."""
-    configured = _files.files(store, "corosync.conf")
+    configured = config_files.files(store, "corosync.conf")
     for row in store.rows(FAILED):
         block = _block(configured, row)
         ver = block[1] if block else ""
@@ -56,10 +56,10 @@ def plugin_load_failed(store: Store) -> Iterator[Finding]:
         )
 
 
-def _block(files: list[_files.File], failed: Row) -> tuple[tuple[Line, ...], str] | None:
+def _block(files: list[config_files.File], failed: Row) -> tuple[tuple[Line, ...], str] | None:
     for file in files:
         if file.node in (failed.node, None):
-            for section, name, ver in _files.services(file):
+            for section, name, ver in config_files.services(file):
                 if name == failed.name:
                     return tuple(file.lines(f"{section}.ver", f"{section}.name")), ver
     return None

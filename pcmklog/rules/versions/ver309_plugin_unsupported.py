@@ -23,8 +23,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules import _files
 from pcmklog.sequences.model import version_key
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -43,9 +43,9 @@ order by 2, p.node
 def plugin_unsupported(store: Store) -> Iterator[Finding]:
     """One finding for each node whose own file has the block, or one for the file of the cluster."""
     nodes = store.rows(NODES)
-    for file in _files.files(store, "corosync.conf"):
+    for file in config_files.files(store, "corosync.conf"):
         without = [node for node in nodes if file.node in (node.name, None) and _no_plugins(node)]
-        for section, name, _ in _files.services(file):
+        for section, name, _ in config_files.services(file):
             if name != "pacemaker" or not without:
                 continue
             release = without[0].corosync or "2 or later"

@@ -32,8 +32,8 @@ from itertools import pairwise
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules._lives import messaging
 from pcmklog.sequences.model import version_key
+from pcmklog.state.process_index import messaging
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

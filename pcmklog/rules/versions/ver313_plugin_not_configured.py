@@ -25,7 +25,7 @@ from math import inf
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules import _files
+from pcmklog.state import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -89,7 +89,7 @@ def _need(pacemaker: list[Row], peers: list[str]) -> str:
 
 
 def _peer_blocks(store: Store, peers: list[str]) -> Iterator[Line]:
-    for file in _files.files(store, "corosync.conf"):
+    for file in config_files.files(store, "corosync.conf"):
         if file.node in peers:
-            for section, _, _ in _files.services(file):
+            for section, _, _ in config_files.services(file):
                 yield from file.lines(f"{section}.name", f"{section}.ver")

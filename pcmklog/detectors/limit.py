@@ -1,0 +1,79 @@
+"""Limit how many findings of one rule are listed one by one."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.model import SEVERITIES, Finding
+from pcmklog.words import clock, day, listing
+
+MAX_LISTED = 50
+"""Findings of one rule that are listed for each node and resource."""
+MAX_EVIDENCE = 40
+MAX_NAMED = 3  # resources in the title of a summary
+SUMMARY = "summary"
+"""The variant of the finding that stands for those beyond the limit."""
+
+
+def limit_findings(findings: Sequence[Finding]) -> tuple[list[Finding], list[Finding]]:
+    """Split the findings of one rule into those to report and those beyond the limit.
+
+    The latest ones of each node and resource (or daemon) are kept.  One more finding a node counts the older ones.
+    """
+    by_node: dict[str | None, list[Finding]] = {}
+    for finding in findings:
+        by_node.setdefault(finding.node, []).append(finding)
+    reported: list[Finding] = []
+    left_out: list[Finding] = []
+    for own in by_node.values():
+        latest, older = _split_by_age(own)
+        if len(older) > 1:
+            reported += [_summarize(older), *latest]
+            left_out += older
+        else:  # a summary of one finding would save nothing
+            reported += own
+    return reported, left_out
+
+
+def _split_by_age(findings: Sequence[Finding]) -> tuple[list[Finding], list[Finding]]:
+    """Return the findings that are among the latest of one of their subjects, and the others; both oldest first."""
+    latest: list[Finding] = []
+    older: list[Finding] = []
+    seen: Counter[str] = Counter()
+    for finding in reversed(sorted(findings, key=lambda one: (one.at is None, one.at or 0.0))):  # noqa: C413 - ties too
+        subjects = finding.resources or (finding.daemon,)
+        (latest if any(seen[subject] < MAX_LISTED for subject in subjects) else older).append(finding)
+        seen.update(subjects)
+    return latest[::-1], older[::-1]
+
+
+def _summarize(findings: Sequence[Finding]) -> Finding:
+    """Build one finding for many, as severe as the worst of them and with the best evidence of the first ones."""
+    first, last = findings[0], findings[-1]
+    resources = tuple(dict.fromkeys(name for one in findings for name in one.resources))
+    more = [f"{len(resources) - MAX_NAMED} more"] if len(resources) > MAX_NAMED else []
+    about = f" for {listing([*resources[:MAX_NAMED], *more])}" if resources else ""
+    where = f" on {first.node}" if first.node else ""
+    return replace(
+        first,
+        title=f"{len(findings):,} earlier findings of this kind{about}{where}{_time_range(first.at, last.at)}; "
+        f"only the latest {MAX_LISTED} of each node{' and resource' if resources else ''} are listed one by one.",
+        until=max((one.until or one.at or 0.0 for one in findings), default=0.0) or None,
+        nodes=tuple(dict.fromkeys(name for one in findings for name in one.nodes)),
+        evidence=tuple(dict.fromkeys(proof for one in findings for proof in one.evidence[:1]))[:MAX_EVIDENCE],
+        severity=max((one.severity or "info" for one in findings), key=SEVERITIES.index),
+        confidence=min(one.confidence for one in findings),
+        resources=resources,
+        pid=None,
+        other_pids=(),
+        variant=SUMMARY,
+    )
+
+
+def _time_range(first: float | None, last: float | None) -> str:
+    if first is None or last is None:
+        return ""
+    begin, end = (f"{day(at)} " if day(first) != day(last) else "" for at in (first, last))
+    return f", from {begin}{clock(first)} to {end}{clock(last)}"

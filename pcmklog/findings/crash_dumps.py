@@ -1,0 +1,39 @@
+"""Date the findings that rest on a kernel crash dump alone.
+
+Collectors take every dump that is on a node, however old, and its lines count seconds since boot only.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pcmklog.model import Finding, Line
+from pcmklog.state.crash_dumps import crash_dumps
+from pcmklog.store import Store
+from pcmklog.words import clock, day
+
+VARIANT = "crash-dump"
+LOGS_BEGIN = "select min(ts) as ts from event"
+REBOOT_S = 3600.0  # logs may begin with the boot that followed the crash
+
+
+def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
+    """Give an undated finding the time of its dump; one older than the logs is a remark, one undated a warning."""
+    dumps = crash_dumps(store)
+    if not dumps or finding.at is not None or not finding.evidence:
+        return finding
+    events = store.known([proof for proof in finding.evidence if not isinstance(proof, Line)])
+    sources = {proof.source if isinstance(proof, Line) else events[proof].source for proof in finding.evidence}
+    if not sources <= dumps.keys():
+        return finding
+    saved = max((ts for source in sources if (ts := dumps[source]) is not None), default=None)
+    begin, severity = store.rows(LOGS_BEGIN)[0].ts, finding.severity
+    if saved is None:
+        origin = "a crash dump of unknown date"
+        severity = "warning" if begin is not None and severity != "info" else severity
+    else:
+        origin = f"a crash dump of {day(saved)} {clock(saved)}"
+        if begin is not None and saved < begin - REBOOT_S:
+            origin, severity = f"{origin}, before these logs begin", "info"
+    title = f"{finding.title} This is from {origin}."
+    return replace(finding, title=title, at=saved, severity=severity, variant=VARIANT)

@@ -1,0 +1,64 @@
+"""Nodes that ran with the node id of another."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered
+from pcmklog.state.process_index import started
+from pcmklog.store import Row, Store, once
+
+REJECTED = """
+select id, ts, node from event
+where kind in ('knet.packet_rejected', 'totem.packet_rejected') and regexp_replace(fields->>'address', ':\\d+$', '') = ?
+order by ts, id
+"""
+ADDRESSES = "select unnest(addresses) as address from node where name = ?"
+
+
+class SharedId(NamedTuple):
+    """A node that came up with the id of another, and how peers rejected its packets."""
+
+    later: Row
+    earlier: Row
+    rejected: tuple[Row, ...]
+
+
+@once
+def shared_ids(store: Store) -> list[SharedId]:
+    """Every node that used an id while another node had it, once for each id."""
+    seen: dict[str, list[Row]] = {}
+    told: set[tuple[str, str]] = set()
+    found: list[SharedId] = []
+    for row in ordered(_ran(store), "ts", "node"):
+        others = [o for o in seen.get(row.nodeid, []) if o.node != row.node and o.ended > (row.began or 0.0)]
+        seen.setdefault(row.nodeid, []).append(row)
+        if others and (row.node, row.nodeid) not in told:
+            told.add((row.node, row.nodeid))
+            found.append(_pair(store, others[0], row))
+    return found
+
+
+def _pair(store: Store, first: Row, second: Row) -> SharedId:
+    """The one whose packets are rejected came second, whatever the clocks say."""
+    by_first, by_second = _rejected(store, first), _rejected(store, second)
+    return SharedId(first, second, by_first) if by_first and not by_second else SharedId(second, first, by_second)
+
+
+def _rejected(store: Store, row: Row) -> tuple[Row, ...]:
+    return tuple(event for own in store.rows(ADDRESSES, row.node) for event in store.rows(REJECTED, own.address))
+
+
+def _ran(store: Store) -> Iterator[Row]:
+    """The ids that each life of Corosync tells as its own: a view of one member is that of the node itself."""
+    alone = (event for event in store.events("quorum.sync_members", "quorum.members") if hole(event, "count") == "1")
+    told = Near(
+        extended(e, nodeid=hole(e, "nodeid", "members")) for e in (*alone, *store.events("plugin.local_nodeid"))
+    )
+    for life in started(store, "messaging"):
+        ended = coalesce(life.ended, inf)
+        for first, *_ in grouped(told.between([life.node], (life.began or 0) - 0.5, ended), "nodeid").values():
+            yield extended(first, began=life.began, ended=ended)

@@ -1,0 +1,171 @@
+"""Where the life of a node, or of its pacemakerd, breaks off: without a stop, or before its stop was done."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog import daemons
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, record
+from pcmklog.database.stamps import stamps
+from pcmklog.state.process_index import starts
+from pcmklog.store import Row, Store
+from pcmklog.words import clock
+
+OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
+PARENTS = ("messaging", "mcp", "remote")
+BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
+LONGEST_STOP = 1800.0  # seconds
+UNASKED = "went down uncleanly"
+
+
+class Break(NamedTuple):
+    """Where the life of a node, or of its pacemakerd, breaks off, and when it was seen again."""
+
+    node: str
+    what: str
+    at: float
+    back: float | None
+    how: str
+    proofs: tuple[int, ...]
+    when: str = "at"
+    ended: str = UNASKED
+
+
+def nodes(store: Store) -> list[Break]:
+    """Nodes that came back without having been stopped, and those that their peers lost."""
+    found = []
+    lost = (life for life in store.table("life") if life.role in ("mcp", "messaging") and life.how == "lost")
+    stops = Near(extended(life, ts=life.stopping) for life in lost if life.stopping_event is not None)
+    for (last, node), rows in sorted(grouped(_broken(store), "last", "node").items()):
+        stop, back = stops.first(node, last - LONGEST_STOP, last), rows[0].ts  # one that was under way
+        how = f"it came back at {clock(back)}"
+        proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
+        found.append(Break(node, f"Node {node}", last, back, how, proofs, ended=_ended(stop and stop.stopping)))
+    for (last, node), rows in sorted(grouped(_vanished(store), "last", "node").items()):
+        how = f"its log ends there, and the other nodes lost it at {clock(rows[0].ts)}"
+        found.append(Break(node, f"Node {node}", last, max(rows[0].ts, last), how, tuple(row.id for row in rows[:10])))
+    return found
+
+
+def _ended(stopping: float | None) -> str:
+    return UNASKED if stopping is None else "terminated during its shutdown"
+
+
+def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
+    """Where pacemakerd alone was killed, or went without a word; not where the whole node was gone."""
+    for row in _killed(store):
+        covered = any(
+            n.node == row.node and n.at - 1 <= (row.back or row.moment) and row.moment <= (n.back or n.at) for n in gone
+        )
+        if not covered:
+            back = (
+                f"it was started again at {clock(row.back)}" if row.back is not None else "no later startup in this log"
+            )
+            how = f"it was killed; {back}" if row.how == "killed" else back
+            proofs = tuple(event for event in row.events if event is not None)
+            when = "at" if row.how == "killed" else "after"
+            stopping = row.stopping if row.stopping is not None and row.stopping <= row.moment else None
+            yield Break(
+                row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when, _ended(stopping)
+            )
+    for row in ordered(_speechless(store), "moment"):
+        if not any(n.node == row.node and n.at <= row.moment + 5 for n in gone):
+            begun = row.moment if row.stopping is None else row.stopping
+            how = "its daemons lost Corosync, and it logged nothing more"
+            proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
+            yield Break(row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs)
+
+
+def _last_word(store: Store, node: str, before: float = inf) -> float | None:
+    """When a daemon of the cluster logged last."""
+    own = stamps(store)[node]
+    return own.last(own.roles.keys() - OUTSIDE, before)
+
+
+def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
+    """Boots, and starts of a Corosync whose predecessor was not seen to end: time, node and event."""
+    events = store.known([boot.event for boot in store.table("boot")])
+    users = {event.id for event in events.values() if event.kind == "system.booted" and event.pid not in (None, 1)}
+    boots = [extended(boot, id=boot.event) for boot in store.table("boot") if boot.event not in users]
+    begun, booted = Near(store.events("corosync.started")), Near(boots)
+    for boot in (boot for boot in boots if boot.ts is not None):
+        said = stamps(store)[boot.node].first(["messaging"], boot.ts)
+        if said is None or begun.has(boot.node, boot.ts, said + 1):  # its first word comes with a start of it
+            yield boot.ts, boot.node, boot.event
+    lives = store.table("life")
+    lost = {life.id: life for life in lives if life.role == "messaging" and life.how == "lost"}
+    # Where Pacemaker was stopped in order after Corosync's last word, the lines of Corosync's own stop are missing.
+    stopped = Near(extended(life, ts=life.ended) for life in lives if life.role == "mcp" and life.how == "stopped")
+    for life in lives:
+        if life.parent in lost and life.role == "messaging" and life.began is not None and life.how != "refused":
+            gap = life.node, coalesce(lost[life.parent].last, inf), life.began
+            if not booted.has(*gap) and not stopped.has(*gap):
+                yield life.began, life.node, life.began_event
+
+
+def _broken(store: Store) -> Iterator[Row]:
+    """The restarts before which the cluster ran and nobody shut the node down, each with the `last` line before it."""
+    lives = (life for life in store.table("life") if life.role in PARENTS and life.how in ("running", "lost"))
+    unended, shutdowns = grouped(lives, "node"), Near(store.events("system.shutting_down", "syslog.stopped"))
+    for ts, node, event in sorted({*_restarts(store)}):
+        if (last := _last_word(store, node, ts)) is not None:
+            last = max(last, stamps(store)[node].last(["kernel"], ts - BOOTING) or last)
+            ran = any(
+                (life.began or 0) <= last and coalesce(life.last, life.began, inf) <= ts for life in unended[node]
+            )
+            if ran and not shutdowns.has(node, last - 60, ts):
+                yield record(node=node, last=last, ts=ts, id=event)
+
+
+def _means(event: Row, node: Row, tokens: Near) -> bool:
+    """Whether a peer's line says that this node went without a word."""
+    if event.kind == "totem.left_without_leave":
+        return node.nodeid in (hole(event, "nodes") or "").replace(",", " ").split()
+    if event.kind == "fencing.succeeded":
+        return bool(hole(event, "target") == node.name)
+    return bool(hole(event, "node") == node.name) and tokens.has(event.node, event.ts - 15, event.ts + 1)
+
+
+def _vanished(store: Store) -> Iterator[Row]:
+    """What peers whose logs go on say of a node whose log has ended, each with the `last` line of that node."""
+    told = Near(store.events("totem.left_without_leave", "fencing.succeeded", "plugin.member_lost"))
+    tokens = Near(store.events("totem.token_lost"))
+    aware = Near(store.events("totem.token_lost", "totem.left_without_leave", "corosync.unloading"))
+    running = {(life.node, life.role) for life in store.table("life") if life.how == "running"}
+    ends = {node: own.last() or -inf for node, own in stamps(store).items()}
+    for node in store.table("node"):
+        name, last = node.name, _last_word(store, node.name)
+        if last is None or not node.has_logs or running.isdisjoint((name, role) for role in PARENTS):
+            continue
+        for event in told.between(ends.keys() - {name}, last - 3, last + 1200):
+            unaware = (name, "messaging") in running and not aware.has(name, event.ts - 5, event.ts + 5)
+            goes_on = ends[event.node] > max(last, event.ts) + 5
+            if goes_on and (unaware or event.kind == "fencing.succeeded") and _means(event, node, tokens):
+                yield record(node=name, last=last, ts=event.ts, id=event.id)
+
+
+def _killed(store: Store) -> Iterator[Row]:
+    """The lives of pacemakerd that SIGKILL ended, or that are followed by another without having ended."""
+    lives = [life for life in store.table("life") if life.role == "mcp"]
+    later = starts(life for life in lives if life.how not in ("refused", "unknown"))
+    forks, twice = Near(store.events("child.fork_failed")), Near(store.events("pacemakerd.duplicate"))
+    for life in ordered(lives, "ended", "node"):
+        heir, ended = None if life.began is None else later.after(life.node, life.began), coalesce(life.ended, inf)
+        killed = life.how == "killed" and life.signal in (None, 9) and not forks.has(life.node, ended - 2, ended + 1)
+        if killed or (life.how == "lost" and heir and not twice.has(life.node, ended - 1, heir.began + 5)):
+            events = life.ended_event, heir and heir.began_event, life.last_event, life.stopping_event
+            yield extended(life, moment=life.ended, back=heir and heir.began, events=events)
+
+
+def _speechless(store: Store) -> Iterator[Row]:
+    """The lives of pacemakerd that said nothing when their children lost Corosync, although the log goes on."""
+    losses = Near(store.events("pacemaker.messaging_lost"))
+    for life in store.table("life"):
+        if life.role == "mcp" and life.how == "running" and None not in (life.version, life.last):
+            own = stamps(store)[life.node]
+            since, until = max(life.last, own.last(["mcp"]) or -inf) + 1, (own.last() or -inf) - 3
+            if lost := [event for event in losses.between([life.node], since, until) if since < event.ts < until]:
+                yield extended(life, moment=lost[0].ts, events=sorted(event.id for event in lost))

@@ -1,0 +1,28 @@
+"""What rules of other stacks say about Proxmox VE: its cluster file system that finds no Corosync."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.model import Finding
+from pcmklog.state.episodes import episodes
+from pcmklog.store import Store
+from pcmklog.words import clock, duration
+
+GAP = 120.0
+PATIENCE = 20.0  # seconds: pmxcfs starts before Corosync, ends after it, and tries again every few seconds
+
+
+def unserved(store: Store) -> Iterator[Finding]:
+    """The times in which pmxcfs looked for Corosync in vain."""
+    for node, tries in episodes(store.events("pmxcfs.no_messaging"), GAP):
+        first, last = tries[0].ts or 0.0, tries[-1].ts or 0.0
+        if last - first >= PATIENCE:
+            yield Finding(
+                node,
+                f"Corosync did not run on {node} from {clock(first)} for at least {duration(last - first)}: "
+                "its cluster file system was cut off.",
+                at=first,
+                until=last,
+                evidence=tuple(event.id for event in tries[:12]),
+            )

@@ -1,0 +1,216 @@
+"""Resource operations that failed, as the rules RSC801 to RSC804 report them: by node and episode."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.model import Finding
+from pcmklog.state.failures import Failure, failures
+from pcmklog.state.fence_agents import is_device
+from pcmklog.state.mounts import is_busy
+from pcmklog.store import Store
+from pcmklog.words import clock, listing, times
+
+READS = (
+    "resource.ok",
+    "resource.not_running",
+    "resource.failed",
+    "resource.timed_out",
+    "resource.result",
+    "resource.unexpected_result",
+    "resource.failure_recorded",
+    "resource.failcount_updated",
+    "resource.start_failed",
+    "resource.stop_failed",
+    "resource.monitor_failed",
+    "resource.migrate_failed",
+    "executor.operation",
+    "executor.timed_out",
+    "process.timed_out",
+    "agent.complained",
+    "rgmanager.service_relocating",
+)
+EPISODE = 300.0  # seconds without a further failure that end an episode
+PROOFS = 30
+NAMED = 3  # resources that a title names
+LONGEST = 90  # characters of a reason in a title
+UNPROVED = 0.5  # confidence where the agent's complaint is all there is
+# What became of a resource whose operation failed, and what the operation is called.
+FAILED = {
+    "start": "could not be started",
+    "stop": "could not be stopped",
+    "promote": "could not be promoted",
+    "demote": "could not be demoted",
+    "migrate_to": "could not be migrated away",
+    "migrate_from": "could not be migrated",
+    "reload": "could not be reloaded",
+    "reload-agent": "could not be reloaded",
+    "monitor": "failed",
+    "probe": "could not be probed",
+}
+CALLED = {"probe": "first check", "migrate_to": "migration", "migrate_from": "migration"}
+PLACES = {"migrate_to": "from", "migrate_from": "to"}
+MISSING = """1. Install on <node> what is missing: the agent, or the program that it calls:
+   @list-agents
+2. If the service is never to run there, add a location constraint with `resource-discovery=never`.
+3. Clean up the failure:
+   @clean-up"""
+WRONG = """1. Correct the parameters of <resource> that its agent refused. The metadata of the agent describe them:
+   @show-agent
+2. Clean up the failure:
+   @clean-up"""
+PROMOTING = """1. Read the log of the service itself on <node> for that time: its data may not be fit for this role.
+2. Do not change a role by hand: two promoted copies can destroy data. See which node is promoted now:
+   @show-attributes
+3. Clean up the failure, so that the cluster tries again:
+   @clean-up-on-node"""
+MOVING = """1. Read what the agent said, if anything. A virtual machine moves only if <node> can log in to the other:
+   @test-libvirt
+2. Check that both nodes reach the same storage and networks, and that their CPUs are compatible.
+3. Clean up the failure:
+   @clean-up"""
+BUSY = """1. Find out what keeps <resource> busy (`mount` shows the mount points):
+   @list-mount-users
+2. End those processes. If it is still not stopped, run the stop by hand and read the agent's output:
+   @force-stop
+3. Once it is really stopped, clean up the failure:
+   @clean-up-on-node
+4. Make sure that fencing works: only fencing recovers from a failed stop automatically."""
+WAITED = """1. Correct what the agent of <resource> complained about before its time was up, on <node>.
+2. If the service was only slow, raise the timeout of its start.
+3. Clean up the failure:
+   @clean-up-on-node"""
+# `crm_resource --force-start` runs no fence agent.
+DEVICE = """1. Look up the parameters of the device, and run its agent by hand with them:
+   @show-fence-devices on=node
+   @query-fence-agent
+2. Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
+3. Clean up the failure:
+   @clean-up"""
+
+
+class Episode(NamedTuple):
+    """Failures of one node that follow each other closely; `fences` is whether they are those of fencing devices.
+
+    `busy` is whether a file system or volume group could not be stopped, which mostly is in use.
+    """
+
+    node: str
+    failures: tuple[Failure, ...]
+    fences: bool = False
+    busy: bool = False
+
+    @property
+    def at(self) -> float | None:
+        """The first failure."""
+        return self.failures[0].ts
+
+    @property
+    def until(self) -> float | None:
+        """The last one, if it came later."""
+        last = self.failures[-1].ts
+        return last if last is not None and self.at is not None and last > self.at else None
+
+    @property
+    def events(self) -> tuple[int, ...]:
+        """What proves it, the events of the failures themselves first."""
+        first = [f.events[0] for f in self.failures]
+        return tuple(dict.fromkeys((*first, *(event for f in self.failures for event in f.events))))[:PROOFS]
+
+    def finding(self) -> Finding:
+        """What the rules yield: see `sentence`."""
+        return Finding(
+            self.node,
+            self.sentence(),
+            at=self.at,
+            until=self.until,
+            evidence=self.events,
+            advice=self._advice,
+            confidence=0.9 if any(f.sure for f in self.failures) else UNPROVED,
+            extra={"resource": self.failures[0].rsc},
+            resources=tuple(dict.fromkeys(failure.rsc for failure in self.failures)),
+            operation=self.failures[0].task,
+        )
+
+    @property
+    def _advice(self) -> str:
+        reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
+        refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
+        return remedy(reasons, tasks, fences=self.fences, busy=self.busy) or (WAITED if refused else "")
+
+    def sentence(self) -> str:
+        """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
+        reason = next((f.reason for f in self.failures if f.reason), "")
+        count = often(f.rsc for f in self.failures)
+        why = f": {_short(reason)}" if reason else ""
+        own: dict[str, str] = {}
+        for failure in self.failures:
+            if failure.reason:
+                own.setdefault(failure.rsc, failure.reason)
+        if other := next((rsc for rsc, text in own.items() if text != reason), None):
+            both = (f"{rsc}: {_short(own[rsc], LONGEST // 2)}" for rsc in (next(iter(own)), other))
+            why = f" ({'; '.join(both)})"
+        return f"{self._what()} at {clock(self.at)}{count}{why}{'' if why.endswith('…') else '.'}"
+
+    def _what(self) -> str:
+        names = list(dict.fromkeys(f.rsc for f in self.failures))
+        more = [f"{len(names) - NAMED} more"] if len(names) > NAMED + 1 else names[NAMED:]
+        what = listing([*names[:NAMED], *more])
+        tasks = list(dict.fromkeys(f.task for f in self.failures))
+        place = PLACES.get(tasks[0], "on")
+        if all(f.timed_out for f in self.failures):
+            called = CALLED.get(tasks[0], tasks[0]) if len(tasks) == 1 else "operations"
+            return f"The {called} of {what} {place} {self.node} timed out"
+        seemingly = "" if any(f.sure for f in self.failures) else " apparently"
+        done = listing(FAILED.get(task, f"failed to {task}") for task in tasks)
+        return f"{what}{seemingly} {done.replace(' and could not be ', ' and ')} {place} {self.node}"
+
+
+def often(names: Iterable[str]) -> str:
+    """How often each resource failed, if one failed more than once.
+
+    >>> often(["vip"]), often(["vip", "db"]), often(["vip", "vip"]), often(["vip", "db", "vip"])
+    ('', '', ' (twice)', ' (vip twice)')
+    """
+    counts = Counter(names)
+    more = [f"{name} {times(count)}" for name, count in counts.most_common(NAMED) if count > 1]
+    return f" ({times(counts.total()) if len(counts) == 1 else listing(more)})" if more else ""
+
+
+def remedy(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
+    """What to do about fencing devices, single operations, and failures that all have the same simple reason."""
+    if fences:
+        return DEVICE
+    if all(reason.startswith("not installed") for reason in reasons):
+        return MISSING
+    if all(reason.startswith(("invalid parameter", "not configured")) for reason in reasons):
+        return WRONG
+    if all(task.startswith("migrate") for task in tasks):
+        return MOVING
+    if tasks[0] in ("promote", "demote") and len({*tasks}) == 1:
+        return PROMOTING
+    return BUSY if busy else ""
+
+
+def _short(reason: str, most: int = LONGEST) -> str:
+    text = reason.rstrip(".! ")
+    return text if len(text) <= most else f"{text[: most - 1].rstrip()}…"
+
+
+def episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:
+    """The failures of a sort, by node and episode."""
+    by_node: dict[str, list[list[Failure]]] = {}
+    for failure in filter(wanted, failures(store)):
+        groups = by_node.setdefault(failure.node, [])
+        last = groups[-1][-1].ts if groups else None
+        if groups and (failure.ts is None or last is None or failure.ts - last < EPISODE):
+            groups[-1].append(failure)
+        else:
+            groups.append([failure])
+    for node, groups in by_node.items():
+        for group in groups:
+            fences = all(is_device(store, failure.rsc) for failure in group)
+            busy = all(f.task == "stop" and is_busy(store, f.rsc, f.reason) for f in group)
+            yield Episode(node, tuple(group), fences, busy)

@@ -1,0 +1,108 @@
+"""Failed operations and resources in status output, as the rules of resource operations report them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.status import (
+    CONFIDENCE,
+    FIRST,
+    capitalize,
+    facts_about,
+    is_left_to_logs,
+    status_candidate,
+    status_finding,
+)
+from pcmklog.model import Finding
+from pcmklog.rules.resources._operations import EPISODE, PLACES, often, remedy
+from pcmklog.state.fence_agents import is_device
+from pcmklog.state.mounts import is_busy
+from pcmklog.state.status_facts import Stated
+from pcmklog.store import Store
+from pcmklog.words import clock, listing
+
+COULD_NOT = {
+    "start": "be started", "stop": "be stopped", "promote": "be promoted", "demote": "be demoted",
+    "migrate_to": "be migrated away", "migrate_from": "be migrated", "migrate": "be migrated", "probe": "be probed",
+}  # fmt: skip
+NO_REASON = ("error", "unknown error", "unknown exec error")
+
+
+def timed_out(fact: Stated) -> bool:
+    """Return whether an operation counts as a timeout; a stop that timed out is a failed stop."""
+    return fact.state == "timed out" and fact.action != "stop"
+
+
+def failed_operations(store: Store, wanted: Callable[[Stated], bool]) -> Iterator[Candidate]:
+    """Yield some of the failed operations, by node, operation and episode."""
+    groups: dict[tuple[str, str, bool], list[list[Stated]]] = {}
+    for fact in sorted(filter(wanted, facts_about(store, "operation")), key=lambda f: (f.ts is None, f.ts or 0.0)):
+        node = fact.node or fact.host or ""  # what a person tried ran where it was typed
+        episodes = groups.setdefault((node, fact.action, is_left_to_logs(store, fact)), [])
+        last = episodes[-1][-1].ts if episodes else None
+        if episodes and (fact.ts is None or last is None or fact.ts - last < EPISODE):
+            episodes[-1].append(fact)
+        else:
+            episodes.append([fact])
+    for (node, _, _), episodes in groups.items():
+        for episode in episodes:
+            candidate = status_candidate(store, episode[0], _build_finding(store, node, episode), same_resources=True)
+            yield candidate._replace(order=(FIRST, 0))
+
+
+def abandoned_resources(
+    store: Store, tools: Sequence[str], title: str, variant: str, superseded_by: Sequence[str] = ()
+) -> Iterator[Candidate]:
+    """Yield the resources that these tools show as left alone by their manager until somebody looks after them."""
+    with_operation = {(fact.snapshot, fact.name) for fact in facts_about(store, "operation")}
+    for fact in facts_about(store, "resource", "failed", "blocked"):
+        if fact.tool in tools:
+            node = fact.reason or fact.node
+            what = title.format(name=fact.name, where=f" on {node}" if node else "")
+            finding = status_finding(fact, node, what, variant=variant)
+            finding = replace(finding, resources=(fact.name,), extra={"resource": fact.name})
+            candidate = status_candidate(store, fact, finding, superseded_by, same_resources=True)
+            if (fact.snapshot, fact.name) in with_operation:
+                candidate = candidate._replace(suppressed="the same output names the operation that failed")
+            yield candidate
+
+
+def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Finding:
+    first, last = episode[0], episode[-1]
+    resources = tuple(dict.fromkeys(fact.name for fact in episode))
+    names, place = listing(resources), "on"
+    if timed_out(first):
+        what = f"The {first.action.replace('_', ' ')} of {names} timed out"
+    elif first.action == "monitor":
+        what = f"The monitor of {names} failed"
+    else:
+        what = f"{names} could not {COULD_NOT.get(first.action, 'complete ' + first.action)}"
+        place = PLACES.get(first.action, "on")
+    where = f" {place} {node}" if node else ""
+    when = f" at {clock(first.ts)}" if first.ts is not None else ""
+    count = often(name for name, _ in dict.fromkeys((fact.name, fact.ts) for fact in episode))
+    reason = next(filter(None, map(_reason, episode)), "")
+    fences = all(is_device(store, fact.name) for fact in episode)
+    busy = all(fact.action == "stop" and is_busy(store, fact.name, _reason(fact)) for fact in episode)
+    return Finding(
+        node or None,
+        f"{capitalize(what)}{where}{when}{count}{f': {reason}' if reason else ''}.",
+        at=first.ts,
+        until=last.ts if last.ts != first.ts else None,
+        evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
+        nodes=(node,) if node else (),
+        advice=remedy([fact.said for fact in episode], [fact.action for fact in episode], fences=fences, busy=busy),
+        confidence=CONFIDENCE,
+        extra={"resource": first.name},
+        resources=resources,
+        operation=first.action,
+    )
+
+
+def _reason(fact: Stated) -> str:
+    """Return why an operation failed; that it failed is no reason."""
+    if fact.reason or (fact.said not in NO_REASON and fact.name not in fact.said):
+        return (fact.reason or fact.said).rstrip(".! ")
+    return "timed out" if fact.state == "timed out" and not timed_out(fact) else ""

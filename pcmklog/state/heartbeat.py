@@ -1,0 +1,55 @@
+"""What Heartbeat knew of its peers: which are ping nodes, and when one was heard, dead or taken over."""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog.database.near import Near
+from pcmklog.store import Store, once
+
+GAP = 60.0
+ADDRESS = re.compile(r"\d+(?:\.\d+){3}")
+INITDEAD = 180.0  # seconds; a starting Heartbeat mostly waits 120 for its peers
+
+
+@once
+def ping_nodes(store: Store) -> set[str]:
+    """Routers and the like, which Heartbeat calls nodes too: members have host names, and links named as interfaces."""
+    kinds = ("heartbeat.node_dead", "heartbeat.node_status", "heartbeat.link", "heartbeat.link_dead")
+    return {
+        name
+        for event in store.events(*kinds)
+        if (name := event.fields.get("node"))
+        and (ADDRESS.fullmatch(name) or event.fields.get("interface") == name or event.fields.get("state") == "ping")
+    }
+
+
+@once
+def _about(store: Store) -> dict[str, Near]:
+    """Startups, signs of life, deaths and takeovers, by the node that each is about."""
+    kinds = {
+        "started": ("heartbeat.started",),
+        "heard": ("heartbeat.node_up", "heartbeat.node_status", "heartbeat.link", "heartbeat.link_dead"),
+        "dead": ("heartbeat.node_dead",),
+        "taken": ("heartbeat.group_taken_over",),
+    }
+    return {
+        what: Near(e._replace(node=e.fields.get("node", e.node)) for e in store.events(*own))
+        for what, own in kinds.items()
+    }
+
+
+def never_heard(store: Store, node: str, peer: str, ts: float) -> bool:
+    """Whether Heartbeat had just started, and had logged nothing of the peer since."""
+    start = _about(store)["started"].last(node, ts)
+    return start is not None and ts - start.ts <= INITDEAD and not _about(store)["heard"].has(peer, start.ts, ts + 2)
+
+
+def took_over(store: Store, peer: str, ts: float | None) -> bool:
+    """Whether the takeover from a dead peer was completed."""
+    return ts is not None and _about(store)["taken"].has(peer, ts, ts + GAP)
+
+
+def was_declared_dead(store: Store, peer: str, ts: float) -> bool:
+    """Return whether a peer was declared dead within two seconds of a time."""
+    return _about(store)["dead"].has(peer, ts - 2, ts + 2)

@@ -1,0 +1,81 @@
+"""What status output in the bundle says, for rules: facts with where and when they were so."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from pcmklog.model import Line
+from pcmklog.store import Store, once
+
+FACTS = """
+-- needs snapshot_fact
+select f.*, s.tool, s.node as host, s.cluster, s.source, s.ts as taken
+from snapshot_fact f join snapshot s on s.id = f.snapshot
+order by s.ts nulls last, s.id, f.line, f.name, f.node
+"""
+DATED_EVENT = "select 1 as one from event where ts is not null limit 1"
+AT_ONCE = 600.0  # seconds in which somebody asks one node after the other
+
+
+class Stated(NamedTuple):
+    """A fact of a snapshot; the fields are the columns of the tables `snapshot_fact` and `snapshot`."""
+
+    snapshot: int
+    subject: str
+    name: str
+    state: str
+    said: str
+    node: str | None
+    action: str
+    reason: str
+    ts: float | None
+    tool: str
+    host: str | None
+    taken: float | None
+    proof: Line
+    number: int = 0  # its place among all facts
+
+    @property
+    def at(self) -> float | None:
+        """When it happened, or else when the command was run."""
+        return self.taken if self.ts is None else self.ts
+
+    @property
+    def says_online(self) -> bool:
+        """Whether a node was online, as an unclean one is whose resource could not be stopped."""
+        return re.search(r"\bonline\b", self.said) is not None
+
+
+def of_one_time(one: Stated, other: Stated) -> bool:
+    """Whether two nodes were asked at about the same time, as far as that is known."""
+    if not one.host or not other.host or one.host == other.host:
+        return False
+    if one.taken is None or other.taken is None:
+        return one.taken is other.taken and one.proof.source == other.proof.source
+    return abs(one.taken - other.taken) <= AT_ONCE
+
+
+@once
+def stated(store: Store) -> list[Stated]:
+    """All facts in the order of time."""
+    return [
+        Stated(
+            row.snapshot, row.subject, row.name, row.state, row.said, row.node, row.action, row.reason,
+            row.ts, row.tool, row.host, row.taken, Line(row.source, row.line), number,
+        )
+        for number, row in enumerate(store.rows(FACTS))
+    ]  # fmt: skip
+
+
+def by_snapshot(store: Store) -> list[list[Stated]]:
+    """The facts of each snapshot."""
+    groups: dict[int, list[Stated]] = {}
+    for fact in stated(store):
+        groups.setdefault(fact.snapshot, []).append(fact)
+    return list(groups.values())
+
+
+def has_dated_logs(store: Store) -> bool:
+    """Return whether the bundle has log lines with a time beside its status output."""
+    return bool(store.rows(DATED_EVENT))

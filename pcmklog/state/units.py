@@ -1,0 +1,144 @@
+"""What systemd says of the units of Corosync and Pacemaker: one that failed, and whether it was starting or running."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from pcmklog.database.near import Near, near
+from pcmklog.model import Event
+from pcmklog.store import Store
+from pcmklog.words import clock
+
+NAMES = {
+    "corosync.service": "Corosync",
+    "pacemaker.service": "Pacemaker",
+    "pve-cluster.service": "pve-cluster",
+    "Corosync Cluster Engine": "Corosync",
+    "Pacemaker High Availability Cluster Manager": "Pacemaker",
+    "The Proxmox VE cluster filesystem": "pve-cluster",
+}
+DISTINCT = 16  # letters that tell these descriptions from those of other units
+# exec/util.h of Corosync: why it ends by itself
+STATUS = {
+    "7": "the key or the configuration of the log could not be read",
+    "8": "the configuration could not be read",
+    "9": "the log could not be set up",
+    "15": "fatal error",
+    "16": "a directory is missing",
+    "17": "the lock file could not be taken",
+    "18": "another instance was already running",
+    "20": "a service could not be loaded",
+    "21": "the number of the membership could not be stored",
+}
+FAILURES = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed")
+EPISODE = 900.0  # seconds between failures of one story
+BEFORE = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
+HARMLESS = ("dependency", "start-limit-hit", "success")
+# What says more than systemd does; a rule of its own reports each.
+TOLD = """
+select id, node, ts from event
+where kind in ('corosync.config_error', 'corosync.duplicate', 'corosync.failed', 'pacemakerd.gave_up',
+    'pacemakerd.duplicate', 'pacemakerd.start_failed', 'pacemakerd.no_messaging', 'pacemakerd.needs_plugin_v1',
+    'pacemakerd.respawn_inhibited', 'child.fatal', 'child.exited', 'child.signalled', 'unit.timed_out', 'unit.killing',
+    'pacemaker.messaging_lost', 'pacemakerd.lost_messaging', 'unit.oom_killed', 'kernel.oom_killed', 'kernel.segfault',
+    'sbd.watchdog_refused')
+  or kind = 'unit.main_exited' and fields->>'code' in ('killed', 'dumped')
+"""
+_telling = near(TOLD)
+
+
+@dataclass
+class Failure:
+    """A unit that failed; `starting` if it had not been up."""
+
+    node: str
+    name: str
+    events: list[Event] = field(default_factory=list)
+    starting: bool = False
+
+    @property
+    def at(self) -> float | None:
+        """When it failed first."""
+        return self.events[0].ts
+
+    @property
+    def daemon(self) -> str:
+        """The program that the unit runs."""
+        return {"Pacemaker": "pacemakerd", "pve-cluster": "pmxcfs"}.get(self.name, self.name.lower())
+
+    @property
+    def why(self) -> str:
+        """`exit status 8`, `exit-code`, as systemd gives it; nothing if it does not."""
+        for event in self.events:
+            if event.kind == "unit.main_exited":
+                status = event.fields.get("status", "").split("/")[0]
+                words = f", {STATUS[status]}" if self.name == "Corosync" and status in STATUS else ""
+                return f"exit status {status}{words}"
+        return next((event.fields["result"] for event in self.events if event.fields.get("result")), "")
+
+    def words(self) -> str:
+        """The failure as a title."""
+        said = next((event.text for event in self.events if event.kind.startswith("pmxcfs.")), "")
+        if said:
+            return f"{self.name} on {self.node} failed to start at {clock(self.at)}: {said}."
+        why = f" ({self.why})" if self.why else ""
+        how = "failed to start" if self.starting else "failed"
+        return f"{self.name} on {self.node} {how} at {clock(self.at)}{why}, according to systemd."
+
+
+def failures(store: Store) -> list[Failure]:
+    """Failures of the two units that no other line explains, those of one story as one."""
+    found: dict[tuple[str, str], list[Failure]] = {}
+    for event in store.events(*FAILURES):
+        name = _name(event)
+        if event.node is None or name is None or not _grave(event):
+            continue
+        known = found.setdefault((event.node, name), [])
+        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > EPISODE:
+            known.append(Failure(event.node, name))
+        known[-1].events.append(event)
+    starts = [event for event in store.events("unit.starting", "unit.started") if _name(event)]
+    every = [failure for known in found.values() for failure in known]
+    database = Near(store.events("pmxcfs.database_failed"))
+    for failure in every:
+        failure.starting = _starting(failure, starts)
+        if failure.events[0].kind == "pmxcfs.failed" and failure.at is not None:
+            failure.events[:0] = database.between([failure.node], failure.at - 1, failure.at)[:1]
+    return [failure for failure in every if not _told(store, failure)]
+
+
+def _name(event: Event) -> str | None:
+    if event.kind == "pmxcfs.failed":
+        return "pve-cluster"
+    return unit(event.fields.get("unit") or event.fields.get("description", ""))
+
+
+def unit(said: str) -> str | None:
+    """Which of ours a unit is, by its name or its description, which a narrow window may have cut."""
+    begun = said.removesuffix("(...)")
+    cut = (
+        name for whole, name in NAMES.items() if begun != said and len(begun) >= DISTINCT and whole.startswith(begun)
+    )
+    return NAMES.get(said.rstrip(".")) or next(cut, None)
+
+
+def _grave(event: Event) -> bool:
+    if event.kind == "unit.main_exited":
+        return event.fields.get("code") == "exited" and event.fields.get("status", "").split("/")[0] not in ("0", "100")
+    return event.fields.get("result") not in HARMLESS
+
+
+def _starting(failure: Failure, starts: list[Event]) -> bool:
+    """Whether its last word before was `Starting`, not `Started`."""
+    if any(event.kind in ("unit.start_failed", "pmxcfs.failed") for event in failure.events):
+        return True
+    before = [
+        event for event in starts
+        if event.node == failure.node and _name(event) == failure.name and (event.ts or 0.0) <= (failure.at or 0.0)
+    ]  # fmt: skip
+    return bool(before) and before[-1].kind == "unit.starting"
+
+
+def _told(store: Store, failure: Failure) -> bool:
+    at, last = failure.at, failure.events[-1].ts
+    return at is not None and bool(_telling(store).between([failure.node], at - BEFORE, (last or at) + 5))
