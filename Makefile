@@ -28,7 +28,7 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 test: lint  ## lint, then all tests; those that lack a tool or the corpus are skipped and listed
 	$(PYTEST) --ignore tests/lint
 
-quick: .venv/.dev  ## the tests that take about a minute together
+quick: .venv/.dev  ## a minute of tests: the golden reports, and what needs few analyses
 	$(PYTEST) --ignore tests/lint -m 'not (slow or browser or corpus)'
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies give the same report

@@ -13,7 +13,7 @@ import pytest
 
 from tests.support.browser import Browser
 from tests.support.forkserver import ForkServer
-from tests.support.paths import ROOT, corpus_folder
+from tests.support.paths import ROOT, corpus_folder, slow_tests
 from tests.support.requirements import find_tool
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
@@ -22,8 +22,9 @@ MARKERS = (
     "browser: needs Chromium; every test that uses the fixture `browser` has it",
     "corpus: needs the labelled bundles that PCMKLOG_CORPUS names",
     "needs(*tools): needs these programs or libraries, such as lnav, journalctl or libarchive",
-    "slow: left out by `make quick`; every test that uses the fixture `run` has it",
+    "slow: left out by `make quick`; so are the tests in slow.txt and those that use the fixture `run`",
 )
+SLOW = set(slow_tests())
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -42,7 +43,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     if "browser" in fixtures:
         item.add_marker("browser")
         item.add_marker(pytest.mark.needs("chromium"))
-    if "run" in fixtures:
+    if "run" in fixtures or not SLOW.isdisjoint({item.nodeid.partition("::")[0], item.nodeid.partition("[")[0]}):
         item.add_marker("slow")
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, slow_tests
 
 # Words that this file must not hold itself are put together here.
 UNFINISHED = ["TO" + "DO", "FIX" + "ME", "X" * 3, "Not" + "ImplementedError", "pragma: no " + "cover"]
@@ -58,6 +58,15 @@ def test_no_registry_is_named():
 def test_nothing_is_unfinished():
     code = {name: text for name, text in TEXTS.items() if name.endswith((".py", ".md", ".sql")) or name == "Makefile"}
     assert holding("|".join(rf"\b{re.escape(word)}\b" for word in UNFINISHED), code) == []
+
+
+def test_the_list_of_slow_tests_names_tests_that_exist():
+    entries = [entry.partition("::") for entry in slow_tests()]
+    assert [file + sign + name for file, sign, name in entries if f"def {name}" not in TEXTS.get(file, "")] == []
+
+
+def test_no_test_module_imports_another():
+    assert holding(r"(?m)^\s*(?:from|import) tests\b.*[. ]test_\w+") == []
 
 
 def test_no_file_is_large():

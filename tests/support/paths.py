@@ -12,3 +12,9 @@ def corpus_folder() -> Path | None:
     """Return the folder of labelled bundles that PCMKLOG_CORPUS names, or None."""
     named = os.environ.get("PCMKLOG_CORPUS")
     return Path(named).resolve() if named else None
+
+
+def slow_tests() -> list[str]:
+    """Return the entries of tests/slow.txt, each `file` or `file::function`."""
+    lines = (ROOT / "tests/slow.txt").read_text("utf-8").splitlines()
+    return [line for line in lines if line and not line.startswith("#")]
