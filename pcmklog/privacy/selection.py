@@ -24,16 +24,6 @@ AUTHKEY = re.compile(r"(?:^|/)authkey$")
 PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")
 RECOGNISED_ROLES = ("log", "config", "extract")
 RECOGNISED_FORMATS = (STATUS_OUTPUT, "older CIB")
-# Names are collected from stored text. That of a scheduler input may be missing, but one of its epoch does as well.
-UNREAD_INPUTS = """
-with input as (
-  select s.id, s.id in (select source from chunk) as stored,
-    (select string_agg(t.value, '.' order by t.path) from setting t
-     where t.source = s.id and t.path in ('cib.admin_epoch', 'cib.epoch')) as epoch
-  from source s where s.format = 'scheduler input'
-)
-select id from input qualify not bool_or(stored) over (partition by epoch)
-"""
 MAX_FILLER_LINES = 100
 """More lines than any excerpt has."""
 
@@ -43,7 +33,6 @@ class Reason(StrEnum):
 
     SECRET = "key or password file"  # noqa: S105 - a label
     UNKNOWN = "not recognised"
-    UNREAD = "beyond a size limit"
     BINARY = "not text"
 
 
@@ -70,7 +59,6 @@ def select_files(store: Store) -> Selection:
     """Sort the files of an analysed bundle into those to copy and those to leave out."""
     sources = store.rows("select * from source order by id")
     reasons = {source.id: reason for source in sources if (reason := _find_reason(source))}
-    reasons |= {row.id: Reason.UNREAD for row in store.rows(UNREAD_INPUTS)}
     placeholders = _keep_bundle_layout(sources, reasons) | _keep_unread_logs(store) | _keep_key_differences(sources)
     omitted = {s.path: Omission(reasons[s.id], placeholders.get(s.id)) for s in sources if s.id in reasons}
     copied = frozenset(source.path for source in sources if source.id not in reasons)

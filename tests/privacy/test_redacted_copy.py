@@ -17,7 +17,6 @@ from pcmklog.analyze import examine
 from pcmklog.model import PcmklogError
 from pcmklog.privacy import archive, standins
 from pcmklog.privacy.redaction import Redaction
-from pcmklog.privacy.selection import select_files
 from tests.support.paths import ROOT
 
 RELEASED = ROOT / "tests/samples/privacy/released"
@@ -102,14 +101,6 @@ def test_the_content_of_a_password_file_is_hidden_in_the_logs(tmp_path):
     log = f"{LOG}Nov 22 07:01:00 erpdb1 root: {PASSWORD} was refused\n"
     copy = redact(tmp_path, {"messages": log, "lrm/secrets/ipmi/passwd": f"{PASSWORD}\n"})
     assert b"root: [hidden by pcmklog] was refused" in copy["messages"]
-
-
-def test_a_scheduler_input_whose_names_were_not_read_is_left_out(tmp_path):
-    inputs = {f"pe-input-{n}": cib().replace('epoch="1"', f'epoch="{n // 2}"') for n in range(3)}
-    store = examine([write_files(tmp_path, inputs | {"messages": LOG})]).store
-    # As with very many inputs, of which only some have their text stored.
-    store.execute("delete from chunk where source in (select id from source where path > 'pe-input-0')")
-    assert select_files(store).omitted.keys() == {"pe-input-2"}
 
 
 def test_the_command_names_what_it_left_out(run, tmp_path):
