@@ -23,9 +23,10 @@ from multiprocessing import get_context
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.analyze import analyze
+from pcmklog.analyze import build_report, examine
 from pcmklog.fleet.rows import Tables, rows
 from pcmklog.report import text
+from tests.corpus.dates import dates_agree
 from tests.support.paths import corpus_folder
 
 FLOOR = Path(__file__).with_name("floor.json")
@@ -256,6 +257,7 @@ class Result(NamedTuple):
     lost: tuple[str, ...] = ()
     parsed: int = 0
     nodes: frozenset[str] = frozenset()
+    dates_agree: bool | None = None  # checked in public bundles only
 
 
 @cache
@@ -265,13 +267,15 @@ def result(case: Path) -> Result:
     truth = json.loads(raw)
     bundles = truth["bundle"] if isinstance(truth["bundle"], list) else [truth["bundle"]]
     try:
-        report = analyze([case / name for name in bundles], jobs=1)
+        examined = examine([case / name for name in bundles], jobs=1)
+        report = build_report(examined)
         done = Result(
             judge(report, truth),
             rows(report),
             tuple(source["path"] for source in report["sources"] if source["parsed"] and not _whole(source)),
             report["bundle"]["parsed"],
             frozenset(node["name"] for node in report["nodes"]),
+            dates_agree(examined.store) if case.parent.name == "public" else None,
         )
     except Exception as error:  # noqa: BLE001 - the other cases go on
         done = Result(no_report(truth, f"{type(error).__name__}: {error}"), {})

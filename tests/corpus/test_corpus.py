@@ -50,6 +50,12 @@ def test_no_line_is_lost(case: Path):
     assert scoring.hosts(truth) <= done.nodes
 
 
+def test_year_and_hour_of_public_bundles_are_those_that_their_lines_name():
+    public = scoring.cases(FOLDER / "public")
+    assert public
+    assert [case.name for case in public if not scoring.result(case).dates_agree] == []
+
+
 def test_what_went_alike_on_another_cluster_is_found_again(tmp_path):
     """The gravest incident of a bundle finds one of the same scenario among the first three, nine times of ten."""
     analysed = {case.name: scoring.result(case) for kind in KINDS for case in scoring.cases(kind)}

@@ -19,8 +19,9 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from importlib import import_module
 
-from tests.support.paths import ROOT, RULE_SAMPLES
+from tests.support.paths import ROOT, SAMPLES
 
+PRELOADED = ("status/pcs_status-2.1.txt", "bundles/corosync3-killed-and-fenced.tar.gz")
 # Read while the interpreter starts or the package is loaded: a fork would not notice another value.
 STARTUP_VARIABLES = ("PYTHON", "LC_", "LANG", "TZ", "XDG_CACHE_HOME")
 
@@ -99,10 +100,13 @@ def _read(number):
 
 
 def _preload():
-    """Analyse one sample, which loads what every analysis needs.  The commands themselves stay unloaded."""
+    """Analyse samples, which loads the parsers, rules and views.  The commands themselves stay unloaded."""
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     import_module("typer")
-    import_module("pcmklog.analyze").analyze([RULE_SAMPLES / "ORD101/bad"], jobs=1)
+    for sample in PRELOADED:
+        report = import_module("pcmklog.analyze").analyze([SAMPLES / sample], jobs=1)
+    for view in ("html", "md", "text"):
+        import_module("pcmklog.report").render(report, view)
     gc.collect()  # closes the database and ends its threads, which a fork would not have
     gc.freeze()
     tempfile.tempdir = None  # each command looks at its own TMPDIR
