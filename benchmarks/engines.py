@@ -7,7 +7,7 @@ from pathlib import Path
 
 from benchmarks.measure import PYTHON, folders, paired, show
 from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.scan import Scanner, Summary
+from pcmklog.reading.scanner.scan import Scanner, Summary
 
 
 def scan(engine: str, folder: Path) -> None:

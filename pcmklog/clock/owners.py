@@ -16,7 +16,7 @@ from pcmklog.parsers import formats
 from pcmklog.store import Row, Store, once
 
 if TYPE_CHECKING:
-    from pcmklog.reading.headers import Heads
+    from pcmklog.reading.scanner.headers import Heads
 
 LONGEST = 64  # bytes of a name
 # The hosts of logs with several nodes: which node each is, and what is known of its clock.
@@ -50,7 +50,7 @@ def named(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[list[str],
 
     What stands behind the stamp is parsed once for each spelling.
     """
-    from pcmklog.reading.headers import Heads, faces, stamp_ends  # noqa: PLC0415 - few bundles have such a log
+    from pcmklog.reading.scanner.headers import Heads, faces, stamp_ends  # noqa: PLC0415 - few bundles have such a log
 
     block = np.frombuffer(text, np.uint8)
     begins = np.minimum(stamp_ends(block, starts, faces(block, starts)) + 1, ends)

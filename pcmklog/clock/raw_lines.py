@@ -18,9 +18,8 @@ from pcmklog.clock.owners import hosts, named, spread
 from pcmklog.clock.spans import spans
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
-from pcmklog.parsers import formats
-from pcmklog.parsers import readable as readable_blocks
-from pcmklog.parsers.stamps import FACES, MONTHS, Stamp
+from pcmklog.parsers import formats, unwrap_blocks
+from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.signs import Sign
 from pcmklog.store import Row, Store, once
@@ -237,7 +236,7 @@ def _is_usual(chunk: Row) -> bool:
 def _lines(store: Store, chunk: Row, text: bytes = b"") -> Lines:
     text = text or unpacked(store.frames.read(chunk.place, chunk.size))
     starts, ends = _grid(np.frombuffer(text, np.uint8))
-    shown = b"" if _is_usual(chunk) else b"".join(readable for _, readable, _ in readable_blocks([text], plain))
+    shown = b"" if _is_usual(chunk) else b"".join(readable for _, readable in unwrap_blocks([text], plain))
     if shown.count(b"\n") != len(ends):
         shown = plain(text)  # line for line the same
     grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))

@@ -6,9 +6,9 @@ from collections import Counter
 
 from pcmklog import daemons
 from pcmklog.database.speakers import speakers
-from pcmklog.parsers import formats, readable
+from pcmklog.parsers import formats, unwrap_blocks
 from pcmklog.reading.blocks import plain
-from pcmklog.reading.headers import Heads
+from pcmklog.reading.scanner.headers import Heads
 from pcmklog.store import Store
 
 LINES = 400  # of one source
@@ -29,7 +29,7 @@ def hosts(store: Store) -> dict[int, Counter[str]]:
 def _counted(heads: Heads, lines: list[str]) -> Counter[str]:
     data = "".join(f"{line}\n" for line in lines).encode("utf-8", "replace")
     counted: Counter[str] = Counter()
-    for _, text, _ in readable([data], plain):
+    for _, text in unwrap_blocks([data], plain):
         heads.afresh()
         start = 0
         while (end := text.find(b"\n", start)) >= 0:

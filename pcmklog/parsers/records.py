@@ -19,11 +19,11 @@ import re
 from typing import NamedTuple
 
 from pcmklog import daemons
-from pcmklog.parsers import formats
 from pcmklog.parsers._parts import KERNEL_SAYS
-from pcmklog.parsers._spellings import ANCHOR
+from pcmklog.parsers.headers import formats
 from pcmklog.parsers.lead import PRIORITIES
-from pcmklog.parsers.times import DAY_FIRST, Time, read
+from pcmklog.parsers.timestamps.spellings import ANCHOR
+from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, read
 
 DAEMON = 3 << 3
 NOBODY = b"localhost"

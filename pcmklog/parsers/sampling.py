@@ -32,6 +32,10 @@ HINTS = (
     rb"[\]:\d][ \t]{1,4}" + KERNEL_SAYS, rb"\)[\"']?[,;:|\t][ \"']*(?:ERROR|WARNING|INFO): ",
 )  # fmt: skip
 HINT = re.compile(b"|".join(HINTS))
+ANY_TIME = re.compile(rb"\d(?::\d\d|\d{8}|\.\d{6}\])")  # of the day, since 1970, or since the machine was started
+PAGE = re.compile(
+    rb"\s*(?:<\?xml\b[^<>]*>\s*)?<(?:!doctype\s+html|html|head|body|div|p|pre|table|meta)\b", re.IGNORECASE
+)  # how HTML begins
 EACH_HINT = tuple(map(re.compile, HINTS))
 
 

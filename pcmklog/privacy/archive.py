@@ -21,7 +21,8 @@ from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text
 from pcmklog.database import atomic_write
 from pcmklog.model import Member, PcmklogError
-from pcmklog.parsers import wrapped
+from pcmklog.parsers.registry import get_transform
+from pcmklog.parsers.transform import Context
 from pcmklog.privacy.redaction import Redaction
 from pcmklog.privacy.selection import Omission, Reason, select_files
 from pcmklog.reading.journal import Journal, Readable, is_journal
@@ -129,7 +130,8 @@ def _read_text(member: Member) -> Iterator[bytes] | None:
         return None
     blocks = _split_blocks(head, member.stream)
     # A name that was broken over two lines would stay; and lines of another length are not recognised as wrapped.
-    return wrapped.rewrite(_end_with_newline(blocks)) if wrapped.wants(head) else blocks
+    wrapped = get_transform("wrapped")
+    return wrapped.apply(_end_with_newline(blocks), Context()) if wrapped.detect(head) else blocks
 
 
 def _end_with_newline(blocks: Iterator[bytes]) -> Iterator[bytes]:

@@ -8,10 +8,8 @@ from functools import cache
 import numpy as np
 
 from pcmklog import daemons
-from pcmklog.parsers import readable
 from pcmklog.parsers._parts import CLUSTER
-from pcmklog.reading.blocks import plain
-from pcmklog.reading.lines import Reader
+from pcmklog.reading.scanner.lines import Reader
 
 SYSTEM = ("", "system")
 # What only the kernel, DLM or Proxmox VE say, whoever copied the line without its program.
@@ -27,7 +25,6 @@ def has_cluster_line(reader: Reader, text: bytes) -> bool:
 
     The automaton looks at all of them, Python at those with a hit.  A line that no message fits counts by its program.
     """
-    text = b"".join(shown for _, shown, _ in readable([text.removesuffix(b"\n") + b"\n"], plain))
     block, hits, _ = reader.tidied(text)
     ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
     if len(ends) and len(hits[0]):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gc
-import io
 import re
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
@@ -12,12 +11,11 @@ from typing import IO, cast
 from pcmklog.bundle import LEFT_OUT, Bundle
 from pcmklog.bundle.limits import LimitNote, format_size
 from pcmklog.model import ConfigResult, Member, Note, PcmklogError, Setting
-from pcmklog.parsers.lined import LONGEST as MAX_DOCUMENT_BYTES
-from pcmklog.parsers.lined import lined
+from pcmklog.parsers.chain import extract_records
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.classify import SourceKind, classify_source
 from pcmklog.reading.journal import Journal, is_journal
-from pcmklog.reading.scan import LARGE, Scanner, Summary
+from pcmklog.reading.scanner.scan import LARGE, Scanner, Summary
 from pcmklog.reading.signs import Sign
 from pcmklog.reading.snapshots import FORMAT as STATUS_FORMAT
 from pcmklog.reading.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
@@ -124,15 +122,11 @@ class _Reader:
 
     def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
-        lines = lined(head, member.stream)
-        if lines is None:
+        extracted = extract_records(head, member.stream)
+        if extracted is None:
             return PeekableStream(head, member.stream), ""
-        if lines.limit:
-            self.notes.append(LimitNote("", member.path, lines.limit))
-            return PeekableStream(b"", io.BytesIO()), ""
-        if more := member.stream.read(1):
-            self._note_limit(member.path, MAX_DOCUMENT_BYTES, "were divided into records, the limit for one document")
-        return PeekableStream(lines.text + more, member.stream), lines.told
+        self.notes += [LimitNote("", member.path, text) for text in extracted.limits]
+        return PeekableStream(extracted.text, member.stream), extracted.note
 
     def _read_source(self, source: Source, note: str = "") -> None:
         """Store a source as what it is; `note` is shown beside it in the list of files."""
@@ -162,12 +156,12 @@ class _Reader:
         self._add_row(source.member, kind.role, summary, NOTES.get(kind, note))
 
     def _store_log(self, source: Source, summary: Summary) -> None:
-        stream = source.stream
+        stream, layout = source.stream, source.layout
         if summary.quoted:
             stream.read(len(source.head))
             stream = PeekableStream(source.quoted_messages or b"", stream)
         before, late_signs = None, 0
-        for block in self.scanner.scan(cast("IO[bytes]", stream), summary):
+        for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
             self.store.add_block(self.count, block, before or summary.first, summary.last)
             before = summary.last
             late_signs |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
@@ -202,7 +196,8 @@ class _Reader:
         self.notes.append(LimitNote("", path, f"Only its first {format_size(size)} {what}."))
 
     def _note_damage(self, path: str, summary: Summary) -> None:
-        """Note lines that were cut, have impossible timestamps, or have no known header."""
+        """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
+        self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
         if n := summary.cut_lines:
             said = "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
             self.notes.append(Note("", path, said))

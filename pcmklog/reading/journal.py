@@ -14,7 +14,8 @@ from contextlib import contextmanager
 from typing import IO, Protocol, cast
 
 from pcmklog.bundle.files import JOURNAL
-from pcmklog.parsers import journal_export
+from pcmklog.parsers.journal import export
+from pcmklog.parsers.transform import Context
 
 CHUNK = 1 << 18
 LARGEST = 8 << 30  # bytes of a journal in an archive, which has to be copied aside
@@ -105,7 +106,7 @@ def _records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Iterat
     ) as process:  # fmt: skip
         output = cast("IO[bytes]", process.stdout)
         try:
-            for block in journal_export.rewrite(iter(lambda: output.read(CHUNK), b"")):
+            for block in export.apply(iter(lambda: output.read(CHUNK), b""), Context()):
                 if text := EMPTY.sub(b"\n", block).lstrip(b"\n"):
                     yield text
         finally:

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, what
 from pcmklog.bundle.text import is_text
 from pcmklog.model import ConfigResult, Member
-from pcmklog.parsers import config, status
-from pcmklog.reading.blocks import plain
+from pcmklog.parsers import Layout, apply_layout, config, detect_layout, status
+from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.headers import may_have_records
+from pcmklog.parsers.transform import Context
+from pcmklog.reading.blocks import BLOCK, plain
 from pcmklog.reading.glance import has_cluster_line
 from pcmklog.reading.journal import Readable
-from pcmklog.reading.scan import Scanner
+from pcmklog.reading.scanner.scan import Scanner
 
 HEAD_BYTES = 1 << 16
 MAX_CONFIG_BYTES = 32 << 20
@@ -74,12 +78,19 @@ class Source:
         return what(self.path, self.head)
 
     @cached_property
+    def layout(self) -> Layout:
+        """How its lines are unwrapped; detected once, for the classifier and the scanner."""
+        return detect_layout(b"".join(take_lookahead(self._peek_blocks())), plain, self.member.mtime)
+
+    @cached_property
     def begins_as_log(self) -> bool:
-        return self.scanner.looks_like_a_log(self.head)
+        return may_have_records(self.head) and self.scanner.looks_like_a_log(b"".join(self._unwrap([self.head])))
 
     @cached_property
     def has_cluster_line(self) -> bool:
-        return self.is_text and has_cluster_line(self.scanner.reader, self.stream.peek(MAX_TEXT_BYTES))
+        return self.is_text and any(
+            has_cluster_line(self.scanner.reader, text) for text in self._unwrap(self._peek_blocks())
+        )
 
     @cached_property
     def begins_with_status(self) -> bool:
@@ -124,6 +135,21 @@ class Source:
         if not self.is_text or config.pasted(plain(self.head)) or self._is_command_output():
             return None
         return self.scanner.quotes.apart(self.head)
+
+    def _peek_blocks(self) -> Iterator[bytes]:
+        """Yield the first MAX_TEXT_BYTES as blocks of whole lines, without consuming them."""
+        start = 0
+        for size in range(BLOCK, MAX_TEXT_BYTES + 1, BLOCK):
+            data = self.stream.peek(size)
+            if len(data) < size or size == MAX_TEXT_BYTES:
+                yield data[start:].removesuffix(b"\n") + b"\n"
+                return
+            if (end := data.rfind(b"\n") + 1) > start:
+                yield data[start:end]
+                start = end
+
+    def _unwrap(self, blocks: Iterable[bytes]) -> Iterator[bytes]:
+        return (text for _, text in apply_layout(self.layout, blocks, plain, Context(self.member.mtime)) if text)
 
     def _is_command_output(self) -> bool:
         """Return whether commands printed the text; they share some messages with the daemons."""

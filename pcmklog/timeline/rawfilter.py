@@ -15,7 +15,7 @@ from duckdb import Expression
 
 from pcmklog.clock.raw_lines import RawLine
 from pcmklog.parsers import formats
-from pcmklog.reading.headers import UNSTAMPED, Head, Heads
+from pcmklog.reading.scanner.headers import UNSTAMPED, Head, Heads
 from pcmklog.store import Store
 from pcmklog.timeline import fields
 from pcmklog.timeline.entries import Wanted, conditions

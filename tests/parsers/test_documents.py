@@ -8,7 +8,7 @@ from html import escape
 import pytest
 
 from pcmklog.bundle import open_bundle
-from pcmklog.parsers.lined import lined
+from pcmklog.parsers.chain import extract_records
 from tests.support.bundles import NOISE, read, zipped
 from tests.support.shapes import HEADER, LOG, rows
 
@@ -75,7 +75,7 @@ def test_the_log_in_an_office_document_is_read(tmp_path, kind):
         for name, text in {OFFICE: "<Types/>", **FILES[kind](LOG)}.items():
             file.writestr(name, text)
     _, members = read(path)
-    text = lined(members["log.any"], io.BytesIO()).text
+    text = extract_records(members["log.any"], io.BytesIO()).text
     assert rows(text.decode()) == rows("\n".join(LOG))
 
 
@@ -89,13 +89,13 @@ def test_a_document_that_has_pictures_says_so(tmp_path):
 
 @pytest.mark.parametrize("kind", XML)
 def test_the_log_in_an_export_as_xml_is_read(kind):
-    text = lined(XML[kind](LOG).encode(), io.BytesIO()).text.decode()
+    text = extract_records(XML[kind](LOG).encode(), io.BytesIO()).text.decode()
     assert sorted(rows(text)) == sorted(rows("\n".join(LOG)))
 
 
 @pytest.mark.parametrize("text", ["<cib epoch='1'><configuration/></cib>", "<domain><name>corosync</name></domain>"])
 def test_other_xml_stays_as_it_is(text):
-    found = lined(text.encode(), io.BytesIO())
+    found = extract_records(text.encode(), io.BytesIO())
     assert found is None or found.text == text.encode()
 
 

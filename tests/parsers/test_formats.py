@@ -5,9 +5,11 @@
 
 import pytest
 
-from pcmklog.parsers import formats, readable, rewriters, tidiers
+from pcmklog.parsers import detect_layout, formats, unwrap_blocks
 from pcmklog.parsers.lead import LEAD
-from pcmklog.parsers.stamps import FACES, bsd, ctime, iso, unix
+from pcmklog.parsers.registry import list_transforms
+from pcmklog.parsers.timestamps.stamps import FACES, bsd, ctime, iso, unix
+from pcmklog.parsers.transform import Context, Stage
 from pcmklog.reading.blocks import plain
 from tests.support.formats import SAMPLES, expected, logs, reading
 
@@ -17,7 +19,8 @@ def shown(form):
     return [line.encode() for line in lines.splitlines() if line]
 
 
-NAMES = [*(m.NAME for m in formats()), *(m.NAME for m in rewriters()), *(m.NAME for m in tidiers())]
+UNWRAPPERS = list_transforms(Stage.UNWRAP)
+NAMES = [*(form.NAME for form in formats()), *(one.name for one in (*UNWRAPPERS, *list_transforms(Stage.CLEAN)))]
 
 
 @pytest.fixture(params=formats(), ids=lambda form: form.NAME)
@@ -44,7 +47,7 @@ def test_a_stamp_that_a_header_finds_can_be_read(form):
 def test_names_and_order_are_unique():
     assert len(NAMES) == len(set(NAMES))
     assert len({form.ORDER for form in formats()}) == len(formats())
-    assert len({rewriter.ORDER for rewriter in rewriters()}) == len(rewriters())
+    assert len({transform.order for transform in UNWRAPPERS}) == len(UNWRAPPERS)
 
 
 def test_every_format_has_a_sample_and_every_sample_a_format():
@@ -63,32 +66,32 @@ def test_every_expected_reading_belongs_to_a_log():
 @pytest.mark.parametrize("log", logs(), ids=lambda log: f"{log.parent.name}/{log.name}")
 def test_lines_keep_their_numbers_and_their_raw_text(log):
     data = log.read_bytes().removesuffix(b"\n") + b"\n"
-    pairs = list(readable([data], plain))
-    assert b"".join(raw for raw, _, _ in pairs) == data
-    assert [text.count(b"\n") for _, text, _ in pairs] == [raw.count(b"\n") for raw, _, _ in pairs]
+    pairs = list(unwrap_blocks([data], plain))
+    assert b"".join(raw for raw, _ in pairs) == data
+    assert [text.count(b"\n") for _, text in pairs] == [raw.count(b"\n") for raw, _ in pairs]
 
 
-@pytest.mark.parametrize("rewriter", rewriters(), ids=lambda rewriter: rewriter.NAME)
+@pytest.mark.parametrize("transform", UNWRAPPERS, ids=lambda transform: transform.name)
 @pytest.mark.parametrize("size", [1, 2, 5])
-def test_a_record_may_straddle_blocks(rewriter, size):
-    for log in sorted(path for path in logs() if path.parent.name == rewriter.NAME):
+def test_a_record_may_straddle_blocks(transform, size):
+    for log in sorted(path for path in logs() if path.parent.name == transform.name):
         lines = log.read_bytes().splitlines(keepends=True)
         blocks = [b"".join(lines[at : at + size]) for at in range(0, len(lines), size)]
-        whole = b"".join(rewriter.rewrite(iter([b"".join(lines)])))
-        assert b"".join(rewriter.rewrite(iter(blocks))) == whole
-        assert rewriter.wants(plain(b"".join(lines)))
+        whole = transform.apply_to(b"".join(lines))
+        assert b"".join(transform.apply(iter(blocks), Context())) == whole
+        assert transform.detect(plain(b"".join(lines)))
 
 
-def test_the_usual_logs_need_no_rewriter():
+def test_the_usual_logs_need_no_unwrapping():
     usual = [log for log in logs() if log.parent.name in {form.NAME for form in formats()}]
-    assert [log for log in usual if any(layout.name for _, _, layout in readable([log.read_bytes()], plain))] == []
+    assert [log for log in usual if detect_layout(log.read_bytes(), plain).steps] == []
 
 
 def test_no_line_is_of_two_formats():
     """The format that fitted last is tried first, so the order may not decide."""
     doubtful = []
     for log in logs():
-        for _, text, _ in readable([log.read_bytes() + b"\n"], plain):
+        for _, text in unwrap_blocks([log.read_bytes() + b"\n"], plain):
             for line in text.split(b"\n"):
                 found = [form.HEADER.match(line) for form in formats()]
                 says = {(f.end(), f.groupdict().get("host"), f.groupdict().get("prog")) for f in found if f}

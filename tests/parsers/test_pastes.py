@@ -12,8 +12,8 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.bundle.encodings import as_text
 from pcmklog.bundle.streams import Stream
-from pcmklog.parsers.lined import lined
-from pcmklog.reading.scan import Summary
+from pcmklog.parsers.chain import extract_records
+from pcmklog.reading.scanner.scan import Summary
 from tests.support.formats import scanner
 from tests.support.paths import ROOT
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows
@@ -290,7 +290,7 @@ def test_a_log_beside_a_markdown_table_is_read():
 def test_a_log_and_a_status_stand_side_by_side():
     status = ["Cluster name: shop", "Online: [ node2 ]", "OFFLINE: [ node1 ]", "", "Full List of Resources:"]
     beside = "\n".join(f"{left:170.170}{BORDER}{right}" for left, right in zip(LOG[:5], status, strict=True)) + "\n"
-    assert lined(beside.encode(), io.BytesIO()).text.decode().split("\n")[:-1] == [*LOG[:5], "", *status, ""]
+    assert extract_records(beside.encode(), io.BytesIO()).text.decode().split("\n")[:-1] == [*LOG[:5], "", *status, ""]
 
 
 def read(text):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import load_messages
-from pcmklog.reading.edited import Edited
-from pcmklog.reading.headers import Head
+from pcmklog.reading.recovery.edited import Edited
+from pcmklog.reading.scanner.headers import Head
 from tests.support.few_lines import titles
 
 EDITED = Edited(load_messages().templates)

@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 import zstandard
 
 from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.frames import FRAME
-from pcmklog.reading.scan import Scanner, Summary
+from pcmklog.reading.scanner.frames import FRAME
+from pcmklog.reading.scanner.scan import Scanner, Summary
 from pcmklog.reading.signs import Sign
 
 SAID = "{:%b %d %H:%M:%S} node1 pacemaker-based[51]:  {}\n"

@@ -10,7 +10,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import status
-from pcmklog.parsers.lined import lined
+from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
 from tests.support.shapes import hosts, rows
 
@@ -155,7 +155,7 @@ ON_ONE_LINE = {
 @pytest.mark.parametrize("form", ON_ONE_LINE)
 def test_a_status_on_one_line_tells_what_its_lines_do(form):
     flat = ON_ONE_LINE[form](STATUS.splitlines())
-    text = lined(f"$ pcs status {flat}\n".encode(), io.BytesIO()).text.decode()
+    text = extract_records(f"$ pcs status {flat}\n".encode(), io.BytesIO()).text.decode()
     text = status.bare(text.encode()).decode()
     (whole,), (found,) = (list(status.find(each.splitlines())) for each in (STATUS, text))
     assert [fact[1:] for fact in found.facts] == [fact[1:] for fact in whole.facts] != []
@@ -226,7 +226,7 @@ def test_a_log_with_an_open_quotation_mark_is_no_table():
         "Nov 12 21:34:57 node2 corosync[13]:   [QUORUM] Members[1]: 1",
         'Nov 12 21:34:58 node2 web[12]: said,"hello',
     ]
-    assert lined("\n".join(lines).encode(), io.BytesIO()) is None
+    assert extract_records("\n".join(lines).encode(), io.BytesIO()) is None
 
 
 @pytest.mark.parametrize(

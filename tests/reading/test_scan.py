@@ -10,9 +10,9 @@ from pcmklog.bundle import open_bundle
 from pcmklog.reading.blocks import LONGEST_LINE
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.ingest import read
-from pcmklog.reading.lines import Reader
 from pcmklog.reading.matcher import LEARNT, matcher
-from pcmklog.reading.scan import Scanner, Summary
+from pcmklog.reading.scanner.lines import Reader
+from pcmklog.reading.scanner.scan import Scanner, Summary
 from pcmklog.reading.signs import Sign
 from pcmklog.store import Store
 from tests.support.paths import ROOT

@@ -7,9 +7,9 @@ import time
 
 import pytest
 
-from pcmklog.reading import scan
 from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.scan import Scanner, Summary
+from pcmklog.reading.scanner import scan
+from pcmklog.reading.scanner.scan import Scanner, Summary
 from pcmklog.reading.workers import ROOM, Workers
 
 

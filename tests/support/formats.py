@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.scan import Scanner, Summary
+from pcmklog.reading.scanner.scan import Scanner, Summary
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs" / "formats"

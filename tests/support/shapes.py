@@ -3,8 +3,8 @@
 import io
 import re
 
-from pcmklog.parsers.lined import lined
-from pcmklog.reading.scan import Summary
+from pcmklog.parsers.chain import extract_records
+from pcmklog.reading.scanner.scan import Summary
 from tests.support.formats import scanner
 
 LOG = """\
@@ -24,7 +24,7 @@ HEADER = re.compile(r"Nov 12 (\S+) node2 ([\w-]+)\[(\d+)\]:(.*)")
 def rows(text: str) -> list[tuple]:
     """What is read of a text: the time of day, the program and the message of each line."""
     data = text.encode()
-    lines = lined(data, io.BytesIO())
+    lines = extract_records(data, io.BytesIO())
     summary = Summary(when=WRITTEN)
     found = []
     for block in scanner().scan(io.BytesIO(lines.text if lines else data), summary):
@@ -35,7 +35,7 @@ def rows(text: str) -> list[tuple]:
 
 def hosts(text):
     data = text.encode()
-    lines = lined(data, io.BytesIO())
+    lines = extract_records(data, io.BytesIO())
     summary = Summary(when=WRITTEN)
     assert list(scanner().scan(io.BytesIO(lines.text if lines else data), summary))
     return set(summary.hosts)

@@ -14,6 +14,7 @@ from __future__ import annotations
 import importlib
 import pkgutil
 from functools import cache
+from typing import NamedTuple
 
 from pcmklog.model import ConfigParser, ConfigResult
 
@@ -23,27 +24,59 @@ FIRST = (b"totem {", b"<cib ", b"<cluster ")
 LAST = b"</cib>"
 
 
+class Hints(NamedTuple):
+    """Words of which a file that a module wants has one: in its path in lower case, or in its first bytes."""
+
+    path: tuple[str, ...] = ()
+    head: tuple[bytes, ...] = ()
+
+
+# These modules are imported only for a file with one of their hints.
+HINTS = {
+    "cib_xml": Hints(("cib.xml",), (b"<cib",)),
+    "clock_files": Hints(("date", "time", "clock", "chronyc", "ntpq")),
+    "cluster_conf": Hints(("cluster.conf",), (b"config_version",)),
+    "corosync_conf": Hints((".conf", ".d/"), (b"totem",)),
+    "ha_cf": Hints(("ha.cf", "haresources"), (b"deadtime",)),
+    "hostname": Hints(("name", "sysstats")),
+    "hosts": Hints(("hosts",)),
+    "localtime": Hints(("localtime",)),
+    "marks": Hints(("dc", "running", "stopped", "members", "crm_node", "hb_uuid")),
+    "pacemaker_env": Hints(("sysconfig", "default", "pacemaker.env", "sbd")),
+}
+
+
 @cache
+def _list_modules() -> list[str]:
+    return sorted(module.name for module in pkgutil.iter_modules(__path__) if not module.name.startswith("_"))
+
+
+def _load_parsers(name: str) -> tuple[ConfigParser, ...]:
+    module = importlib.import_module(f"{__name__}.{name}")
+    return getattr(module, "PARSERS", (module,))
+
+
 def parsers() -> tuple[ConfigParser, ...]:
-    """All parsers, also under the name `PARSERS`.  The modules are imported at the first call."""
-    names = sorted(module.name for module in pkgutil.iter_modules(__path__) if not module.name.startswith("_"))
-    found: list[ConfigParser] = []
-    for name in names:
-        module = importlib.import_module(f"{__name__}.{name}")
-        found.extend(getattr(module, "PARSERS", (module,)))
-    return tuple(found)
+    """Import and return all parsers; they are also offered as `PARSERS`."""
+    return tuple(parser for name in _list_modules() for parser in _load_parsers(name))
 
 
 def find(path: str, head: bytes) -> ConfigParser | None:
-    """The parser for a file: `path` is where it stands in the bundle, `head` are its first bytes."""
-    return next((parser for parser in parsers() if parser.wants(path, head)), None)
+    """Return the parser for a file: `path` is where it stands in the bundle, `head` are its first bytes."""
+    lower = path.lower()
+
+    def is_hinted(hints: Hints | None) -> bool:
+        return hints is None or any(word in lower for word in hints.path) or any(word in head for word in hints.head)
+
+    candidates = (parser for name in _list_modules() if is_hinted(HINTS.get(name)) for parser in _load_parsers(name))
+    return next((parser for parser in candidates if parser.wants(path, head)), None)
 
 
 def pasted(data: bytes) -> ConfigResult | None:
     """What configuration that stands between other text says; None where there is none."""
     if not any(mark in data for mark in MARKS):
         return None
-    found: ConfigResult | None = importlib.import_module(f"{__name__}._paste").pasted(data)
+    found: ConfigResult | None = importlib.import_module("pcmklog.parsers.pasted.configuration").pasted(data)
     return found
 
 

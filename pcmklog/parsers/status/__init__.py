@@ -1,10 +1,9 @@
 """Parsers of status output: what `pcs status`, `crm_mon`, `corosync-quorumtool` and their kin print.
 
-A module reads the output of one tool, whose name is `TOOL`.  `BEGINS` is an expression for the lines at the beginning
-of it, `read(lines)` gives a `Snapshot` or None; a text without any of its `MARKS` has none of its output, and what the
-tools in `HOLDS` print is part of it.  Lines of `ALONE`, with `ALONE_MARKS`, begin an output where none has begun.  Such
-output is found alone in a file, below the prompt of a terminal, and between other lines; several outputs of one text
-are several snapshots.
+A module parses the output of one tool, whose name is `TOOL`, and has a table in `marks.toml`. `BEGINS` is an expression
+for the lines at the beginning of that output, and `read(lines)` returns a `Snapshot` or None; what the tools in `HOLDS`
+print is part of it. Lines of `ALONE` begin an output where none has begun. Such output is found alone in a file, below
+the prompt of a terminal, and between other lines; several outputs of one text are several snapshots.
 
     for snapshot in find(["Quorum information", "------------------", "Quorate:          No"]):
         ...
@@ -13,18 +12,19 @@ are several snapshots.
 from __future__ import annotations
 
 import importlib
-import pkgutil
 import re
 from collections.abc import Iterator, Sequence
-from functools import cache
-from typing import Any, Protocol
+from functools import cache, partial
+from typing import Any, NamedTuple, Protocol
 
 import ahocorasick_rs
 
+from pcmklog import packaged
 from pcmklog.parsers.explained import explains
-from pcmklog.parsers.status import _copied, answers
+from pcmklog.parsers.pasted import status_lines
+from pcmklog.parsers.pasted.carriers import unwrapped
+from pcmklog.parsers.status import answers
 from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine, in_one_zone
-from pcmklog.parsers.unwrapped import Beginning, compiled, unwrapped
 
 __all__ = ["Fact", "Moment", "Snapshot", "TextLine", "bare", "begins_output", "find", "is_status"]
 
@@ -55,49 +55,51 @@ class StatusParser(Protocol):
     """A module in `pcmklog.parsers.status`."""
 
     TOOL: str
-    MARKS: tuple[bytes, ...]
     HOLDS: tuple[str, ...]
     BEGINS: re.Pattern[str]
 
     def read(self, lines: Sequence[TextLine]) -> Snapshot | None: ...
 
 
-@cache
-def parsers() -> tuple[StatusParser, ...]:
-    """The modules that read one tool each."""
-    names = sorted(
-        module.name
-        for module in pkgutil.iter_modules(__path__)
-        if not module.name.startswith("_") and module.name != "answers"
-    )
-    return tuple(importlib.import_module(f"{__name__}.{name}") for name in names)
+class _Start(NamedTuple):
+    """One way in which the output of a tool begins: by `BEGINS`, or `alone` by a single line."""
+
+    module: str
+    marks: tuple[bytes, ...]
+    alone: bool
+
+    def is_marked_in(self, text: bytes) -> bool:
+        return any(mark in text for mark in self.marks)
 
 
 @cache
-def _begins() -> tuple[Beginning, ...]:
-    """The marks of each parser, and its expression for a line anywhere in a text."""
+def _list_starts() -> tuple[_Start, ...]:
     return tuple(
-        (marks, rf"(?m)^(?:[>|] ?)*(?:{begins.pattern})".encode())
-        for parser in parsers()
-        for marks, begins in ((parser.MARKS, parser.BEGINS), _alone(parser))
-        if begins
+        _Start(module, tuple(mark.encode() for mark in marks), alone=key == "alone")
+        for module, table in packaged.table(__name__, "marks.toml").items()
+        for key, marks in table.items()
     )
 
 
-def _alone(parser: StatusParser) -> tuple[tuple[bytes, ...], re.Pattern[str] | None]:
-    """What begins an output of this tool where no other has begun."""
-    return getattr(parser, "ALONE_MARKS", ()), getattr(parser, "ALONE", None)
+def _load_parser(module: str) -> StatusParser:
+    return importlib.import_module(f"{__name__}.{module}")
+
+
+def _select_parsers(text: bytes) -> list[StatusParser]:
+    """Import the parsers of which the text has a mark."""
+    return [*map(_load_parser, dict.fromkeys(start.module for start in _list_starts() if start.is_marked_in(text)))]
+
+
+def _get_alone(parser: StatusParser) -> re.Pattern[str] | None:
+    return getattr(parser, "ALONE", None)
 
 
 @cache
-def _anywhere(*, alone: bool) -> tuple[Beginning, ...]:
-    """What begins an output, wherever in a line it stands; `alone` is whether a single line of it counts."""
-    return tuple(
-        (marks, begins.pattern.encode())
-        for parser in parsers()
-        for marks, begins in ((parser.MARKS, parser.BEGINS), *([_alone(parser)] if alone else ()))
-        if begins
-    )
+def _compile_start(start: _Start, template: str = "(?m)^(?:[>|] ?)*(?:{})") -> re.Pattern[bytes]:
+    """Compile the expression of a start for bytes; by default it is found at the beginning of any line of a text."""
+    parser = _load_parser(start.module)
+    expression = (start.alone and _get_alone(parser)) or parser.BEGINS
+    return re.compile(template.format(expression.pattern).encode())
 
 
 def bare(text: bytes, *, by_hand: bool = True) -> bytes:
@@ -106,26 +108,27 @@ def bare(text: bytes, *, by_hand: bool = True) -> bytes:
     `by_hand`: somebody copied them, and they may be wrapped or quoted.
     """
     short = by_hand and len(text) <= SMALL
-    text = unwrapped(text, _anywhere(alone=short))
+    starts = (start for start in _list_starts() if short or not start.alone)
+    text = unwrapped(text, [(start.marks, partial(_compile_start, start, "{}")) for start in starts])
     if not short or not any(_has_words(ENDS.sub(between, text)) for between in (b" ", b"")):
         return text
     if explains(text.decode("utf-8", "replace")):
         return text
     lines = text.decode("utf-8", "surrogateescape").split("\n")
-    found = (_copied.unquoted(line, _recognises) for line in _copied.whole(lines, _recognises))
+    found = (status_lines.unquoted(line, _recognises) for line in status_lines.whole(lines, _recognises))
     return "\n".join(found).encode("utf-8", "surrogateescape")
 
 
 @cache
-def _words() -> tuple[Any, tuple[frozenset[bytes], ...]]:
+def _words() -> tuple[Any, tuple[frozenset[_Start], ...]]:
     """Finds the marks of all parsers, each with what may begin there, and behind them the words of answers.
 
     The first type is that of a module without annotations.
     """
-    marks: dict[bytes, set[bytes]] = {}
-    for beginning, begins in _begins():
-        for mark in beginning:
-            marks.setdefault(mark, set()).add(begins)
+    marks: dict[bytes, set[_Start]] = {}
+    for start in _list_starts():
+        for mark in start.marks:
+            marks.setdefault(mark, set()).add(start)
     return ahocorasick_rs.BytesAhoCorasick([*marks, *answers.literals()]), tuple(map(frozenset, marks.values()))
 
 
@@ -139,7 +142,7 @@ def _recognises(line: str) -> bool:
     words, begins = _words()
     found = {number for number, _, _ in words.find_matches_as_indexes(text, overlapping=True)}
     marked = {begin for number in found if number < len(begins) for begin in begins[number]}
-    return any(compiled(begin).search(text) for begin in marked) or (
+    return any(_compile_start(begin).search(text) for begin in marked) or (
         max(found, default=-1) >= len(begins) and answers.any_in(text)
     )
 
@@ -157,12 +160,13 @@ def is_status(text: bytes, *, by_hand: bool = True) -> bool:
 def begins_output(text: bytes) -> bool:
     """Return whether a line begins status output as it stands; this is quick enough for long texts."""
     return answers.any_in(text) or any(
-        any(mark in text for mark in marks) and compiled(begins).search(text) for marks, begins in _begins()
+        start.is_marked_in(text) and _compile_start(start).search(text) for start in _list_starts()
     )
 
 
 def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
     """The snapshots in the lines of a text, in their order."""
+    parsers = _select_parsers("\n".join(lines).encode("utf-8", "replace"))
     host = elsewhere = command = ""
     said: list[Snapshot] = []
     part: list[TextLine] = []
@@ -171,7 +175,7 @@ def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
     shadow = commented = False
     for number, raw in enumerate(_real(lines), first_line):
         text = QUOTED.sub("", raw.rstrip())
-        commented = COMMENT.match(text) is not None and (commented or _begins_in_comment(text))
+        commented = COMMENT.match(text) is not None and (commented or _begins_in_comment(text, parsers))
         text = COMMENT.sub("", text) if commented else text
         if prompt := PROMPT.match(text):
             yield from _read(parser, part, elsewhere or host, command)
@@ -187,9 +191,9 @@ def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
         kept = (one for one in told if not shadow or one.fact.subject == "agent")  # which is looked for here
         whole = (one for one in kept if parser is None or not _is_part(one.fact))
         _answered(said, whole, elsewhere or host)
-        first = next((one for one in parsers() if one.BEGINS.match(text)), None)
+        first = next((one for one in parsers if one.BEGINS.match(text)), None)
         if first is None and parser is None and not shadow:
-            first = next((one for one in parsers() if (alone := _alone(one)[1]) and alone.match(text)), None)
+            first = next((one for one in parsers if (alone := _get_alone(one)) and alone.match(text)), None)
         if first is not None and parser is not None and first.TOOL in parser.HOLDS:
             first = None
         mark = text.strip().partition(":")[0]
@@ -204,10 +208,10 @@ def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
     yield from said
 
 
-def _begins_in_comment(text: str) -> bool:
+def _begins_in_comment(text: str, parsers: Sequence[StatusParser]) -> bool:
     """Whether output begins in a comment, or the heading of a report is an answer."""
     bare = COMMENT.sub("", text)
-    return any(one.BEGINS.match(text) for one in parsers()) or any(answers.read(0, bare))
+    return any(one.BEGINS.match(text) for one in parsers) or any(answers.read(0, bare))
 
 
 def _is_explained(lines: Sequence[str]) -> bool:

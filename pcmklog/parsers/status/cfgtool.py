@@ -18,9 +18,7 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-cfgtool"
-MARKS = (b"Local node ID ", b" status.")
 HOLDS = ()
-ALONE_MARKS = (b"nodeid", b" ID ", b"FAULTY", b"LINK: ")
 ALONE = re.compile(
     r"[ \t]*(?:(?:RING|LINK) ID \d+|LINK: \d+ \S+ \(|status[ \t]*=.*\bFAULTY|nodeid: \d+ (?:un)?reachable"
     r"|nodeid:?[ \t]*\d+:[ \t]*(?:(?:dis)?connected|link enabled:))"

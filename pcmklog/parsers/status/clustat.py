@@ -17,8 +17,6 @@ from collections.abc import Iterator, Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
 
 TOOL = "clustat"
-MARKS = (b"Cluster Status for ", b"Member Status: ", b"<clustat ")
-ALONE_MARKS = (b"service:", b"vm:", b"Owner (Last)", b"Service Name  ", b"<group name=", b" Online, ", b" Offline")
 HOLDS = ()
 BEGINS = re.compile(r"[ \t]*(?:Cluster Status for \S+ @ |Member Status: (?:Quorate|Inquorate)|<clustat )")
 STATES = "started|starting|stopping|stopped|failed|disabled|recovering|recoverable|migrating|uninitialized|frozen"

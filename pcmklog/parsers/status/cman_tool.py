@@ -15,9 +15,7 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, pairs
 
 TOOL = "cman_tool"
-MARKS = (b"Membership state: ", b"Sts   Inc")
 HOLDS = ()
-ALONE_MARKS = (b"   M  ", b"   X  ", b"   d  ")
 ALONE = re.compile(r"[ \t]*\d+ {3}[MXd] +\d+ {2,}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d +)?[A-Za-z\d][\w.-]*[ \t]*$")
 BEGINS = re.compile(r"(?:Version: \d+\.\d+\.\d+[ \t]*$|Node\s+Sts\s+Inc\s+Joined\s+Name|Membership state: )")
 NODE = re.compile(r"\s*(?P<id>\d+)\s+(?P<state>[MXJd])\s+\d+\s+(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\s+)?(?P<name>\S+)\s*$")

@@ -15,7 +15,6 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-cmapctl"
-MARKS = (b".srp.members.", b"stats.knet.node")
 HOLDS = ()
 BEGINS = re.compile(
     r"[ \t]*(?:runtime\.totem\.pg\.mrp\.srp\.members\.\d+\.\w+|stats\.knet\.node\d+\.link\d+\.\w+)\b.*="

@@ -19,29 +19,6 @@ from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine, joined, moment, without_spares
 
 TOOL = "crm_mon"
-MARKS = (
-    b"Current DC: ",
-    b"Last updated: ",
-    b"Online: [ ",
-    b"OFFLINE: [ ",
-    b": UNCLEAN",
-    b": OFFLINE",
-    b": standby",
-    b": pending",
-    b": maintenance",
-    b"emaker Nodes:",
-    b"_0 on ",
-    b"000 on ",
-    b" (node=",
-    b"ode List:",
-    b"ode Attributes:",
-    b"ull List of Resources:",
-    b"ull list of resources:",
-    b"ctions:",
-    b"tion summary:",
-    b"tion Summary:",
-    b" Status:",
-)
 HOLDS = ("stonith_admin --history",)
 BEGINS = re.compile(
     r"[ \t]*(?:\S{1,3} )?(?:Cluster name: |Cluster Summary:|Status of pacemakerd: |Stack: \w|Last updated: "
@@ -66,13 +43,6 @@ ALONE = re.compile(
     r"|(?:WARNING: )?[Nn]o (?:stonith|fencing) devices and \w+-enabled is not"
     r"|(?:corosync|pacemaker): (?:active|inactive|failed|activating)/(?:enabled|disabled))"
 )
-ALONE_MARKS = (
-    b": Connectivity is ",
-    b"(ocf:", b"(lsb:", b"(systemd:", b"(service:", b"(stonith:", b"(heartbeat:", b"o stonith devices and",
-    b"o fencing devices and", b" Set: ", b"Promotable Clone: ", b"Container bundle", b" container: ", b" returned '",
-    b"_0 on", b"000 on", b" could not be executed (", b"Resource Group: ", b"*** Resource management", b"/enabled",
-    b"/disabled", b": online", b" fail-count=", b"' (1)", b"' (5)", b"' (6)", b"' (7)",
-)  # fmt: skip
 BULLET = re.compile(r"^(?:[*\u2022\u00b7\u25cf]+ ?|- )")  # a web page or a mail makes another one of it
 FAILED = re.compile(
     r"^Failed (?:Resource )?[Aa]ctions: (?=\S)"

@@ -16,11 +16,9 @@ from pcmklog.parsers.status._operations import TASK
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment, without_spares
 
 TOOL = "crm_mon"
-MARKS = (b"<crm_mon", b"<pacemaker-result")
 HOLDS = ()
 BEGINS = re.compile(r"[ \t]*<(?:crm_mon|pacemaker-result)\b")
 # An element that was copied without those around it.
-ALONE_MARKS = (b"<node name=", b"<resource id=", b"<failure ", b"<fence_event ")
 ALONE = re.compile(
     r'[ \t]*<(?:node name="[^"]*" id="[^"]*" online=|resource id="[^"]*" resource_agent='
     r"|failure (?:op_key|id)=|fence_event )"

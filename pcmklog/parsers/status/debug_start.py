@@ -14,7 +14,6 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "pcs resource debug"
-MARKS = (b"Operation ",)
 HOLDS = ()
 OPERATION = (
     r"[ \t]*(?:Error performing operation: .{1,60}? )?Operation (?:force-)?"

@@ -18,7 +18,6 @@ from dataclasses import dataclass, field
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "drbdadm status"
-MARKS = (b"role:Primary", b"role:Secondary", b": cs:", b"Connected ", b"StandAlone ", b"WFConnection ")
 HOLDS = (TOOL,)  # the lines of nodes look like those of resources
 BEGINS = re.compile(
     r"[ \t]*(?:[\w.-]+ (?:node-id:\d+ )?role:(?:Primary|Secondary)\b|\d{1,4}: cs:[A-Z]\w+"

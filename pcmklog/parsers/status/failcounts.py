@@ -14,7 +14,6 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "pcs resource failcount"
-MARKS = (b"ailcounts for ",)
 HOLDS = ()
 BEGINS = re.compile(r"[ \t]*(?:Failcounts|No failcounts) for ")
 HEADING = re.compile(r"\s*Failcounts for .*?(?:resource )?'?(?P<name>[\w.:-]+)'?(?: on node '(?P<node>[^']+)')?\s*$")

@@ -16,9 +16,7 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
 
 TOOL = "ha-manager status"
-MARKS = (b"quorum OK", b"quorum No quorum", b"lrm ", b"master ")
 HOLDS = ()
-ALONE_MARKS = (b"service vm:", b"service ct:")
 ALONE = re.compile(r"[ \t]*service (?:vm|ct):\d+ \([\w.-]+, [a-z_ ]+\)")
 BEGINS = re.compile(
     r"[ \t]*(?:quorum (?:OK[ \t]*$|No quorum on node ')"

@@ -17,7 +17,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "linstor"
-MARKS = (b"ResourceName", b"NodeType", b"StoragePool")
 HOLDS = ()
 EDGE = "(?:\\||\u250a|\u2502)"  # as text, and drawn
 CELL = rf"[ \t]*{EDGE}[ \t]*"
@@ -25,7 +24,6 @@ EDGES = re.compile(EDGE)
 BEGINS = re.compile(
     rf"(?:{CELL}|[ \t]*)(?:ResourceName{CELL}Node|Node{CELL}(?:NodeType|Resource)|Resource{CELL}Node){CELL}"
 )
-ALONE_MARKS = (b"SATELLITE", b"COMBINED", b"InUse", b"Unused")
 ALONE = re.compile(
     rf"(?:{CELL}|[ \t]*)[\w.-]+{CELL}"
     rf"(?:(?:COMBINED|SATELLITE){CELL}|[\w.-]+{CELL}(?:[^/\n]*{EDGE}[ \t]*)?(?:InUse|Unused){CELL})"

@@ -15,12 +15,10 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "dlm_tool"
-MARKS = (b"dlm lockspaces", b"fence domain", b"cluster nodeid ", b"level name")
 HOLDS = ()
 BEGINS = re.compile(
     r"[ \t]*(?:dlm lockspaces|fence domain|cluster nodeid \d+ quorate [01]|type +level +name +id +state)\b"
 )
-ALONE_MARKS = (b"0x0", b" rem ", b"_WAIT", b"_STOPPED")
 ALONE = re.compile(
     r"[ \t]*(?:(?:flags|id) +0x[\da-f]{8}\b|node \d+ [MX] add \d+ rem \d+"
     r"|(?:fence|dlm|gfs) +[012] +\S+ +[\da-f]{8} +(?:FAIL|JOIN|LEAVE)_)"

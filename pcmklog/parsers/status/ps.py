@@ -21,7 +21,6 @@ CHILDREN = (
     "pacemaker-(?:based|fenced|execd|attrd|schedulerd|controld)"
 )  # fmt: skip
 PARENTS = "pacemakerd|corosync|aisexec|heartbeat"
-MARKS = (b"/pacemaker/", b"/heartbeat/", b"sbin/pacemakerd", b"sbin/corosync")
 HOLDS = ()
 FULL = r"[\w+-]+[ \t]+(?:\d+[ \t]+){3}(?:\S+[ \t]+){2}[\d:-]+[ \t]+"  # ps -ef
 LONG = r"[\w+-]+[ \t]+\d+[ \t]+(?:[\d.]+[ \t]+){4}(?:\S+[ \t]+){3}[\d:]+[ \t]+"  # ps aux

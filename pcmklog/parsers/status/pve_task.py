@@ -17,14 +17,10 @@ from collections.abc import Iterator, Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
 
 TOOL = "the task log of Proxmox VE"
-MARKS = (b"task started by HA", b"starting migration of ")
 HOLDS = ()
 DATED = r"[ \t*]*\d{4}-\d\d-\d\d \d\d:\d\d:\d\d "
 BEGINS = re.compile(rf"[ \t*]*task started by HA resource agent|{DATED}starting migration of (?:VM|CT) \d+ ")
 # Somebody pastes only the end of it.
-ALONE_MARKS = (
-    b"ERROR: storage migration for ", b"ERROR: migration aborted", b"ERROR: online migrate failure", b"TASK ERROR: ",
-)  # fmt: skip
 # Any task of a guest or its storage; people stop tasks, and backups and updates are none of the cluster's.
 ALONE = re.compile(
     rf"{DATED}.*(?:vm|subvol|base)-\d+-|{DATED}ERROR: (?:migration aborted|online migrate failure)"

@@ -15,7 +15,6 @@ from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-qdevice-tool"
 SERVER = "corosync-qnetd-tool"
-MARKS = (b"Qdevice", b"QNetd", b'Cluster "')
 HOLDS = ()
 BEGINS = re.compile(r'[ \t]*(?:Qdevice(?:-net)? information\b|QNetd (?:host|address):\s|Cluster "[^"]+":[ \t]*$)')
 STATE = re.compile(r"\s*State:\s+(?P<state>Connect(?:ing| failed)|Disconnected)\b")

@@ -15,9 +15,7 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment, pairs
 
 TOOL = "corosync-quorumtool"
-MARKS = (b"Quorate:",)
 HOLDS = ()
-ALONE_MARKS = (b"votes: ", b"quorum information", b"ship information", b"Quorum: ", b"Nodeid ")
 ALONE = re.compile(
     r"[ \t]*(?:(?:Votequorum|Membership) information[ \t]*$|(?:Expected|Total) votes: +\d"
     r"|Quorum: +\d+ +Activity blocked|Nodeid +Votes +(?:Qdevice +)?Name[ \t]*$)"

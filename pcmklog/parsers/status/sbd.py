@@ -13,12 +13,10 @@ from collections.abc import Sequence
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "sbd"
-MARKS = (b"==Dumping header", b"Timeout (", b"watchdog devices:")
 HOLDS = ()
 BEGINS = re.compile(
     r"==Dumping header on disk |Timeout \((?:watchdog|msgwait)\)[ \t]*:|Discovered \d+ watchdog devices:"
 )
-ALONE_MARKS = (b"\tclear", b" clear", b"\treset\t", b"\toff\t", b" reset ", b" off ", b"crashdump")
 ALONE = re.compile(
     r"[ \t]*\d{1,3}[ \t]+[A-Za-z][\w.-]*[ \t]+"
     r"(?:clear[ \t]*(?:[A-Za-z][\w.-]*[ \t]*)?$|(?:reset|off|crashdump)[ \t]+[A-Za-z][\w.-]*[ \t]*$)"

@@ -15,7 +15,6 @@ from pcmklog.parsers.status._operations import fencing
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, joined
 
 TOOL = "stonith_admin --history"
-MARKS = (b" on behalf of ", b", client=", b": client=", b" for stonith", b" for pacemaker")
 HOLDS = ()
 BEGINS = re.compile(
     r"[ \t]*(?:\* )?(?:\S+ (?:was able|failed) to [\w ]+ node \S+ on behalf of"

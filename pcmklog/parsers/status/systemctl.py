@@ -15,9 +15,7 @@ from pcmklog.parsers.status import answers
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
 
 TOOL = "systemctl status"
-MARKS = (b".service - ",)
 HOLDS = ()
-ALONE_MARKS = (b"Active: failed",)
 ALONE = re.compile(r"[ \t]*Active: failed \(Result: ")
 UNITS = answers.UNITS
 BEGINS = re.compile(rf"[ \t]*(?:\S+ )?(?:{UNITS})\.service - ")

@@ -1,0 +1,175 @@
+"""Run the transforms on a file: extract its records, detect its layout, unwrap and clean its blocks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain
+from typing import IO, NamedTuple
+
+from pcmklog.parsers.headers import formats
+from pcmklog.parsers.registry import list_transforms
+from pcmklog.parsers.sampling import HEAD, LOOKAHEAD_BYTES, beginning, find_cluster_record, sample_cluster_records
+from pcmklog.parsers.transform import Context, Stage, Transform
+
+MAX_DOCUMENT_BYTES = 128 << 20
+DOCUMENT_CUT = f"Only its first {MAX_DOCUMENT_BYTES >> 20} MiB were divided into records, the limit for one document."
+HEADER_BYTES = 400  # behind the name of a daemon, enough to match the header around it
+Clean = Callable[[bytes], bytes]
+"""Removes terminal escapes from a block."""
+
+
+class Extracted(NamedTuple):
+    """The text as far as it was read, a sentence on what was done to it, and one for each limit that was reached."""
+
+    text: bytes
+    note: str
+    limits: Sequence[str]
+
+
+class Step(NamedTuple):
+    """A transform that applies to a file, and the sample that it was detected by if that is not the first lines."""
+
+    transform: Transform
+    sample: bytes = b""
+
+
+class Layout(NamedTuple):
+    """The unwrapping steps of a file, and their notes; an ordinary log has none."""
+
+    steps: tuple[Step, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    @property
+    def names(self) -> list[str]:
+        return [step.transform.name for step in self.steps]
+
+
+def extract_records(head: bytes, rest: IO[bytes]) -> Extracted | None:
+    """Give each record a line of its own; return None, and read nothing of the rest, if no transform applies."""
+    transform = next((one for one in list_transforms(Stage.EXTRACT) if one.detect(head)), None)
+    if transform is None:
+        return None
+    data, context = head + rest.read(MAX_DOCUMENT_BYTES - len(head)), Context()
+    text = transform.apply_to(data, context)
+    note = "" if text == data or context.limits else transform.describe(head, context)
+    if more := rest.read(1):
+        context.limits.append(DOCUMENT_CUT)
+    return Extracted(text + more, note, context.limits)
+
+
+def clean_block(block: bytes, *, marked: bool = True) -> bytes:
+    """Apply the cleaning transforms; `marked` is whether the block may have any of their marks."""
+    blocks, context = iter([block]), Context()
+    for transform in list_transforms(Stage.CLEAN):
+        if marked or not transform.marks:
+            blocks = transform.apply(blocks, context)
+    return next(blocks)
+
+
+def list_cleaning_marks() -> tuple[bytes, ...]:
+    """Return the strings that show that a block needs cleaning."""
+    return tuple(dict.fromkeys(mark for transform in list_transforms(Stage.CLEAN) for mark in transform.marks))
+
+
+def detect_layout(text: bytes, clean: Clean, when: float | None = None) -> Layout:
+    """Choose the unwrapping steps by the beginning of a file, which was written at `when`.
+
+    Each transform sees what the one before made of the lines. After each step all others are asked again: a quoted mail
+    may hold an export.
+    """
+    raw = beginning(text)
+    head_is_late = not text.startswith(raw)
+    head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text)))
+    steps, notes, waiting = [], [], list(list_transforms(Stage.UNWRAP))
+    while step := next(
+        filter(None, (_detect_step(one, raw, head, sample, late=head_is_late) for one in waiting)), None
+    ):
+        transform, context = step.transform, Context(when, step.sample)
+        steps.append(step)
+        waiting.remove(transform)
+        notes.append(transform.describe(step.sample or head, context))
+        raw = head = clean_block(transform.apply_to(raw if transform.binary else head, context))
+        sample = sample and clean_block(transform.apply_to(sample, context))
+    return Layout(tuple(steps), tuple(filter(None, notes)))
+
+
+def _detect_step(transform: Transform, raw: bytes, head: bytes, sample: bytes, *, late: bool) -> Step | None:
+    """Ask a transform about the head, then about the sample; a `late` head is not what the first block shows."""
+    sample = sample if transform.sampled else b""
+    if transform.detect(raw if transform.binary else head):
+        return Step(transform, sample if late else b"")
+    return Step(transform, sample) if sample and transform.detect(sample) else None
+
+
+def _take_late_sample(text: bytes) -> bytes:
+    """Return the lines around the first record of a cluster, if it comes late and has no known header."""
+    at = find_cluster_record(text)
+    if at is None:
+        return b""
+    line = text[text.rfind(b"\n", 0, at) + 1 : at + HEADER_BYTES]
+    return b"" if any(form.HEADER.match(line) for form in formats()) else sample_cluster_records(text, at)
+
+
+def apply_layout(
+    layout: Layout, blocks: Iterable[bytes], clean: Clean, context: Context
+) -> Iterator[tuple[bytes, bytes]]:
+    """Yield blocks as they are in the file, each with its unwrapped text, which has as many lines."""
+    if not layout.steps:
+        return ((raw, clean(raw)) for raw in blocks)
+    binary = layout.steps[0].transform.binary
+    pairs: Iterator[tuple[bytes, bytes]] = ((raw, raw if binary else clean_block(clean(raw))) for raw in blocks)
+    for transform, sample in layout.steps:
+        pairs = _apply_step(pairs, transform, replace(context, sample=sample))
+    return ((raw, clean(text)) for raw, text in pairs)
+
+
+def unwrap_blocks(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -> Iterator[tuple[bytes, bytes]]:
+    """Detect the layout of blocks and apply it."""
+    blocks = iter(blocks)
+    first = take_lookahead(blocks)
+    layout = detect_layout(b"".join(first), clean, when) if first else Layout()
+    return apply_layout(layout, chain(first, blocks), clean, Context(when))
+
+
+def take_lookahead(blocks: Iterator[bytes]) -> list[bytes]:
+    """Take the blocks that `detect_layout` needs: up to the first record of a cluster and some lines below it."""
+    taken: list[bytes] = []
+    size, record = 0, None
+    for block in filter(None, blocks):
+        taken.append(block)
+        if record is None and (at := find_cluster_record(block)) is not None:
+            record = size + at
+        size += len(block)
+        if size >= (LOOKAHEAD_BYTES if record is None else record + HEAD):
+            break
+    return taken
+
+
+def _apply_step(
+    pairs: Iterable[tuple[bytes, bytes]], transform: Transform, context: Context
+) -> Iterator[tuple[bytes, bytes]]:
+    """Transform the texts and keep them paired with the file's lines; lines that it left out come last, empty."""
+    waiting = b""
+
+    def take_texts() -> Iterator[bytes]:
+        nonlocal waiting
+        for raw, text in pairs:
+            waiting += raw
+            yield text
+
+    for text in transform.apply(take_texts(), context):
+        cut = _find_end_of_lines(waiting, text.count(b"\n"))
+        raw, waiting = waiting[:cut], waiting[cut:]
+        yield raw, clean_block(text)
+    if waiting:
+        yield waiting, b"\n" * waiting.count(b"\n")
+
+
+def _find_end_of_lines(text: bytes, lines: int) -> int:
+    if text.count(b"\n") == lines:
+        return len(text)
+    cut = 0
+    for _ in range(lines):
+        cut = text.index(b"\n", cut) + 1
+    return cut

@@ -1,0 +1,41 @@
+"""Stamps with the month in another language become English ones; the names stand in `months.toml`.
+
+Mär 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
+févr. 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
+
+English logs pay for a look at the two ends of a block: a language writes its months either with letters beyond ASCII,
+or in lower case in every month, or they are names of three letters that `stamps.py` knows.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from pcmklog.parsers.timestamps.month_names import foreign_months
+from pcmklog.parsers.timestamps.stamps import MONTHS
+
+MARKS = ()  # every block is looked at
+ENDS = 512  # bytes
+STAMP = re.compile(rb"\n[ \t]?([^\s\d]+) +[ 0-3]?\d [ \d]\d:\d\d:\d\d")
+
+
+def clean(block: bytes) -> bytes:
+    """The lines with English months."""
+    if block.isascii() and not (_has_one(b"\n" + block[:ENDS]) or _has_one(block[-ENDS:])):
+        return block
+    block = _stamps().sub(lambda found: b"\n" + foreign_months()[found[1]] + b" " + found[2], b"\n" + block)
+    return block[1:]
+
+
+def _has_one(text: bytes) -> bool:
+    """Whether a line begins with a foreign month; the names are loaded for a word that is no usual one."""
+    return any(found[1] not in MONTHS and found[1] in foreign_months() for found in STAMP.finditer(text))
+
+
+@cache
+def _stamps() -> re.Pattern[bytes]:
+    """What finds a stamp with a foreign month."""
+    # `mars` before `mar`: the blank behind the name decides.
+    words = b"|".join(re.escape(name) for name in sorted(foreign_months()))
+    return re.compile(rb"\n[ \t]?(" + words + rb") +([ 0-3]?\d [ \d]\d:\d\d:\d\d)")

@@ -1,0 +1,11 @@
+"""Runs of NUL, which a node leaves that goes down while the file is open, are taken out of the lines."""
+
+import re
+
+MARKS = ()  # a single byte is found at once
+NULS = re.compile(rb"\0+")
+
+
+def clean(block: bytes) -> bytes:
+    """The lines without NUL."""
+    return NULS.sub(b"", block) if b"\0" in block else block

@@ -1,0 +1,19 @@
+"""The fencing plugins of cluster-glue add their device to their name; without it they are known programs.
+
+Nov  2 10:15:01 alpha external/ipmi(st-beta)[2112]: ERROR: ipmitool not installed
+"""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog import packaged
+
+PLUGINS = packaged.table("pcmklog.daemons", "daemons.toml")["tools"]["stonith_plugins"]
+MARKS = tuple(f"{name}(".encode() for name in PLUGINS)
+DEVICE = re.compile(rb"(external/[\w-]+)\([\w.:-]+\)(?=\[\d+\]:)")
+
+
+def clean(block: bytes) -> bytes:
+    """The lines without the device in the name of the program."""
+    return DEVICE.sub(rb"\1", block) if b"external/" in block else block

@@ -1,0 +1,42 @@
+r"""What word processors, chats and wikis make of plain characters is turned back.
+
+notice: State transition S_IDLE \u2192 S_STOPPING      `->` became an arrow
+Operation \u2018reboot\u2019 targeting node2              quotation marks became typographic ones
+corosync[2112]\uff1a [TOTEM ] \uff08...\uff09                  an input method wrote them as wide as its own characters
+corosync\[2112\]: \[TOTEM \] A new                      Markdown escapes its own signs
+2013``/01/30_22``:41:09                                a page had pieces of code side by side
+"""
+
+from __future__ import annotations
+
+import re
+
+PLAIN = {
+    "\u2018": "'", "\u2019": "'", "\u201c": '"', "\u201d": '"', "\u201e": '"', "\u2013": "-", "\u2014": "--",
+    "\u2026": "...", "\u2192": "->", "\u21d2": "=>", "\u200b": "", "\u2060": "", "\ufeff": "", "\u00ad": "",
+    "\u0085": "", "\u202f": " ", "\u2009": " ", "\u2003": " ", "\u2002": " ", "\u3000": " ",
+}  # fmt: skip
+BYTES = {made.encode(): meant.encode() for made, meant in PLAIN.items()}
+BYTES |= dict.fromkeys((b"&#39;", b"&#039;", b"&#x27;", b"&amp;#39;", b"&amp;#x27;"), b"'")  # a page's, in a ticket
+WIDE = re.compile(rb"\xef(?:\xbc[\x81-\xbf]|\xbd[\x80-\x9e])")
+MARKDOWN, ESCAPED = re.compile(rb"\\\[\d+\\\]:"), re.compile(rb"\\([][_*#<>`|~'])")
+SPLIT = re.compile(rb"(?<=[\w:])``(?=[/:\w])")
+MARKS = (*BYTES, b"\xef\xbc", b"\xef\xbd", b"\\]:", b"``/", b"``:")
+
+
+def clean(block: bytes) -> bytes:
+    """The lines in plain characters."""
+    if b"\\]:" in block and MARKDOWN.search(block):
+        block = ESCAPED.sub(rb"\1", block)
+    if b"``" in block:
+        block = SPLIT.sub(b"", block)
+    if block.isascii() and b"&" not in block:
+        return block
+    for made, meant in BYTES.items():
+        block = block.replace(made, meant)
+    return WIDE.sub(_narrow, block)
+
+
+def _narrow(found: re.Match[bytes]) -> bytes:
+    """The ASCII character that a full-width one stands for."""
+    return chr(ord(found[0].decode()) - 0xFEE0).encode()

@@ -1,0 +1,1 @@
+"""Take the text out of HTML, XML, RTF and quoted-printable documents."""

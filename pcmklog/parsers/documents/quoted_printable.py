@@ -1,0 +1,60 @@
+"""Log lines in quoted-printable, as mail programs save them: long lines are cut, `=3D` is an equals sign.
+
+Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, formin=
+g new configuration.
+
+A line stands where it begins.  In a mail, parts in another encoding stay as they are.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from quopri import decodestring
+
+from pcmklog.parsers.transform import Context
+
+WIDEST = 77
+ENCODING = re.compile(rb"(?mi)^content-transfer-encoding:[ \t]*([\w-]+)")
+CODED = re.compile(rb"=(?:[0-9A-F]{2}|\r?\n)")
+CARRIED = 1000  # lines of one record
+
+
+def detect(head: bytes) -> bool:
+    """Whether a mail says so, or each equals sign is one of this encoding."""
+    said = ENCODING.finditer(head) if b"content-transfer-encoding" in head.lower() else ()
+    if any(found[1].lower() == b"quoted-printable" for found in said):
+        return True
+    if b"=\n" not in head and b"=\r" not in head and not head.endswith(b"="):
+        return False
+    coded = len(CODED.findall(head))
+    cut = sum(text.rstrip(b"\r").endswith(b"=") and len(text) <= WIDEST for text in head.split(b"\n"))
+    return cut >= 1 and coded >= 2 and coded * 10 >= head.count(b"=") * 9
+
+
+def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
+    """The decoded lines."""
+    waiting: list[bytes] = []
+    coded: bool | None = None
+    for block in blocks:
+        if coded is None:
+            coded = ENCODING.search(block) is None
+        done = []
+        for text in block.split(b"\n")[:-1]:
+            waiting.append(text)
+            if coded and text.rstrip(b"\r").endswith(b"=") and len(waiting) < CARRIED:
+                continue
+            if found := ENCODING.match(text):
+                coded = found[1].lower() == b"quoted-printable"
+            done += _decoded(waiting) if coded else waiting
+            waiting = []
+        if done:
+            yield b"".join(text + b"\n" for text in done)
+    if waiting:
+        yield b"".join(text + b"\n" for text in _decoded(waiting))
+
+
+def _decoded(lines: list[bytes]) -> list[bytes]:
+    """The lines of one text, which stands on the first."""
+    text = decodestring(b"\n".join(lines)).replace(b"\r", b"").replace(b"\n", b" ")
+    return [text, *[b""] * (len(lines) - 1)]

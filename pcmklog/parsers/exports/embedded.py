@@ -1,0 +1,56 @@
+"""Take the records or the log lines out of a parsed JSON or XML document."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from pcmklog.parsers.exports.columns import find, select_cluster_rows
+from pcmklog.parsers.exports.json_records import LOOKED_AT, rows
+from pcmklog.parsers.sampling import HINT
+
+RECORD = re.compile(
+    rb"(?<!\n)(?:[\"'], ?u?[\"'])?"
+    rb"(?=(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d|(?<!\d)\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)"
+    rb"[^\s<\"\\]{0,16} (?:[^\s:\[\]<\"]+ )?[^\s:\[\]<\"]+(?:\[\d+\])?: )"
+)
+
+
+def convert_document(document: Any, most: int | None = None) -> bytes | None:
+    """What a document holds: an object a line, unless it has `most` lines, or the lines of its strings."""
+    if document is None:
+        return None
+    strings = find_log_strings(document)
+    logs = sum(_holds_a_log(text) for text in strings) * 2 > len(strings)
+    records = [] if logs else list(rows(document))
+    if len(records) > 1 and (find(records[:LOOKED_AT]) or find(select_cluster_rows(records))):
+        if most is not None and most >= len(records):
+            return None
+        texts = ({name: value.decode("utf-8", "replace") for name, value in record.items()} for record in records)
+        return b"".join(json.dumps(text, ensure_ascii=False).encode("utf-8", "replace") + b"\n" for text in texts)
+    return "".join(text + "\n" for text in strings).encode("utf-8", "replace") or None
+
+
+def find_log_strings(document: Any) -> list[str]:
+    """The strings in a document that have several lines and may tell of the cluster, with line feeds only."""
+    found = (text for text in _strings(document) if "\n" in text and HINT.search(text.encode("utf-8", "replace")))
+    # Ansible has a text once more as a list of its lines.
+    return list(dict.fromkeys("\n".join(text.strip("\r\n").splitlines()) for text in found))
+
+
+def _holds_a_log(text: str) -> bool:
+    """Whether several log lines stand in a string, each with its own time."""
+    return len(RECORD.findall(("\r" + text.replace("\n", "\r")).encode("utf-8", "replace"))) > 1
+
+
+def _strings(value: Any) -> Iterator[str]:
+    """The strings in a document; it is no deeper than what could be read."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, list) and value and all(isinstance(one, str) for one in value):
+        yield "\n".join(value)
+    elif isinstance(value, (list, dict)):
+        for one in value.values() if isinstance(value, dict) else value:
+            yield from _strings(one)

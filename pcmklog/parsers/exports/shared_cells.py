@@ -1,0 +1,97 @@
+r"""Tables with several messages in one cell: each gets a row of its own, with the other cells of the row.
+
+| 10:15:01 | alpha | [KNET  ] link: host: 2 link: 0 is down<br>[TOTEM ] A processor failed, forming new configuration. |
+
+2026-11-02 10:15:01,alpha,"corosync[2112]: [KNET  ] link: host: 2 link: 0 is down
+corosync[2112]: [TOTEM ] A processor failed, forming new configuration."
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Iterator, Sequence
+
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import HEAD, HINT, is_hinted
+from pcmklog.parsers.transform import Context
+
+BREAK = re.compile(r"[ \t]*(?:<br ?/?>|;(?=[ \t])|\r?\n)[ \t]*")
+ROW = re.compile(r"[ \t]*\|.*\|[ \t]*\r?$")
+BAR = re.compile(r"(?<!\\)\|")
+WIDEST_HEADER = 200  # bytes
+DELIMITERS = ",;\t"
+
+
+def detect(head: bytes) -> bool:
+    """Return whether the text is short and has a cell with several messages."""
+    return len(head) < HEAD and apart(head) is not None
+
+
+def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
+    """Yield the text with a row for each message."""
+    text = b"".join(blocks)
+    yield apart(text) or text
+
+
+def apart(text: bytes) -> bytes | None:
+    """The text with a row for each message; None where no cell has several."""
+    exported = b'"' in text and any(line.count(b'"') % 2 for line in text.split(b"\n"))  # a cell goes on below
+    framed = b"|" in text and (b"<br" in text or b"; " in text)
+    if not (exported or framed) or not is_hinted(text) or (exported and _is_log(text)):
+        return None
+    whole = text.decode("utf-8", "surrogateescape")
+    found = _exported(whole) if exported else _framed(whole)
+    return found.encode("utf-8", "surrogateescape") if found is not None else None
+
+
+def _is_log(text: bytes) -> bool:
+    """Whether lines have their own header: a mark in a message may open no cell then."""
+    finder = Finder()
+    return any(finder.starts(line[:WIDEST_HEADER])[:1] == [0] for line in text.split(b"\n"))
+
+
+def _framed(text: str) -> str | None:
+    """The same for a table of Markdown, with other lines around it."""
+    lines: list[str] = []
+    finder = Finder()
+    for line in text.split("\n"):
+        rows = _rows(BAR.split(line), finder) if ROW.match(line) else []
+        lines += ["|".join(row) for row in rows] or [line]
+    return "\n".join(lines) if len(lines) > text.count("\n") + 1 else None
+
+
+def _exported(text: str) -> str | None:
+    """The same for an export of a spreadsheet, where a cell has several lines."""
+    delimiter = max(DELIMITERS, key=text.count)
+    found, many = io.StringIO(), False
+    write = csv.writer(found, delimiter=delimiter, lineterminator="\n").writerow
+    finder = Finder()
+    try:
+        for cells in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter):
+            rows = _rows(cells, finder)
+            many = many or bool(rows)
+            for row in rows or [cells]:
+                write(row)
+    except csv.Error:
+        return None
+    return found.getvalue() if many else None
+
+
+def _rows(cells: Sequence[str], finder: Finder) -> list[list[str]]:
+    """A row for each message of the cell that has several; empty where none has."""
+    for at, cell in enumerate(cells):
+        parts = BREAK.split(cell)
+        begins = [number for number, part in enumerate(parts) if _is_record(part, finder)]
+        if len(begins) > 1:
+            ends = [*begins[1:], len(parts)]
+            said = [" ".join(parts[begin:end]) for begin, end in zip(begins, ends, strict=True)]
+            return [[*cells[:at], one, *cells[at + 1 :]] for one in said]
+    return []
+
+
+def _is_record(part: str, finder: Finder) -> bool:
+    """Whether a message with its program or subsystem begins there."""
+    text = part.strip(" `").encode("utf-8", "surrogateescape")
+    return HINT.search(text) is not None and (found := finder.find(text)) is not None and not found.start

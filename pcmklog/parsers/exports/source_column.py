@@ -1,0 +1,85 @@
+"""Rows of Kibana in which all fields of a record stand in one column, as its older releases show them.
+
+November 2nd 2026, 10:15:01.000	message:[QUORUM] Members[1]: 1 host:alpha program:corosync @timestamp:... _index:logs
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from pcmklog.parsers.exports import columns
+from pcmklog.parsers.exports.tables import described
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.transform import Context
+
+FIELD = rb"(?:^|(?<=[\t ]))([@_A-Za-z][\w.@-]{0,60}):"
+# A browser may add a blank; a message can begin with one.
+NAMED, NAMED_APART = re.compile(FIELD + rb"(?:(?=\S)|(?<=message:))"), re.compile(FIELD + rb"(?= \S)")
+ADDED = {b"_index", b"_id", b"_type", b"_score"}  # by Elasticsearch, to each record
+
+
+def detect(head: bytes) -> bool:
+    """Whether most lines have the same fields, of which some are Elasticsearch's own."""
+    return b"_index:" in head and _columns(_rows(lines_worth_a_look(head))) is not None
+
+
+def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
+    """Each record as a log line."""
+    names, found, finder = set[bytes](), None, Finder()
+    for block in chunks(blocks):
+        lines = block.split(b"\n")[:-1]
+        if found is None:
+            first = lines_worth_a_look(context.sample or block)
+            names, found = _names(first), _columns(_rows(first), context.when)
+        texts = []
+        for text in lines:
+            row = _row(text, names)
+            texts.append(columns.line(row, found, finder) if found and found.message in row else text)
+        yield b"".join(text + b"\n" for text in texts)
+
+
+def describe(head: bytes, context: Context) -> str:
+    """Which columns were read, in a sentence, and what is not certain about their dates."""
+    rows = _rows(lines_worth_a_look(head))
+    found = _columns(rows, context.when)
+    return described(found, rows, context.when) if found else ""
+
+
+def _columns(rows: Sequence[columns.Row], when: float | None = None) -> columns.Columns | None:
+    return columns.find(rows, when) if rows else None
+
+
+def _rows(lines: Sequence[bytes]) -> list[columns.Row]:
+    names = _names(lines)
+    return [_row(text, names) for text in lines] if names & ADDED else []
+
+
+def _names(lines: Sequence[bytes]) -> set[bytes]:
+    """The fields that nearly all records have."""
+    count = Counter(name for text in lines for name in {found[1] for found in _named(text)})
+    return {name for name, number in count.items() if number * 5 >= len(lines) * 4}
+
+
+def _named(text: bytes) -> Iterator[re.Match[bytes]]:
+    return (NAMED_APART if b"_index: " in text else NAMED).finditer(text)
+
+
+def _row(text: bytes, names: set[bytes]) -> columns.Row:
+    """The fields of a record; a message may have words that look like their names."""
+    places: dict[bytes, re.Match[bytes]] = {}
+    message = next((found.start() for found in _named(text) if found[1] == b"message"), len(text))
+    for found in _named(text):
+        if found[1] in names and (found[1] not in places or places[found[1]].start() > message):
+            places[found[1]] = found
+    if not places:
+        return {}
+    ordered = sorted(places.values(), key=re.Match.start)
+    ends = [found.start() for found in ordered[1:]] + [len(text)]
+    row = {
+        found[1].decode("utf-8", "replace"): text[found.end() : end].strip()
+        for found, end in zip(ordered, ends, strict=True)
+    }
+    return row | {"before": text[: ordered[0].start()].strip()}

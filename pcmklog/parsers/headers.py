@@ -1,0 +1,44 @@
+"""Collect the header formats, and tell at a glance whether a text has log lines."""
+
+from __future__ import annotations
+
+import importlib
+import pkgutil
+import re
+from functools import cache
+from typing import Protocol
+
+from pcmklog.parsers import logs
+from pcmklog.parsers.plugins import load_plugins
+from pcmklog.parsers.sampling import ANY_TIME, is_hinted
+
+
+class Format(Protocol):
+    """A header format; `logs` describes the names."""
+
+    NAME: str
+    HEADER: re.Pattern[bytes]
+    STAMP: str
+    ORDER: int
+
+
+@cache
+def formats() -> tuple[Format, ...]:
+    """Return all header formats, in the order in which they are tried on a line."""
+    own = (importlib.import_module(f"{logs.__name__}.{module.name}") for module in pkgutil.iter_modules(logs.__path__))
+    return tuple(sorted((*own, *load_plugins().formats), key=lambda form: (form.ORDER, form.NAME)))
+
+
+def may_have_records(text: bytes) -> bool:
+    r"""Return whether a text is worth a closer look for log lines: most files that collectors copy have no time.
+
+    >>> may_have_records(b"Nov 22 07:00:00 erpdb2 sshd: x\n"), may_have_records(b"MemTotal: 16331208 kB\n")
+    (True, False)
+    """
+    return bool(ANY_TIME.search(text)) or is_hinted(text) or any(one.search(text) for one in _compile_untimed_headers())
+
+
+@cache
+def _compile_untimed_headers() -> tuple[re.Pattern[bytes], ...]:
+    headers = (form.HEADER.pattern for form in formats() if form.STAMP == "none")
+    return tuple(re.compile(b"^(?:%s)" % header, re.MULTILINE) for header in headers)

@@ -1,0 +1,1 @@
+"""Convert the journal's export, JSON and verbose output into log lines."""

@@ -1,0 +1,76 @@
+"""Status output and configuration without what a page, a mail, a list or a terminal put around their lines.
+
+The lines keep their numbers.
+
+  12  Cluster name: shop                             numbers, names of hosts, times, quotation marks, bars
+birch: Cluster name: shop
+<p>Cluster&nbsp;name:&nbsp;shop<br>
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+
+from pcmklog.parsers.chain import clean_block
+from pcmklog.parsers.registry import get_transform
+from pcmklog.parsers.sampling import PAGE
+
+BREAK = re.compile(rb"<br ?/?>|</span>|&nbsp;", re.IGNORECASE)
+# A converter to Markdown sets a backslash before marks that could mean something there.
+ESCAPED_LIST = re.compile(rb"^[ \t]*\\[*-] |[a-z]\\_[a-z]", re.MULTILINE)
+ESCAPED = re.compile(rb"\\(?=[*_'\"\[\]|~<>#-])")
+# No log line begins like this: its program would count as the name of a host.
+CARRIER = re.compile(rb"[\w.-]+:[ \t]?|(?:[ \t>|+#\"'`-]|\d{1,6}[.:)]?|\d{4}-\d\d-\d\dT[\d:.,]+(?:Z|[+-]\d\d:?\d\d))+")
+LISTED = re.compile(rb"[ \t]*(?:\d{1,6}[.:)]?|-)[ \t]*")  # a single line of a list
+PIECES = re.compile(rb"\d+|[^\d]")
+ENDING = re.compile(rb"[ \t]*(?:[\"'`],?|\|)[ \t]*\r?$")
+LOOKED_AT = 12  # lines behind the first one
+Beginning = tuple[tuple[bytes, ...], Callable[[], re.Pattern[bytes]]]
+"""Marks of which each output has one, and a function that compiles the expression for its first line."""
+
+
+def unwrapped(text: bytes, first: Sequence[Beginning]) -> bytes:
+    """The bare lines; `first` is what may begin an output, anywhere in a line."""
+    for transform in map(get_transform, ("rtf", "quoted-printable")):
+        text = transform.apply_to(text) if transform.detect(text) else text
+    if is_page := PAGE.match(text) is not None or BREAK.search(text) is not None:
+        text = get_transform("html").apply_to(text)
+    if ESCAPED_LIST.search(text):
+        text = ESCAPED.sub(b"", text)
+    text = clean_block(text)
+    begins = [(here, begin()) for marks, begin in first if (here := [mark for mark in marks if mark in text])]
+    lines = text.split(b"\n") if begins else []
+    for number, line in enumerate(lines):
+        marked = (one for marks, one in begins if any(mark in line for mark in marks))
+        if found := next((match for one in marked if (match := one.search(line)) and match.start()), None):
+            before = line[: found.start()]
+            if CARRIER.fullmatch(before) and (bare := _bare(lines, number, before)):
+                return b"\n".join(bare)
+            if is_page:  # the paragraph before it stood on the same line
+                lines[number] = line[len(before) :]
+    return b"\n".join(lines) or text
+
+
+def _bare(lines: list[bytes], first: int, before: bytes) -> list[bytes]:
+    """The lines without such a beginning, if it is that of most from the first one on."""
+    shape = re.compile(
+        b"".join(
+            rb"[ \t]*\d+" if piece[:1].isdigit() else re.escape(piece) for piece in PIECES.findall(before.lstrip())
+        )
+        if before.strip()
+        else re.escape(before)
+    )
+    start = re.compile(rb"[ \t]*" + shape.pattern) if before.strip() else shape
+    behind = [line for line in lines[first + 1 :] if line.strip()][:LOOKED_AT]
+    if not behind and LISTED.fullmatch(before):
+        return [line[len(before) :] if number == first else line for number, line in enumerate(lines)]
+    if not behind or sum(start.match(line) is not None for line in behind) * 3 < len(behind) * 2:
+        return []
+    ended = any(mark in before for mark in (b'"', b"'", b"`", b"|"))
+    bare = []
+    for line in lines:
+        found = start.match(line)
+        rest = line[found.end() :] if found else line
+        bare.append(ENDING.sub(b"", rest) if found and ended else rest)
+    return bare

@@ -1,0 +1,54 @@
+"""Divide the lines of a short paste that hold two or more records, whatever their headers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import HEAD, PAGE, is_hinted
+from pcmklog.parsers.transform import Context
+
+MAX_LINES = 50
+SHORT = 100  # bytes of a line in so few that holds two records
+BETWEEN = re.compile(rb"(?:[ \t]|<br ?/?>|[|;,])+$")  # two records
+STRING = re.compile(rb"[ \t]*b?(?P<quote>[\"'])(?P<text>.*)(?P=quote)[ \t,;]*\r?")
+
+
+def detect(head: bytes) -> bool:
+    """Return whether the text is short and one of its lines can be divided."""
+    if (
+        head.count(b"\n") >= MAX_LINES
+        or len(head) >= HEAD
+        or PAGE.match(head)
+        or head.lstrip().startswith((b"[", b"{"))
+    ):
+        return False
+    return any(len(text) >= SHORT for text in head.split(b"\n")) and is_hinted(head) and _divided(head) is not None
+
+
+def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
+    """Give each record a line."""
+    text = b"".join(blocks)
+    yield _divided(text) or text
+
+
+def _divided(text: bytes) -> bytes | None:
+    """A short text with a line for each record; None where each has one."""
+    finder = Finder()
+    lines: list[bytes] = []
+    for line in text.split(b"\n"):
+        parts = _unescaped(line) if b"\\n" in line else [line]
+        parts = parts if sum(bool(finder.starts(part)) for part in parts) > 1 else [line]
+        for part in parts:
+            starts = finder.starts(part)[1:] if len(part) >= SHORT else []
+            lines += [BETWEEN.sub(b"", part[at:end]) for at, end in pairwise([0, *starts])]
+            lines.append(part[starts[-1] if starts else 0 :])
+    return b"\n".join(lines) if len(lines) > text.count(b"\n") + 1 else None
+
+
+def _unescaped(text: bytes) -> list[bytes]:
+    """The lines of a string as programs write it; what stands around it is no part of them."""
+    found = STRING.fullmatch(text)
+    return (found["text"] if found else text).replace(b"\\t", b"\t").split(b"\\n")

@@ -1,0 +1,181 @@
+"""What people, programs and pages put around the lines of a log is taken off; most lines have it in common.
+
+> Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
+corosync.log:Nov 02 10:15:01 corosync [TOTEM ] A processor failed, forming new configuration.
+messages-124-Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5
+alpha-1  | Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5
+2026-11-02T09:15:01.123Z "Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5"<br>
+
+A record is looked for in each line; what stands before most of them is taken off the lines without a record too.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from string import ascii_letters, digits
+from typing import NamedTuple
+
+from pcmklog.parsers.records import ANY_DAY, Finder, Found
+from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.timestamps.times import Time, read
+from pcmklog.parsers.transform import Context
+
+UNTIMED = Time(0, 0, 0, b"", b"", None, 0)
+QUOTES = (b'"', b"'", b"`", b"\xe2\x80\x9c", b"\xe2\x80\x9e", b"\xe2\x80\x98", b"\xc2\xab")
+ENDING = re.compile(
+    rb"(?:[ \t]*(?:</?(?:br|p|div|li|td|tr|span|pre|code)[ /]*>|\\(?:par|line|n|r)?"
+    rb"|[|,;\"'`]|(?<!\$)\$(?=$)|</[\w:-]+>|\xe2\x80[\x98-\x9f]|\xe2\x94[\x80-\xbf]|\xc2\xbb))+"
+    rb"[ \t]*\r?$"
+)
+# The last line of a list or string ends otherwise than the others.
+LAST = re.compile(rb"[\"'`][ \t]*[\])}]*[,;]?[ \t]*\r?$")
+AROUND = re.compile(rb"(?:\*\*|__|~~|\*|_|`)$")  # of one line that a person set apart
+# A sentence that quotes a record goes on behind it.
+SAYS = re.compile(rb"(?:^(?=\[)|[A-Za-z\x80-\xff]{2}[,:]?[ \t]+)(\[I?CODE\]|`|\"|\xe2\x80[\x9c\x9e]|\xc2\xab)$")
+ENDS = {
+    b"[CODE]": b"[/CODE]", b"[ICODE]": b"[/ICODE]", b"`": b"`", b'"': b'"', b"\xc2\xab": b"\xc2\xbb",
+    b"\xe2\x80\x9c": b"\xe2\x80\x9d", b"\xe2\x80\x9e": b"\xe2\x80\x9c",
+}  # fmt: skip
+NO_ENDING = f"{ascii_letters}{digits}.)]".encode()  # last letters of most lines, and of no ENDING without a backslash
+LONGEST_ENDING = 100  # bytes
+FEW = 60  # records: a paste, whose first line may stand behind other words
+PIECES = re.compile(rb"\d+|[ \t]+|[^\d \t]+")
+
+
+class Wrapping(NamedTuple):
+    """What most lines have around their record: an expression for what stands before it, and the end.
+
+    `quote` is the mark between which a program wrote the records, so that the same mark inside them is escaped.
+    """
+
+    before: re.Pattern[bytes] | None
+    shown: bytes
+    end: bytes
+    quote: bytes
+
+
+def detect(head: bytes) -> bool:
+    """Whether a good part of the records has something before it, or the same behind it."""
+    lines = lines_worth_a_look(head)
+    if not lines:
+        return False
+    finder = Finder(ANY_DAY)
+    found = [(text, record) for text in lines if (record := finder.find(text))]
+    behind = [time for text, record in found if record.start and (time := read(text, record.start) or UNTIMED)]
+    dated = sum(time.month > 0 for time in behind)
+    # A time without a date may be the rest of a damaged one.
+    if (dated and (dated * 4 >= len(found) or len(found) < FEW)) or len(behind) * 2 > len(found):
+        return True
+    return bool(found and _wrapping(found).end)
+
+
+def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
+    """The lines without what stands around them."""
+    finder = Finder(ANY_DAY)
+    wrapping = None
+    for block in chunks(blocks):
+        lines = block.split(b"\n")[:-1]
+        if wrapping is None:
+            wrapping = _of(context.sample.split(b"\n") if context.sample else lines, finder)
+        yield b"".join(_bare(text, wrapping, finder) + b"\n" for text in lines)
+
+
+def describe(head: bytes, _context: Context) -> str:
+    """What was taken off, in a sentence."""
+    wrapping = _of(head.split(b"\n"), Finder(ANY_DAY))
+    places = ((wrapping.shown, "at the beginning"), (wrapping.end, "at the end"))
+    parts = [f"`{text.decode('utf-8', 'replace').strip()}` {place}" for text, place in places if text.strip()]
+    return f"Removed from its lines before they were read: {' and '.join(parts)}." if parts else ""
+
+
+def _of(lines: Sequence[bytes], finder: Finder) -> Wrapping:
+    return _wrapping(
+        [(text, record) for text in lines_worth_a_look(b"\n".join(lines)) if (record := finder.find(text))]
+    )
+
+
+def _wrapping(found: Sequence[tuple[bytes, Found]]) -> Wrapping:
+    """What most of these lines have in common around their record."""
+    before = Counter(_shape(text[: record.start]) for text, record in found)
+    shape, count = before.most_common(1)[0] if before else (b"", 0)
+    common = shape if count * 2 >= len(found) else b""
+    shown = next((text[: record.start] for text, record in found if _shape(text[: record.start]) == common), b"")
+    quoted = any(quote in shown for quote in QUOTES)
+    ends = Counter(_ending(text, quoted=quoted) for text, _ in found)
+    end, count = ends.most_common(1)[0] if ends else (b"", 0)
+    common_end = end if count * 5 >= len(found) * 4 and (len(found) > 1 or quoted) else b""
+    quote = next((mark for mark in (b'"', b"'") if mark in shown and mark in common_end), b"")
+    if quote:  # another mark before it ends a name in the message
+        common_end = common_end.lstrip(b"".join(mark for mark in (b'"', b"'", b"`") if mark not in shown))
+    return Wrapping(re.compile(common) if common else None, shown if common else b"", common_end, quote)
+
+
+def _shape(before: bytes) -> bytes:
+    """An expression for such a beginning: numbers and the widths of blanks may differ."""
+    return b"".join(
+        rb"\d+" if piece[:1].isdigit() else rb"[ \t]+" if piece[:1] in b" \t" else re.escape(piece)
+        for piece in PIECES.findall(before)
+    )
+
+
+def _ending(text: bytes, *, quoted: bool) -> bytes:
+    """What the line ends with that is no part of a message; quotation marks where one stands before the record."""
+    tail = text.rstrip()[-LONGEST_ENDING:]
+    found = None if tail[-1:] in NO_ENDING and b"\\" not in tail else ENDING.search(tail)
+    if not found:
+        return b""
+    end = found[0].strip(b" \t\r")
+    if not quoted:
+        end = end.lstrip(b"\"'`,; \t")
+    return end if quoted or end not in (b",", b";") else b""
+
+
+def _bare(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    """The line without what stands around its text, as it was before a program put it between quotation marks."""
+    bare = _inner(text, wrapping, finder)
+    return _unescaped(bare, wrapping.quote) if wrapping.quote else bare
+
+
+def _unescaped(text: bytes, quote: bytes) -> bytes:
+    """The text of a string in JSON, Python, YAML or CSV."""
+    if b"\\" not in text:
+        return text.replace(quote * 2, quote)
+    inside = text.replace(b"\\'", b"'") if quote == b'"' else text.replace(b"\\'", b"'").replace(b'"', b'\\"')
+    try:
+        return str(json.loads(b'"' + inside + b'"', strict=False)).replace("\n", " ").encode("utf-8", "replace")
+    except ValueError:
+        return text
+
+
+def _inner(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    """The line without what stands around its text."""
+    if wrapping.end:
+        whole = text.rstrip()
+        text = whole[: -len(wrapping.end)].rstrip(b" \t") if whole.endswith(wrapping.end) else LAST.sub(b"", text)
+    mark = wrapping.before.match(text) if wrapping.before else None
+    if mark:
+        inner = text[mark.end() :]
+        if finder.exact(inner):
+            return _inside(text, mark.end())
+    found = finder.find(text)
+    if found and found.start:
+        return _inside(text, found.start)
+    if mark and not found:
+        return text[mark.end() :]
+    # What was broken off at the width of a window is as far to the right as the record above.
+    if not found and wrapping.shown and text[: len(wrapping.shown)].isspace():
+        return text[len(wrapping.shown) :]
+    return text
+
+
+def _inside(text: bytes, start: int) -> bytes:
+    """The record that begins there, without the marks that stand on both sides of it."""
+    if says := SAYS.search(text, 0, start):
+        inside, end, _ = text[start:].partition(ENDS[says[1]])
+        if end and not inside.endswith(b"\\"):
+            return inside.rstrip()
+    around = AROUND.search(text, 0, start)
+    return text[start:].rstrip().removesuffix(around[0]).rstrip() if around else text[start:]

@@ -1,0 +1,41 @@
+"""The names of months in other languages, from `months.toml`."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from pcmklog import packaged
+from pcmklog.parsers.timestamps.stamps import MONTHS
+
+ENCODINGS = (
+    *("utf-8", "iso-8859-1", "iso-8859-2", "iso-8859-5", "iso-8859-7", "iso-8859-9"),
+    *("koi8-r", "cp1250", "cp1251", "cp1252", "cp1253", "cp1257"),
+)
+NAMES = tuple(MONTHS)[:12]
+
+
+@cache
+def foreign_months(kind: str = "names") -> dict[bytes, bytes]:
+    """The English short name of a month by the one of another language, in every encoding that has its letters.
+
+    `kind` is a table of `months.toml`: short `names`, or `whole` ones.
+    """
+    languages = packaged.table("pcmklog.parsers.timestamps", "months.toml")[kind]
+    names: dict[bytes, bytes] = {}
+    for language in languages.values():
+        for name, english in zip(language.split(), NAMES, strict=True):
+            names |= dict.fromkeys(_encoded(name), english)
+    for known in MONTHS:
+        names.pop(known, None)
+    return names
+
+
+def _encoded(name: str) -> list[bytes]:
+    """The name in every encoding that has its letters."""
+    found = []
+    for encoding in ENCODINGS:
+        try:
+            found.append(name.encode(encoding))
+        except UnicodeEncodeError:
+            continue
+    return found

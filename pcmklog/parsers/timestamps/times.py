@@ -1,0 +1,146 @@
+"""Times as people, spreadsheets and log stores write them, and the same time as the headers of logs have it.
+
+2026-11-08T21:34:51.123+01:00    2026/11/08 21:34:51    20261108 21:34:51    20261108T213451Z    1794173691.123
+Nov 8 21:34:51    Nov  8 2026 21:34:51    2026 Nov  8 21:34:51    Nov 8, 2026 @ 21:34:51.000    Sun Nov  8 21:34:51 2026
+8 Nov 21:34:51    08-Nov-2026 21:34:51    08/Nov/2026:21:34:51 +0100    08/11/2026 21:34:51    11/8/2026 9:34:51 PM
+8 de noviembre de 2026 21:34:51    8. November 2026 um 21:34:51 Uhr    2026-11-08 21:34    11-08 21:34:51    21:34:51
+
+The Chinese, Japanese and Korean forms have characters behind the numbers, as in `tests/test_shapes.py`.
+"""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime
+from functools import lru_cache
+from typing import NamedTuple
+
+from pcmklog.parsers.timestamps.month_names import NAMES, foreign_months
+from pcmklog.parsers.timestamps.spellings import TIME
+from pcmklog.parsers.timestamps.stamps import MONTHS, ZONES
+
+FULL = b"january february march april may june july august september october november december".split()
+DAY_FIRST, MONTH_FIRST, YEAR_FIRST = "day/month", "month/day", "year/month/day"
+
+
+class Time(NamedTuple):
+    """A time as it was written: `year` is 0 and `month` is 0 where there is none.
+
+    `numbers` are those of a date whose order the other lines tell, the last one 0 where the year has four digits or is
+    missing; `half` is whether it ends with `PM` or `AM`, as Americans write it; `rough` whether it has no seconds.
+    """
+
+    year: int
+    month: int
+    day: int
+    clock: bytes
+    zone: bytes
+    numbers: tuple[int, int, int] | None
+    end: int
+    half: bool = False
+    rough: bool = False
+
+    @property
+    def hour(self) -> int:
+        """The hour of the day."""
+        return int(self.clock[:2])
+
+    def text(self, today: tuple[int, int, int] | None = None) -> bytes:
+        """The time as `2026-11-08T21:34:51+01:00`, or without a year as `Nov 08 21:34:51`."""
+        year, month, day = today if today and not self.month else (self.year, self.month, self.day)
+        if year:
+            return b"%04d-%02d-%02dT%s%s" % (year, month, day, self.clock, self.zone)
+        return self.short(today)
+
+    def short(self, today: tuple[int, int, int] | None = None) -> bytes:
+        """The time as `Nov 08 21:34:51`."""
+        _, month, day = today if today and not self.month else (self.year, self.month, self.day)
+        return b"%s %02d %s" % (NAMES[month - 1], day, self.clock)
+
+
+def read(text: bytes, at: int = 0, order: str = DAY_FIRST) -> Time | None:
+    """The time that stands at a place of a text, if one does; `order` is that of a date in numbers."""
+    found = TIME.match(text, at)
+    if found is None:
+        return None
+    if found["epoch"]:
+        return _epoch(found)
+    if found["day"]:
+        return _compact(found)
+    part = found.groupdict()
+    rough = part["second"] is None
+    date = _date(part, order)
+    pointed = b"." in text[found.start("hour") : found.start("minute")]
+    if date is None or ((rough or pointed) and not date[1]):
+        return None
+    hour = int(part["hour"])
+    if part["half"] or part["early"] or part["late"]:
+        hour = hour % 12 + 12 * (part["late"] is not None or (part["half"] or b"A") in b"Pp")
+    clock = b"%02d:%s:%s" % (hour, part["minute"], part["second"] or b"00")
+    if part["fraction"]:
+        clock += b"." + part["fraction"]
+    year, month, day = date
+    if hour > 23 or month > 12 or day > 31 or bool(month) != bool(day):
+        return None
+    numbers = (int(part["a"]), int(part["b"]), int(part["y6"] or 0) % 2000 % 1900) if part["a"] else None
+    if numbers and len(part["y6"] or b"") == 4:
+        numbers = (*numbers[:2], 0)
+    american = (part["half"] or b"a") in b"AP" and found[0].rstrip().endswith(b"M")
+    return Time(year, month, day, clock, _zone(part["zone"]), numbers, found.end(), american, rough)
+
+
+def _date(part: dict[str, bytes], order: str) -> tuple[int, int, int] | None:
+    """Year, month and day, 0 for what is missing; None where a word is the name of no month."""
+    year = next((int(part[name]) for name in ("y1", "y2", "y3", "y4", "y5", "y6", "y7", "y8") if part[name]), 0)
+    if part["a"]:
+        first, second, last = int(part["a"]), int(part["b"]), part["y6"] or b""
+        if order == YEAR_FIRST and len(last) == 2:
+            return 2000 + first, second, int(last)
+        turned = (order == MONTH_FIRST and part["_2"] != b"." and first <= 12) or second > 12
+        return year + 2000 * (0 < year < 100), *((first, second) if turned else (second, first))
+    name = part["n2"] or part["n3"] or part["n4"]
+    month = _month(name) if name else int(part["m1"] or part["m8"] or 0)
+    day = next((int(part[name]) for name in ("d1", "d2", "d3", "d4", "d8") if part[name]), 0)
+    return None if name and not month else (year + 2000 * (0 < year < 100), month, day)
+
+
+def _compact(found: re.Match[bytes]) -> Time | None:
+    """The time of `20261108213451`."""
+    day, time = found["day"], found["time"]
+    clock = b":".join((time[:2], time[2:4], time[4:]))
+    if found["part"]:
+        clock += b"." + found["part"]
+    year, month, date = int(day[:4]), int(day[4:6]), int(day[6:])
+    if not (0 < month <= 12 and 0 < date <= 31 and time < b"24"):
+        return None
+    return Time(year, month, date, clock, _zone(found["zone2"]), None, found.end())
+
+
+def _epoch(found: re.Match[bytes]) -> Time:
+    moment = datetime.fromtimestamp(int(found["epoch"]), UTC)
+    fraction = (found["finer"] or found["decimals"] or b"")[:6]
+    clock = moment.strftime("%H:%M:%S").encode() + (b"." + fraction if fraction else b"")
+    return Time(moment.year, moment.month, moment.day, clock, b"+00:00", None, found.end())
+
+
+@lru_cache(64)
+def _zone(zone: bytes | None) -> bytes:
+    """A zone as an offset, `+01:00`; empty for none, and for a name that means several."""
+    if not zone:
+        return b""
+    if zone[:1] in b"+-":
+        return zone[:3] + b":" + (zone[3:].lstrip(b":") or b"00")
+    hours = ZONES[zone]
+    return b"%s%02d:00" % (b"-" if hours < 0 else b"+", abs(hours))
+
+
+@lru_cache(256)
+def _month(name: bytes) -> int:
+    """The number of a month by its name in any language; 0 for another word."""
+    if found := MONTHS.get(name[:1].upper() + name[1:].lower()):
+        return found
+    if name.lower() in FULL:
+        return FULL.index(name.lower()) + 1
+    short, whole = foreign_months(), foreign_months("whole")
+    english = short.get(name) or short.get(name + b".") or whole.get(name.lower())
+    return MONTHS[english] if english else 0

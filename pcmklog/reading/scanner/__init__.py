@@ -1,0 +1,1 @@
+"""Turn blocks of log lines into rows of events."""
