@@ -1,11 +1,10 @@
-"""Answers that are kept for each store: for what several rules ask of tables that change no more."""
+"""Cache the result of a function for each store: for what several rules ask of tables that no longer change."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
 from typing import TypeVar
-from weakref import WeakKeyDictionary
 
 from pcmklog.database.store import Store
 
@@ -13,13 +12,13 @@ Answer = TypeVar("Answer")
 
 
 def once(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
-    """Asks a function once for each store."""
-    known: WeakKeyDictionary[Store, Answer] = WeakKeyDictionary()
+    """Call a function once for each store.  The store holds the result, which may therefore refer to it."""
 
     @wraps(ask)
     def answer(store: Store) -> Answer:
-        if store not in known:
-            known[store] = ask(store)
-        return known[store]
+        if ask not in store.cached_results:
+            store.cached_results[ask] = ask(store)
+        result: Answer = store.cached_results[ask]
+        return result
 
     return answer

@@ -59,6 +59,7 @@ class Store:
         self._spool = Spool()
         self.frames: Frames = self._spool
         self.zone = IN_UTC
+        self.cached_results: dict[object, Any] = {}  # by function; see `once`
 
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:

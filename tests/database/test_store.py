@@ -1,12 +1,14 @@
 """The store: memory has a bound, and a statement that cannot do with it gets what the machine has."""
 
 import ast
+import gc
 import re
+import weakref
 
 import pytest
 
 from pcmklog.database.requirements import parse_needs_comments
-from pcmklog.store import Query, Store
+from pcmklog.store import Query, Store, once
 from tests.support.paths import ROOT
 
 SORTED = "select sum(n) as n from (select n, row_number() over (order by hash(n)) as r from range(3000000) t(n))"
@@ -115,3 +117,12 @@ def test_our_own_requirements_are_known_names():
 def test_rows_are_named_tuples_whatever_their_columns_are_called(store):
     (row,) = store.rows('select 1 as "count", 2 as "from", 3 as "count", 4 as "a b"')
     assert row._asdict() == {"count": 1, "_1": 2, "_2": 3, "_3": 4}
+
+
+def test_a_store_is_freed_although_a_cached_answer_refers_to_it():
+    store, ask = Store(), once(lambda asked: [asked])
+    assert ask(store) is ask(store)
+    alive = weakref.ref(store)
+    del store
+    gc.collect()
+    assert alive() is None
