@@ -50,10 +50,10 @@ def named(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[list[str],
 
     What stands behind the stamp is parsed once for each spelling.
     """
-    from pcmklog.reading.scanner.headers import Heads, faces, stamp_ends  # noqa: PLC0415 - few bundles have such a log
+    from pcmklog.reading.scanner.headers import Heads, classify_stamps, find_stamp_ends  # noqa: PLC0415 - few bundles have such a log
 
     block = np.frombuffer(text, np.uint8)
-    begins = np.minimum(stamp_ends(block, starts, faces(block, starts)) + 1, ends)
+    begins = np.minimum(find_stamp_ends(block, starts, classify_stamps(block, starts)) + 1, ends)
     reach = np.arange(LONGEST)
     words = block[np.minimum(begins[:, None] + reach, len(block) - 1)]
     over = np.maximum.accumulate((words <= ord(" ")) | (reach >= (ends - begins)[:, None]), axis=1)

@@ -23,7 +23,7 @@ from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.lead import PRIORITIES
 from pcmklog.parsers.timestamps.spellings import ANCHOR
-from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, read
+from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_time
 
 DAEMON = 3 << 3
 NOBODY = b"localhost"
@@ -132,7 +132,7 @@ class Finder:
         known = self.exact(text) if self._spelled else None
         # A line without a host may stand between others that have it.
         alike = self._spelled and not (known and _whole(known))
-        if alike and (said := self._behind_time(text, read(text, order=self.order))):
+        if alike and (said := self._behind_time(text, parse_time(text, order=self.order))):
             return Found(0, said)
         found = self._find(text)
         self._spelled = found is not None and not found.start and found.text is not text
@@ -186,14 +186,14 @@ class Finder:
     def _longer(self, text: bytes, places: list[int], at: int) -> Found | None:
         """The record with the year, where that stands before what looks like a whole time: `2026 Nov  8 21:34:51`."""
         for place in places[: places.index(at)]:
-            time = read(text, place)
+            time = parse_time(text, place)
             if time and time.end > at and (said := self.dated(text, place)):
                 return Found(place, said)
         return None
 
     def dated(self, text: bytes, at: int = 0) -> bytes | None:
         """The record whose time begins there, whatever its spelling."""
-        time = read(text, at, order=self.order)
+        time = parse_time(text, at, order=self.order)
         if time is None or not (time.month or self.today):
             return None
         rest = text[time.end :].lstrip(b" \t")

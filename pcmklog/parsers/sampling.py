@@ -39,7 +39,7 @@ PAGE = re.compile(
 EACH_HINT = tuple(map(re.compile, HINTS))
 
 
-@lru_cache(4)  # each rewriter asks for that of the same text
+@lru_cache(4)  # each transform asks for that of the same text
 def is_hinted(text: bytes) -> bool:
     """Whether HINT is in a long text; its parts begin with fixed letters, and are found faster one by one."""
     return any(hint.search(text) for hint in EACH_HINT)
@@ -102,7 +102,7 @@ def lines_worth_a_look(head: bytes) -> list[bytes]:
     return list(_sampled(head))
 
 
-@lru_cache(4)  # each rewriter asks for those of the same text
+@lru_cache(4)  # each transform asks for those of the same text
 def _sampled(head: bytes) -> tuple[bytes, ...]:
     if not is_hinted(head):
         return ()

@@ -134,7 +134,7 @@ class Source:
         """The head with a line for each message that its sentences quote; None if it quotes none."""
         if not self.is_text or config.pasted(plain(self.head)) or self._is_command_output():
             return None
-        return self.scanner.quotes.apart(self.head)
+        return self.scanner.quotes.split_messages(self.head)
 
     def _peek_blocks(self) -> Iterator[bytes]:
         """Yield the first MAX_TEXT_BYTES as blocks of whole lines, without consuming them."""
@@ -157,5 +157,5 @@ class Source:
             return False
         text = plain(self.head)
         facts = sum(len(snapshot.facts) for snapshot in status.find(text.decode("utf-8", "replace").split("\n")))
-        logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.message(line)]
+        logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.parse_message(line)]
         return len(logged) <= 2 * max(facts, 1)

@@ -8,7 +8,7 @@ import pytest
 from pcmklog.parsers import detect_layout, formats, unwrap_blocks
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.registry import list_transforms
-from pcmklog.parsers.timestamps.stamps import FACES, bsd, ctime, iso, unix
+from pcmklog.parsers.timestamps.stamps import FACES, parse_bsd, parse_ctime, parse_iso, parse_unix
 from pcmklog.parsers.transform import Context, Stage
 from pcmklog.reading.blocks import plain
 from tests.support.formats import SAMPLES, expected, logs, reading
@@ -121,18 +121,18 @@ def test_what_stands_before_a_message_is_taken_off(text, subsystem, level, messa
 
 
 def test_days_are_padded_with_a_blank_or_a_zero():
-    assert bsd(b"Nov  2 10:15:01") == bsd(b"Nov 02 10:15:01")
+    assert parse_bsd(b"Nov  2 10:15:01") == parse_bsd(b"Nov 02 10:15:01")
 
 
 def test_fractions_and_zones_are_read():
-    stamp = iso(b"2026-11-02T10:15:01.250000+01:30")
+    stamp = parse_iso(b"2026-11-02T10:15:01.250000+01:30")
     assert (stamp.year, stamp.seconds, stamp.offset, stamp.digits) == (2026, 10 * 3600 + 15 * 60 + 1.25, 5400, 6)
-    assert iso(b"2026-11-02T10:15:01-0500").offset == -18000
-    assert iso(b"2010/11/02_10:15:01").offset is None
+    assert parse_iso(b"2026-11-02T10:15:01-0500").offset == -18000
+    assert parse_iso(b"2010/11/02_10:15:01").offset is None
 
 
 def test_zones_are_read_by_offset_or_by_a_name_that_means_one():
-    assert [iso(b"2026-11-02 10:15:01 " + zone).offset for zone in (b"CET", b"-03", b"+0530", b"IST")] == [
+    assert [parse_iso(b"2026-11-02 10:15:01 " + zone).offset for zone in (b"CET", b"-03", b"+0530", b"IST")] == [
         3600,
         -10800,
         19800,
@@ -141,11 +141,11 @@ def test_zones_are_read_by_offset_or_by_a_name_that_means_one():
 
 
 def test_seconds_since_1970_and_the_stamps_of_the_kernel_are_read():
-    assert unix(b"1793610901.25") == iso(b"2026-11-02T09:15:01.25Z")
-    assert ctime(b"Nov  2 10:15:01 2026") == iso(b"2026-11-02 10:15:01")
-    assert ctime(b"Nov  2 10:15:01") == bsd(b"Nov  2 10:15:01")
+    assert parse_unix(b"1793610901.25") == parse_iso(b"2026-11-02T09:15:01.25Z")
+    assert parse_ctime(b"Nov  2 10:15:01 2026") == parse_iso(b"2026-11-02 10:15:01")
+    assert parse_ctime(b"Nov  2 10:15:01") == parse_bsd(b"Nov  2 10:15:01")
 
 
 def test_what_is_no_stamp_is_none():
-    assert bsd(b"Foo 02 10:15:01") is None
-    assert iso(b"yesterday at ten") is None
+    assert parse_bsd(b"Foo 02 10:15:01") is None
+    assert parse_iso(b"yesterday at ten") is None

@@ -16,7 +16,7 @@ MARKER = re.compile(
 
 
 def clean(block: bytes) -> bytes:
-    """The lines with stamped markers."""
+    """Give the markers a timestamp and host."""
     if not any(mark in block for mark in MARKS):
         return block
     return MARKER.sub(rb"\g<head>systemd-journald: -- \1 --", block)

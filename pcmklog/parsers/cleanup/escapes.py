@@ -24,17 +24,17 @@ AGAIN = re.compile(rb" \| repeated \d+ times$")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines as the daemons said them."""
+    """Restore the lines as the daemons wrote them."""
     for escaped, meant in CONTROL.items():
         block = block.replace(escaped, meant)
     if b"message repeated " in block:
         block = BRACKETED.sub(rb"\2 | repeated \1 times", block)
-        block = LAST.sub(_again, block)
+        block = LAST.sub(_repeat_previous, block)
     return block
 
 
-def _again(found: re.Match[bytes]) -> bytes:
-    """The line before with the stamp of this one; the counter as it is where that is in the block before."""
+def _repeat_previous(found: re.Match[bytes]) -> bytes:
+    """Return the previous line with this one's timestamp; keep the counter if that is in another block."""
     end = found.start() - 1
     before = found.string[found.string.rfind(b"\n", 0, max(end, 0)) + 1 : max(end, 0)].rstrip(b"\r")
     head = HEAD.match(before)

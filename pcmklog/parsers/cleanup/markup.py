@@ -36,7 +36,7 @@ PAGER = re.compile(rb"--More--(?:\([^)\n]*\))?[ \x08\r]*")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines without them."""
+    """Remove tags, remarks and colour codes."""
     if b"\\]:" in block:
         lines = (SPANS.sub(b"", line) if b"\\[" in line else line for line in block.split(b"\n"))
         block = ESCAPED.sub(rb"\1", b"\n".join(lines))

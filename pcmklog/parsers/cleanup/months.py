@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from pcmklog.parsers.timestamps.month_names import foreign_months
+from pcmklog.parsers.timestamps.month_names import load_foreign_months
 from pcmklog.parsers.timestamps.stamps import MONTHS
 
 MARKS = ()  # every block is looked at
@@ -21,21 +21,23 @@ STAMP = re.compile(rb"\n[ \t]?([^\s\d]+) +[ 0-3]?\d [ \d]\d:\d\d:\d\d")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines with English months."""
-    if block.isascii() and not (_has_one(b"\n" + block[:ENDS]) or _has_one(block[-ENDS:])):
+    """Translate the months of timestamps to English."""
+    if block.isascii() and not (_has_foreign_month(b"\n" + block[:ENDS]) or _has_foreign_month(block[-ENDS:])):
         return block
-    block = _stamps().sub(lambda found: b"\n" + foreign_months()[found[1]] + b" " + found[2], b"\n" + block)
+    block = _compile_foreign_stamp().sub(
+        lambda found: b"\n" + load_foreign_months()[found[1]] + b" " + found[2], b"\n" + block
+    )
     return block[1:]
 
 
-def _has_one(text: bytes) -> bool:
-    """Whether a line begins with a foreign month; the names are loaded for a word that is no usual one."""
-    return any(found[1] not in MONTHS and found[1] in foreign_months() for found in STAMP.finditer(text))
+def _has_foreign_month(text: bytes) -> bool:
+    """Return whether a line begins with a foreign month; the names are loaded only for unusual words."""
+    return any(found[1] not in MONTHS and found[1] in load_foreign_months() for found in STAMP.finditer(text))
 
 
 @cache
-def _stamps() -> re.Pattern[bytes]:
-    """What finds a stamp with a foreign month."""
+def _compile_foreign_stamp() -> re.Pattern[bytes]:
+    """Compile the expression for a timestamp with a foreign month."""
     # `mars` before `mar`: the blank behind the name decides.
-    words = b"|".join(re.escape(name) for name in sorted(foreign_months()))
+    words = b"|".join(re.escape(name) for name in sorted(load_foreign_months()))
     return re.compile(rb"\n[ \t]?(" + words + rb") +([ 0-3]?\d [ \d]\d:\d\d:\d\d)")

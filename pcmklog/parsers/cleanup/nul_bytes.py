@@ -7,5 +7,5 @@ NULS = re.compile(rb"\0+")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines without NUL."""
+    """Remove NUL bytes."""
     return NULS.sub(b"", block) if b"\0" in block else block

@@ -15,5 +15,5 @@ DEVICE = re.compile(rb"(external/[\w-]+)\([\w.:-]+\)(?=\[\d+\]:)")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines without the device in the name of the program."""
+    """Remove the device from the name of the program."""
     return DEVICE.sub(rb"\1", block) if b"external/" in block else block

@@ -25,7 +25,7 @@ MARKS = (*BYTES, b"\xef\xbc", b"\xef\xbd", b"\\]:", b"``/", b"``:")
 
 
 def clean(block: bytes) -> bytes:
-    """The lines in plain characters."""
+    """Replace typographic characters by plain ones."""
     if b"\\]:" in block and MARKDOWN.search(block):
         block = ESCAPED.sub(rb"\1", block)
     if b"``" in block:
@@ -34,9 +34,9 @@ def clean(block: bytes) -> bytes:
         return block
     for made, meant in BYTES.items():
         block = block.replace(made, meant)
-    return WIDE.sub(_narrow, block)
+    return WIDE.sub(_convert_full_width, block)
 
 
-def _narrow(found: re.Match[bytes]) -> bytes:
-    """The ASCII character that a full-width one stands for."""
+def _convert_full_width(found: re.Match[bytes]) -> bytes:
+    """Return the ASCII character that a full-width one stands for."""
     return chr(ord(found[0].decode()) - 0xFEE0).encode()

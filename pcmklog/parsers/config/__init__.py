@@ -76,7 +76,7 @@ def pasted(data: bytes) -> ConfigResult | None:
     """What configuration that stands between other text says; None where there is none."""
     if not any(mark in data for mark in MARKS):
         return None
-    found: ConfigResult | None = importlib.import_module("pcmklog.parsers.pasted.configuration").pasted(data)
+    found: ConfigResult | None = importlib.import_module("pcmklog.parsers.pasted.configuration").parse_pasted(data)
     return found
 
 

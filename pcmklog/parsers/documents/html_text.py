@@ -31,11 +31,11 @@ SILENT_END = re.compile(rb"</(?:script|style|svg)\s*>", re.IGNORECASE)
 ENTITY = re.compile(rb"&(?:[gl]t|quot|amp|nbsp|#\d{1,6}|#x[0-9a-f]{1,6});", re.IGNORECASE)
 PREFORMATTED = re.compile(rb"<(/?)(?:pre|textarea)\b", re.IGNORECASE)
 PARAGRAPH_END = re.compile(rb"<(?:br|hr|/(?:" + BLOCKS + rb"))\s*/?>\s*$", re.IGNORECASE)
-LONGEST = 200  # lines of a paragraph
+MAX_PARAGRAPH_LINES = 200  # lines of a paragraph
 
 
 def detect(head: bytes) -> bool:
-    """Whether it is a page, or most lines that may be of a cluster's daemons have tags or entities of HTML."""
+    """Return whether it is a page, or most lines that may be records have HTML tags or entities."""
     if not is_hinted(head) or not (TAG.search(head) or ENTITY.search(head)):
         return False
     if PAGE.match(head):
@@ -48,7 +48,7 @@ def detect(head: bytes) -> bool:
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The text of each line; a paragraph or row of a table that goes on over several stands on the first."""
+    """Yield the text of each line; a paragraph or table row of several lines is put on its first one."""
     silent, paragraphs = False, None
     for block in blocks:
         paragraphs = paragraphs or _Paragraphs(PAGE.match(block) is not None)
@@ -62,9 +62,9 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
             silent = silent or (bare != text and SILENT_END.search(text) is None)
             lines += paragraphs.add(bare)
         if lines:
-            yield b"".join(_text(text) + b"\n" for text in lines)
-    if paragraphs and (rest := paragraphs.rest()):
-        yield b"".join(_text(text) + b"\n" for text in rest)
+            yield b"".join(_strip_tags(text) + b"\n" for text in lines)
+    if paragraphs and (rest := paragraphs.flush()):
+        yield b"".join(_strip_tags(text) + b"\n" for text in rest)
 
 
 class _Paragraphs:
@@ -76,40 +76,45 @@ class _Paragraphs:
         self.waiting: list[bytes] = []  # the paragraph, and an empty line for each further one that it had
 
     def add(self, text: bytes) -> list[bytes]:
-        """The lines that are complete with this one."""
+        """Add a line, and return the lines that are now complete."""
         if not self.page:
             return [text]
         text = text.rstrip(b"\r")
         done: list[bytes] = []
-        if self.waiting and self._goes_on(text):
+        if self.waiting and self._continues(text):
             self.waiting[0] += b" " + text.strip()
             self.waiting.append(b"")
         else:
             done, self.waiting = self.waiting, [text]
         if found := PREFORMATTED.findall(text):
             self.preformatted = found[-1] == b""
-        if self.preformatted or PARAGRAPH_END.search(text) or not text.strip() or len(self.waiting) > LONGEST:
+        if (
+            self.preformatted
+            or PARAGRAPH_END.search(text)
+            or not text.strip()
+            or len(self.waiting) > MAX_PARAGRAPH_LINES
+        ):
             done, self.waiting = done + self.waiting, []
         return done
 
-    def rest(self) -> list[bytes]:
-        """The lines that nothing ended."""
+    def flush(self) -> list[bytes]:
+        """Return the lines that are still waiting."""
         done, self.waiting = self.waiting, []
         return done
 
-    def _goes_on(self, text: bytes) -> bool:
-        """Whether the line is of the paragraph before it; a tag may go on in it."""
+    def _continues(self, text: bytes) -> bool:
+        """Return whether the line continues the paragraph or a tag before it."""
         last, text = self.waiting[0], text.lstrip()
         return not STAMPED.match(text) and (last.rfind(b"<") > last.rfind(b">") or not BLOCK.match(text))
 
 
-def in_lines(page: bytes) -> bytes:
-    """A page with a new line behind each `<br>` and each paragraph."""
+def break_paragraphs(page: bytes) -> bytes:
+    """Insert a line feed behind each `<br>` and each paragraph."""
     return BLOCK_END.sub(rb"\1\n", page)
 
 
-def _text(line: bytes) -> bytes:
-    """The text of a line; the cells of a table stand apart by tabs."""
+def _strip_tags(line: bytes) -> bytes:
+    """Return the text of a line, with tabs between table cells."""
     if b"<" in line:
         parts = [TAG.sub(b"", part).strip(b" ") for part in BLOCK.split(CELL.sub(b"\t<td", line))]
         line = b" ".join([part for part in parts if HINT.search(part)] or [part for part in parts if part])

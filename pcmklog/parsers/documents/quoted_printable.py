@@ -17,11 +17,11 @@ from pcmklog.parsers.transform import Context
 WIDEST = 77
 ENCODING = re.compile(rb"(?mi)^content-transfer-encoding:[ \t]*([\w-]+)")
 CODED = re.compile(rb"=(?:[0-9A-F]{2}|\r?\n)")
-CARRIED = 1000  # lines of one record
+MAX_RECORD_LINES = 1000  # lines of one record
 
 
 def detect(head: bytes) -> bool:
-    """Whether a mail says so, or each equals sign is one of this encoding."""
+    """Return whether a mail header names the encoding, or nearly every equals sign belongs to it."""
     said = ENCODING.finditer(head) if b"content-transfer-encoding" in head.lower() else ()
     if any(found[1].lower() == b"quoted-printable" for found in said):
         return True
@@ -33,7 +33,7 @@ def detect(head: bytes) -> bool:
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The decoded lines."""
+    """Yield the decoded lines."""
     waiting: list[bytes] = []
     coded: bool | None = None
     for block in blocks:
@@ -42,19 +42,19 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
         done = []
         for text in block.split(b"\n")[:-1]:
             waiting.append(text)
-            if coded and text.rstrip(b"\r").endswith(b"=") and len(waiting) < CARRIED:
+            if coded and text.rstrip(b"\r").endswith(b"=") and len(waiting) < MAX_RECORD_LINES:
                 continue
             if found := ENCODING.match(text):
                 coded = found[1].lower() == b"quoted-printable"
-            done += _decoded(waiting) if coded else waiting
+            done += _decode_lines(waiting) if coded else waiting
             waiting = []
         if done:
             yield b"".join(text + b"\n" for text in done)
     if waiting:
-        yield b"".join(text + b"\n" for text in _decoded(waiting))
+        yield b"".join(text + b"\n" for text in _decode_lines(waiting))
 
 
-def _decoded(lines: list[bytes]) -> list[bytes]:
-    """The lines of one text, which stands on the first."""
+def _decode_lines(lines: list[bytes]) -> list[bytes]:
+    """Decode the lines of one record onto the first of them."""
     text = decodestring(b"\n".join(lines)).replace(b"\r", b"").replace(b"\n", b" ")
     return [text, *[b""] * (len(lines) - 1)]

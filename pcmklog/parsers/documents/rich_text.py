@@ -15,7 +15,7 @@ from collections.abc import Iterator
 
 from pcmklog.parsers.transform import Context
 
-LONGEST = 64 << 20  # bytes of one document
+MAX_DOCUMENT_BYTES = 64 << 20  # bytes of one document
 START = rb"{\rtf"
 TOKEN = re.compile(
     rb"\\(?P<word>[a-z]{1,32})(?P<number>-?\d{1,10})?[ ]?|\\'(?P<hex>[0-9a-fA-F]{2})|\\(?P<sign>[^a-z])"
@@ -32,27 +32,29 @@ SIGNS |= {b"ldblquote": b'"', b"rdblquote": b'"', b"bullet": b"*"}
 
 
 def detect(head: bytes) -> bool:
-    """Whether the document says so."""
+    """Return whether the text begins as RTF."""
     return head.lstrip().startswith(START)
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The paragraphs, each on the line where it begins."""
+    """Yield the paragraphs, each on the line where it begins."""
     document = b""
     for block in blocks:
         document += block
-        if len(document) > LONGEST:
-            context.limits.append(f"Only its first {LONGEST >> 20} MiB were read as RTF, the limit for one document.")
+        if len(document) > MAX_DOCUMENT_BYTES:
+            context.limits.append(
+                f"Only its first {MAX_DOCUMENT_BYTES >> 20} MiB were read as RTF, the limit for one document."
+            )
             break
-    yield _lines(document)
+    yield _convert_document(document)
     yield from blocks
 
 
-def _lines(document: bytes) -> bytes:
+def _convert_document(document: bytes) -> bytes:
     lines = [b""] * document.count(b"\n")
     number, begun = 0, 0
     paragraph: list[bytes] = []
-    for token in _tokens(document):
+    for token in _tokenize(document):
         if token is None:
             if begun < len(lines) and paragraph:
                 lines[begun] += (b" " if lines[begun] else b"") + b"".join(paragraph)
@@ -67,8 +69,8 @@ def _lines(document: bytes) -> bytes:
     return b"".join(text + b"\n" for text in lines)
 
 
-def _tokens(document: bytes) -> Iterator[bytes | None]:
-    """Pieces of text, a newline for each line of the file, and None for each end of a paragraph."""
+def _tokenize(document: bytes) -> Iterator[bytes | None]:
+    """Yield pieces of text, a line feed for each line of the file, and None at each end of a paragraph."""
     silent = depth = skipped = 0
     for token in TOKEN.finditer(document):
         word, sign = token["word"], token["sign"]
@@ -83,13 +85,13 @@ def _tokens(document: bytes) -> Iterator[bytes | None]:
             continue
         if word in ENDS or sign in NEWLINES:
             yield None
-        elif text := _said(token):
+        elif text := _decode_token(token):
             yield text[skipped:]
             skipped = word == b"u"  # a sign for programs that know no Unicode follows
 
 
-def _said(token: re.Match[bytes]) -> bytes:
-    """The text that a token stands for, if any."""
+def _decode_token(token: re.Match[bytes]) -> bytes:
+    """Return the text that a token stands for, if any."""
     word, sign = token["word"], token["sign"]
     if word == b"u" and token["number"]:
         return chr(int(token["number"]) % 65536).encode("utf-8", "replace")

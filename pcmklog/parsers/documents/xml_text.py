@@ -26,8 +26,8 @@ OWN = frozenset({"cib", "cluster", "crm_mon", "pacemaker-result", "transition_gr
 PARAGRAPHS = frozenset({"p", "h", "li", "pre", "div"})
 ROWS, CELLS = frozenset({"row", "tr", "table-row"}), frozenset({"cell", "c", "tc", "td", "th", "table-cell"})
 BLANKS = {"tab": "\t", "br": "\n", "cr": "\n", "line-break": "\n", "noBreakHyphen": "-"}
-MOST_LETTERS = 3  # of a column
-WIDEST = 200  # cells
+MAX_COLUMN_LETTERS = 3  # of a column
+MAX_CELLS = 200  # cells
 NAMED_BY = ("name", "Name", "k", "key")
 # Cells can name one long string again and again.
 MAX_TEXT_FACTOR = 10
@@ -39,7 +39,7 @@ class TextTooLongError(Exception):
 
 
 def detect(head: bytes) -> bool:
-    """Whether a text begins as XML that may hold a log."""
+    """Return whether a text begins as XML that may hold a log."""
     return BEGINS.match(head) is not None and PAGE.match(head) is None and _xml.root(head) not in OWN
 
 
@@ -50,40 +50,40 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
         yield data
         return
     try:
-        text = lines(data).encode("utf-8", "replace")
+        text = extract_lines(data).encode("utf-8", "replace")
     except TextTooLongError as error:
         context.limits.append(str(error))
     else:
-        yield text or (HINT.search(data) and convert_document(objects(data))) or data
+        yield text or (HINT.search(data) and convert_document(parse_tree(data))) or data
 
 
-def lines(data: bytes) -> str:
-    """The paragraphs and rows of a document, each as a line.
+def extract_lines(data: bytes) -> str:
+    """Return the paragraphs and rows of a document, each as a line.
 
     Empty where none may tell of the cluster, unless it is what `bundle/office.py` made of an Office file.
     """
     document = _Document(max(MAX_TEXT_FROM_BYTES, MAX_TEXT_FACTOR * len(data)))
-    _xml.read(data, document.opened, document.closed, document.said)
+    _xml.read(data, document.start_element, document.end_element, document.add_text)
     text = "".join(document.lines)
     wanted = data.startswith(OFFICE) or HINT.search(text.encode("utf-8", "replace"))
-    return text + document.taken() if wanted else ""
+    return text + document.take_text() if wanted else ""
 
 
-def objects(data: bytes) -> Any:
-    """What the elements hold, in the shape of JSON."""
+def parse_tree(data: bytes) -> Any:
+    """Parse the elements into values shaped like JSON."""
     tree = _Tree()
-    _xml.read(data, tree.opened, tree.closed, tree.said)
+    _xml.read(data, tree.start_element, tree.end_element, tree.add_text)
     return tree.root()
 
 
-def _local(tag: str) -> str:
+def _strip_prefix(tag: str) -> str:
     return tag.rpartition(":")[2]
 
 
-def _count(attributes: Mapping[str, str], name: str) -> int:
-    """How often something stands there."""
+def _parse_count(attributes: Mapping[str, str], name: str) -> int:
+    """Parse an attribute that says how often something is repeated."""
     text = attributes.get(name, "")[:4]
-    return min(int(text), WIDEST) if text.isdecimal() else 1
+    return min(int(text), MAX_CELLS) if text.isdecimal() else 1
 
 
 class _Document:
@@ -98,50 +98,50 @@ class _Document:
         self.strings: list[str] = []  # that cells name by their numbers
         self.cell: dict[str, str] = {}
 
-    def opened(self, tag: str, attributes: dict[str, str], _line: int) -> None:
+    def start_element(self, tag: str, attributes: dict[str, str], _line: int) -> None:
         """A paragraph in a cell begins a line of it, and some elements stand for blanks."""
-        name = _local(tag)
+        name = _strip_prefix(tag)
         if name.casefold() in ROWS:
             self.rows += 1
         elif name.casefold() in CELLS:
             self.cell = attributes
         elif name == "s" and ":" in tag:  # OpenDocument counts blanks
-            self.text.append(" " * _count(attributes, "text:c"))
+            self.text.append(" " * _parse_count(attributes, "text:c"))
         elif name in BLANKS:
             self.text.append(BLANKS[name])
 
-    def said(self, text: str) -> None:
+    def add_text(self, text: str) -> None:
         """Text of an element."""
         if "\n" not in text or text.strip():
             self.text.append(text)
 
-    def closed(self, tag: str) -> None:
+    def end_element(self, tag: str) -> None:
         """A row or paragraph ends a line."""
-        name = _local(tag).casefold()
+        name = _strip_prefix(tag).casefold()
         if name in CELLS and self.rows:
-            self._add(self.taken().strip("\n"))
+            self._add(self.take_text().strip("\n"))
         elif name == "si":
-            self.strings.append(self.taken())
+            self.strings.append(self.take_text())
         elif name in ROWS and self.rows:
             self.rows -= 1
-            self.taken()  # what stands in no cell
+            self.take_text()  # what stands in no cell
             apart = "\n" if any("\n" in cell for cell in self.cells) else "\t"
             self.lines.append(apart.join(self.cells) + "\n")
             self.cells = []
         elif name in PARAGRAPHS:
             self.text.append("\n")
             if not self.rows:
-                self.lines.append(self.taken())
+                self.lines.append(self.take_text())
 
     def _add(self, text: str) -> None:
         """A cell of a row; Excel leaves out empty ones, and tells the column."""
         if self.cell.get("t") == "s" and text.strip()[:9].isdecimal() and int(text[:9]) < len(self.strings):
             text = self.strings[int(text[:9])]
         column = 0
-        for letter in self.cell.get("r", "").rstrip("0123456789")[:MOST_LETTERS]:
+        for letter in self.cell.get("r", "").rstrip("0123456789")[:MAX_COLUMN_LETTERS]:
             column = column * 26 + ord(letter) - ord("A") + 1
-        self.cells += [""] * (min(column, WIDEST) - len(self.cells) - 1)
-        repeats = _count(self.cell, "table:number-columns-repeated")
+        self.cells += [""] * (min(column, MAX_CELLS) - len(self.cells) - 1)
+        repeats = _parse_count(self.cell, "table:number-columns-repeated")
         self.cells += [text] * repeats
         self.room -= len(text) * repeats
         if self.room < 0:
@@ -150,8 +150,8 @@ class _Document:
                 "its XML, the limit for spreadsheets, and were not read: save it as CSV."
             )
 
-    def taken(self) -> str:
-        """The text since the last line or cell."""
+    def take_text(self) -> str:
+        """Return and clear the text since the last line or cell."""
         text, self.text = "".join(self.text), []
         return text
 
@@ -162,16 +162,16 @@ class _Tree:
     def __init__(self) -> None:
         self.stack: list[tuple[str, dict[str, Any], list[str]]] = [("", {}, [])]
 
-    def opened(self, tag: str, attributes: dict[str, str], _line: int) -> None:
+    def start_element(self, tag: str, attributes: dict[str, str], _line: int) -> None:
         """An element begins with what its attributes say."""
         known = {name: value for name, value in attributes.items() if not name.startswith(("xml:", "xmlns"))}
-        self.stack.append((_local(tag), known, []))
+        self.stack.append((_strip_prefix(tag), known, []))
 
-    def said(self, text: str) -> None:
+    def add_text(self, text: str) -> None:
         """Text of an element."""
         self.stack[-1][2].append(text)
 
-    def closed(self, _tag: str) -> None:
+    def end_element(self, _tag: str) -> None:
         """The element becomes a value of the one around it."""
         name, held, texts = self.stack.pop()
         text = "".join(texts)
@@ -179,7 +179,7 @@ class _Tree:
         value: Any = text
         if called and len(held) <= 2:  # `<field k='host'><v>alpha</v></field>`
             inner = next((said for by, said in held.items() if by not in NAMED_BY), text)
-            name, value = called, _deepest(inner)
+            name, value = called, _find_innermost_text(inner)
         elif held:
             value = held | ({"text": text} if text.strip() else {})
         self._add(self.stack[-1][1], name, value)
@@ -195,12 +195,12 @@ class _Tree:
     def root(self) -> dict[str, Any]:
         """The whole document, as far as it could be read."""
         while len(self.stack) > 1:
-            self.closed("")
+            self.end_element("")
         return self.stack[0][1]
 
 
-def _deepest(value: Any) -> Any:
-    """The text of an element in which others only stand around it."""
+def _find_innermost_text(value: Any) -> Any:
+    """Return the text inside nested wrapper elements."""
     while isinstance(value, dict) and value:
         value = value.get("text") or next(iter(value.values()))
     return value

@@ -12,42 +12,42 @@ from collections.abc import Iterator
 
 from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import chunks, lines_worth_a_look
-from pcmklog.parsers.timestamps.times import read
+from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
 DELIMITERS = ("\t", ";", ",")
 ONE_BLANK = re.compile(rb"\S \S")
 GAP = re.compile(rb"[ \t]+")
-FEWEST = 6  # words
+MIN_WORDS = 6  # words
 
 
 def detect(head: bytes) -> bool:
-    """Whether the time of most lines is in several cells, or their words are apart by more than a blank."""
-    return _is_spread(head) or _delimiter(head) != ""
+    """Return whether most lines have their time split into cells, or several blanks between all words."""
+    return _is_spread(head) or _detect_delimiter(head) != ""
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines with blanks between their words."""
+    """Yield the lines with single blanks between their words."""
     delimiter = spread = None
     for block in chunks(blocks):
         if spread is None:
             spread = _is_spread(context.sample or block)
-            delimiter = "" if spread else _delimiter(context.sample or block)
+            delimiter = "" if spread else _detect_delimiter(context.sample or block)
         if spread:
             yield GAP.sub(b" ", block)
             continue
         lines = block.split(b"\n")[:-1]
-        yield b"".join((_joined(text, delimiter) if delimiter else text) + b"\n" for text in lines)
+        yield b"".join((_join_cells(text, delimiter) if delimiter else text) + b"\n" for text in lines)
 
 
 def _is_spread(head: bytes) -> bool:
-    """Whether hardly two words of a line have just one blank between them."""
-    lines = [text for text in lines_worth_a_look(head) if len(text.split()) >= FEWEST]
+    """Return whether nearly all lines have more than one blank between any two words."""
+    lines = [text for text in lines_worth_a_look(head) if len(text.split()) >= MIN_WORDS]
     return len(lines) > 1 and sum(ONE_BLANK.search(text) is None for text in lines) * 10 >= len(lines) * 9
 
 
-def _delimiter(head: bytes) -> str:
-    """What stands between the cells; empty where the lines are none."""
+def _detect_delimiter(head: bytes) -> str:
+    """Return the character between the cells; empty if the lines have none."""
     lines = lines_worth_a_look(head)
     finder = Finder(ANY_DAY)
     for delimiter in DELIMITERS:
@@ -62,17 +62,17 @@ def _delimiter(head: bytes) -> str:
 
 
 def _is_cut(text: bytes, delimiter: str, finder: Finder) -> bool:
-    """Whether the cells are a record together, of which one cell has not the whole time."""
+    """Return whether the cells form a record whose timestamp is split over several of them."""
     first, found, _ = text.partition(delimiter.encode())
-    if not found or len(first) > 16 or ((own := read(text)) and own.end > len(first)):
+    if not found or len(first) > 16 or ((own := parse_time(text)) and own.end > len(first)):
         return False
-    line = _joined(text, delimiter)
-    time = read(line)
+    line = _join_cells(text, delimiter)
+    time = parse_time(line)
     record = finder.find(line) if time and time.month and time.end > len(first) + 1 else None
     return record is not None and not record.start
 
 
-def _joined(text: bytes, delimiter: str) -> bytes:
+def _join_cells(text: bytes, delimiter: str) -> bytes:
     try:
         cells = next(csv.reader([text.decode("utf-8", "surrogateescape").rstrip("\r")], delimiter=delimiter), [])
     except csv.Error:

@@ -13,11 +13,11 @@ from typing import NamedTuple
 from pcmklog import daemons
 from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder
 from pcmklog.parsers.sampling import HINT, find_cluster_record
-from pcmklog.parsers.timestamps.days import order
-from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, read
+from pcmklog.parsers.timestamps.days import choose_order
+from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_time
 
 Row = Mapping[str, bytes]
-SAMPLED = 100  # rows
+SAMPLED_ROWS = 100  # rows
 WORDS = re.compile(rb"\S+\s+\S+\s+\S")
 HOST = re.compile(rb"[A-Za-z0-9][\w.-]{0,252}")
 # `alpha1` or `192.0.2.1`: where no name tells what a column is.
@@ -71,98 +71,98 @@ class Columns(NamedTuple):
         return {role: name for role, name in self._asdict().items() if name and role != "order"}
 
 
-def find(rows: Sequence[Row], when: float | None = None, *, alone: bool = False) -> Columns | None:
-    """What the columns are; None where none holds messages of a cluster's daemons, or nothing stands beside them.
+def detect_columns(rows: Sequence[Row], when: float | None = None, *, alone: bool = False) -> Columns | None:
+    """Detect the role of each column; return None if none has cluster messages, or nothing stands beside them.
 
     `when` is when the file was written, in seconds since 1970.  With `alone` messages need nothing beside them.
     """
-    rows = rows[:: max(1, len(rows) // SAMPLED)]
+    rows = rows[:: max(1, len(rows) // SAMPLED_ROWS)]
     names = list(dict.fromkeys(name for row in rows for name in row))
     cells = {name: [row.get(name, b"").strip() for row in rows] for name in names}
     finder = Finder()
-    message = max(names, key=lambda name: _messages(name, cells[name], finder), default="")
+    message = max(names, key=lambda name: _score_messages(name, cells[name], finder), default="")
     if not message or not any(HINT.search(cell) or AGENT.fullmatch(cell) for name in names for cell in cells[name]):
         return None
-    if _messages(message, cells[message], finder) < 1:
+    if _score_messages(message, cells[message], finder) < 1:
         return None
     rest = {name: cells[name] for name in names if name != message}
-    program = _best(rest, "program", _programs)
+    program = _choose_column(rest, "program", _score_programs)
     rest.pop(program, None)
-    time = _best(rest, "time", _times)
-    day = "" if time else _best(rest, "time", _days)
-    clock = time or _best(rest, "time", _clocks)
-    if not (time or day or _named("time", clock)):  # it may be how long something took
+    time = _choose_column(rest, "time", _score_times)
+    day = "" if time else _choose_column(rest, "time", _score_days)
+    clock = time or _choose_column(rest, "time", _score_clocks)
+    if not (time or day or _score_name("time", clock)):  # it may be how long something took
         clock = ""
     for name in (time, day, clock):
         rest.pop(name, None)
     said = b"\n".join(cells[message])
-    host = _best(rest, "host", lambda name, cells: _hosts(name, cells, said))
+    host = _choose_column(rest, "host", lambda name, cells: _score_hosts(name, cells, said))
     rest.pop(host, None)
-    numbers = [name for name in rest if _all(rest[name], bytes.isdigit)]
-    pid = next((name for name in numbers if PATTERNS["pid"].search(name) or name == _behind(program)), "")
-    level = next((name for name in rest if PATTERNS["level"].search(name) and _all(rest[name], _is_level)), "")
-    found = Columns(message, clock, day, host, program, pid, level, order(times(rows, clock, day), when))
+    numbers = [name for name in rest if _nearly_all(rest[name], bytes.isdigit)]
+    pid = next((name for name in numbers if PATTERNS["pid"].search(name) or name == _name_next_column(program)), "")
+    level = next((name for name in rest if PATTERNS["level"].search(name) and _nearly_all(rest[name], _is_level)), "")
+    found = Columns(message, clock, day, host, program, pid, level, choose_order(parse_times(rows, clock, day), when))
     enough = alone or len(found.read()) > 1
     undated = found._replace(time="", day="")  # a time without a date is no header yet
-    return found if enough and any(_of_cluster(line(row, undated, finder), finder) for row in rows) else None
+    return found if enough and any(_is_cluster_line(format_row(row, undated, finder), finder) for row in rows) else None
 
 
 def select_cluster_rows(rows: Sequence[Row]) -> Sequence[Row]:
     """Return a sample of rows that begins with the first record of a cluster daemon."""
     texts = (b"\t%s\t" % b"\t".join(row.values()) for row in rows)
     first = next((number for number, text in enumerate(texts) if find_cluster_record(text) is not None), len(rows))
-    return rows[first : first + SAMPLED]
+    return rows[first : first + SAMPLED_ROWS]
 
 
-def times(rows: Sequence[Row], time: str, day: str) -> list[Time]:
-    """The times in a column, or in one of dates and one of hours, as they are written."""
+def parse_times(rows: Sequence[Row], time: str, day: str) -> list[Time]:
+    """Parse the times in one column, or in a date column and a time column."""
     cells = (row.get(day, b"").strip() + b" " * bool(day) + row.get(time, b"").strip() for row in rows)
-    return [found for cell in cells if (found := read(_spelled(cell)))]
+    return [found for cell in cells if (found := parse_time(_convert_serial_date(cell)))]
 
 
-def _spelled(cell: bytes) -> bytes:
-    """A time as text, where a spreadsheet wrote the days since 1900 that it counts by."""
+def _convert_serial_date(cell: bytes) -> bytes:
+    """Convert a spreadsheet's day number to a timestamp; leave any other cell as it is."""
     if not SERIAL.fullmatch(cell):
         return cell
     moment = SPREADSHEET + timedelta(seconds=round(float(cell.replace(b",", b".")) * 86400))
     return moment.strftime("%Y-%m-%d %H:%M:%S").encode()
 
 
-def _of_cluster(text: bytes, finder: Finder) -> bool:
-    """Whether a daemon of the cluster says it."""
+def _is_cluster_line(text: bytes, finder: Finder) -> bool:
+    """Return whether a cluster daemon wrote the line."""
     header = finder.exact(text)
     program = header.groupdict().get("prog") if header else None
-    return program is not None and _family(program) not in ("", "system")
+    return program is not None and _get_family(program) not in ("", "system")
 
 
-def _family(program: bytes) -> str:
-    """Which suite a program belongs to; a resource agent logs with its resource, `SAPHana(hana)`."""
+def _get_family(program: bytes) -> str:
+    """Return the suite of a program; a resource agent logs with its resource, `SAPHana(hana)`."""
     agent = AGENT.fullmatch(program)
     return "agents" if agent else daemons.family(program.decode("utf-8", "replace"))
 
 
-def _behind(name: str) -> str:
-    """The name of the next column, where they have numbers only."""
+def _name_next_column(name: str) -> str:
+    """Return the name of the next column, if columns are numbered."""
     return str(int(name) + 1) if name.isdigit() else ""
 
 
-def line(row: Row, columns: Columns, finder: Finder) -> bytes:
-    """The record as a log line; empty without a message.  What the message says itself counts more than columns."""
+def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
+    """Format a row as a log line; empty without a message. A header in the message overrides the columns."""
     message = b" | ".join(part for part in row.get(columns.message, b"").splitlines() if part.strip())
     if not message.strip():
         return b""
-    time = _time(row, columns)
-    host = _word(row.get(columns.host, b""))
+    time = _parse_row_time(row, columns)
+    host = _normalize_host(row.get(columns.host, b""))
     finder.host = host or NOBODY
     found = finder.find(message)
-    if found and (own := read(found.text)):
-        return _with_year(found.text, own, time, finder)
+    if found and (own := parse_time(found.text)):
+        return _add_year(found.text, own, time, finder)
     # Without a date the day is that of the file: `respelled.py` reads such lines.
     when = b"" if time is None else time.text() if time.month else time.clock
     text = message[found.start :] if found else message
     header = UNDATED.match(text) if found else None
     if header:
-        return _dated(
+        return _format_line(
             when, header["host"] or host, header["prog"], header["pid"] or header["pid2"] or b"", text[header.end() :]
         )
     program = PROGRAM.match(row.get(columns.program, b"").strip().removesuffix(UNIT))
@@ -173,20 +173,20 @@ def line(row: Row, columns: Columns, finder: Finder) -> bytes:
     message = message.lstrip()
     if behind := PID_BEHIND.match(message):
         pid, message = pid or behind["pid"], message[behind.end() :]
-    level = _level(row.get(columns.level, b""))
-    return (b"" if level is None else b"<%d>" % (DAEMON + level)) * bool(time and time.month) + _dated(
+    level = _parse_level(row.get(columns.level, b""))
+    return (b"" if level is None else b"<%d>" % (DAEMON + level)) * bool(time and time.month) + _format_line(
         when, host, name, pid, b" " + message
     )
 
 
-def _dated(when: bytes, host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
+def _format_line(when: bytes, host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
     if not when:
         return b"1 - %s %s %s - -%s" % (host or NOBODY, program, pid or b"-", message)
     return b"%s %s %s%s:%s" % (when, host or NOBODY, program, b"[%s]" % pid if pid else b"", message)
 
 
-def _with_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> bytes:
-    """The line with the year of its column, where it names none."""
+def _add_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> bytes:
+    """Add the year of the time column to a line that has none."""
     if own.year or not time or not time.year:
         return text
     year = time.year + (time.month - own.month > 6) - (own.month - time.month > 6)
@@ -194,20 +194,22 @@ def _with_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> byt
     return dated if finder.exact(dated) else text
 
 
-def _time(row: Row, columns: Columns) -> Time | None:
-    cell = _spelled(row.get(columns.time, b"").strip())
-    return read(row.get(columns.day, b"").strip() + b" " + cell if columns.day else cell, 0, columns.order)
+def _parse_row_time(row: Row, columns: Columns) -> Time | None:
+    cell = _convert_serial_date(row.get(columns.time, b"").strip())
+    return parse_time(row.get(columns.day, b"").strip() + b" " + cell if columns.day else cell, 0, columns.order)
 
 
-def _best(cells: Mapping[str, Sequence[bytes]], role: str, score: object) -> str:
-    """The column that fits best, by its content and then by its name; empty if none does."""
+def _choose_column(cells: Mapping[str, Sequence[bytes]], role: str, score: object) -> str:
+    """Return the column that fits a role best, by content and then by name; empty if none does."""
     assert callable(score)
-    scores = {name: score(name, column) + _named(role, name) for name, column in cells.items() if score(name, column)}
+    scores = {
+        name: score(name, column) + _score_name(role, name) for name, column in cells.items() if score(name, column)
+    }
     return max(scores, key=lambda name: scores[name], default="")
 
 
-def _named(role: str, name: str) -> float:
-    """How well a column's name fits a role, below 1."""
+def _score_name(role: str, name: str) -> float:
+    """Score how well the name of a column fits a role, below 1."""
     last = name.lower()
     for place, known in enumerate(names := NAMES[role].split("|")):
         if re.search(rf"(?:^|[._]){known}$", last):
@@ -215,76 +217,80 @@ def _named(role: str, name: str) -> float:
     return 0.0
 
 
-def _all(cells: Sequence[bytes], fits: object) -> bool:
-    """Whether nearly all cells that are not empty fit."""
+def _nearly_all(cells: Sequence[bytes], fits: object) -> bool:
+    """Return whether nine in ten non-empty cells pass a test."""
     assert callable(fits)
     filled = [cell for cell in cells if cell]
     return bool(filled) and sum(bool(fits(cell)) for cell in filled) * 10 >= len(filled) * 9
 
 
-def _messages(name: str, cells: Sequence[bytes], finder: Finder) -> float:
-    """How much of a column are log records, or at least sentences."""
+def _score_messages(name: str, cells: Sequence[bytes], finder: Finder) -> float:
+    """Score a column by its share of log records and sentences."""
     records = [found for cell in cells if (found := finder.find(cell))]
-    headers = sum(2 if read(found.text) else 1 for found in records)
+    headers = sum(2 if parse_time(found.text) else 1 for found in records)
     sentences = sum(WORDS.search(cell) is not None and not _is_time(cell) for cell in cells)
-    return 2 * (headers + sentences) / max(1, len(cells)) + _named("message", name) if sentences * 2 > len(cells) else 0
+    return (
+        2 * (headers + sentences) / max(1, len(cells)) + _score_name("message", name)
+        if sentences * 2 > len(cells)
+        else 0
+    )
 
 
 def _is_time(cell: bytes) -> bool:
-    cell = _spelled(cell)
-    time = read(cell)
+    cell = _convert_serial_date(cell)
+    time = parse_time(cell)
     return time is not None and time.month > 0 and time.end >= len(cell) - 6
 
 
-def _times(_name: str, cells: Sequence[bytes]) -> float:
-    return 1.0 if _all(cells, _is_time) else 0.0
+def _score_times(_name: str, cells: Sequence[bytes]) -> float:
+    return 1.0 if _nearly_all(cells, _is_time) else 0.0
 
 
-def _days(_name: str, cells: Sequence[bytes]) -> float:
-    return 1.0 if _all(cells, lambda cell: _is_time(cell + b" 00:00:00")) else 0.0
+def _score_days(_name: str, cells: Sequence[bytes]) -> float:
+    return 1.0 if _nearly_all(cells, lambda cell: _is_time(cell + b" 00:00:00")) else 0.0
 
 
-def _clocks(_name: str, cells: Sequence[bytes]) -> float:
-    return 1.0 if _all(cells, lambda cell: (time := read(cell)) and not time.month) else 0.0
+def _score_clocks(_name: str, cells: Sequence[bytes]) -> float:
+    return 1.0 if _nearly_all(cells, lambda cell: (time := parse_time(cell)) and not time.month) else 0.0
 
 
-def _programs(name: str, cells: Sequence[bytes]) -> float:
-    """Programs are told by the names of the cluster's daemons."""
+def _score_programs(name: str, cells: Sequence[bytes]) -> float:
+    """Score a column by its share of names of cluster daemons."""
     filled = [found for cell in cells if cell and (found := PROGRAM.fullmatch(cell.removesuffix(UNIT)))]
-    families = [_family(found["prog"].rsplit(b"/", 1)[-1]) for found in filled]
+    families = [_get_family(found["prog"].rsplit(b"/", 1)[-1]) for found in filled]
     known = sum(family not in ("", "system") for family in families)
     if not filled or len(filled) * 10 < sum(map(bool, cells)) * 9:
         return 0.0
-    return 1.0 if known * 2 >= len(filled) else 0.5 if known and _named("program", name) else 0.0
+    return 1.0 if known * 2 >= len(filled) else 0.5 if known and _score_name("program", name) else 0.0
 
 
-def _hosts(name: str, cells: Sequence[bytes], said: bytes) -> float:
-    """Hosts are single words that the column's name calls so, or that the messages speak of."""
+def _score_hosts(name: str, cells: Sequence[bytes], said: bytes) -> float:
+    """Score a column of single words by its name, and by whether the messages mention them."""
     cells = [REMARK.sub(b"", cell) for cell in cells]
-    if not _all(cells, HOST.fullmatch) or _all(cells, _is_level) or _all(cells, bytes.isdigit):
+    if not _nearly_all(cells, HOST.fullmatch) or _nearly_all(cells, _is_level) or _nearly_all(cells, bytes.isdigit):
         return 0.0
     names = (cell.decode("utf-8", "replace") for cell in cells)
     if any(daemons.family(one) and daemons.role(one) != "script" for one in names):  # hosts are called `mysql` too
         return 0.0
-    unnamed = name.isdigit() and _all(cells, NAMED_HOST.fullmatch)
+    unnamed = name.isdigit() and _nearly_all(cells, NAMED_HOST.fullmatch)
     spoken_of = unnamed or any(
         re.search(rb"(?<![\w.-])" + re.escape(cell) + rb"(?![\w.-])", said) for cell in set(cells) if cell
     )
-    called = _named("host", name) > 0
-    return (0.3 if _all(cells, ADDRESS.fullmatch) else 0.6) * (called + spoken_of)
+    called = _score_name("host", name) > 0
+    return (0.3 if _nearly_all(cells, ADDRESS.fullmatch) else 0.6) * (called + spoken_of)
 
 
 def _is_level(cell: bytes) -> bool:
-    return _level(cell) is not None
+    return _parse_level(cell) is not None
 
 
-def _level(cell: bytes) -> int | None:
+def _parse_level(cell: bytes) -> int | None:
     word = cell.strip().lower()
     if len(word) == 1 and word in b"01234567":
         return int(word)
     return LEVELS.get({b"critical": b"crit", b"emergency": b"emerg", b"informational": b"info"}.get(word, word))
 
 
-def _word(cell: bytes) -> bytes:
-    """A host as one word."""
+def _normalize_host(cell: bytes) -> bytes:
+    """Return a host name as one word."""
     return re.sub(rb"[\s:\[\]]+", b"_", REMARK.sub(b"", cell.strip()))

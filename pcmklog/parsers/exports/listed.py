@@ -16,17 +16,17 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.parsers.exports import columns
-from pcmklog.parsers.exports.tables import described
+from pcmklog.parsers.exports.tables import describe_columns
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HINT, chunks, lines_worth_a_look
-from pcmklog.parsers.timestamps.times import read
+from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
 FIELD = re.compile(rb"[ \t]*(?:- )?(?P<name>[A-Za-z_@][\w@. -]{0,40}?)[ \t]*(?:: |\| |:$|\|$|= )[ \t]*(?P<value>.*)$")
 QUOTED = re.compile(rb"'(.*)'|\"(.*)\"")
 PARTS = re.compile(rb"[ \t]*(?:[-*=]{3}.*)?$")  # between two records
-LOOKED_AT = 100  # records
-FEWEST = 3  # columns
+SAMPLED_RECORDS = 100  # records
+MIN_COLUMNS = 3  # columns
 
 
 class Record(NamedTuple):
@@ -38,65 +38,65 @@ class Record(NamedTuple):
 
 
 def detect(head: bytes) -> bool:
-    """Whether most lines that may tell of the cluster are columns of such records."""
+    """Return whether most lines that may tell of a cluster are columns of such records."""
     lines = lines_worth_a_look(head)
     if not lines or sum(FIELD.match(text) is not None for text in lines) * 5 < len(lines) * 4:
         return False
     finder = Finder()
-    if any((found := finder.find(text)) and not found.start and read(text) for text in lines):
+    if any((found := finder.find(text)) and not found.start and parse_time(text) for text in lines):
         return False
-    return _columns(head.split(b"\n"), None) is not None
+    return _detect_columns(head.split(b"\n"), None) is not None
 
 
 def describe(head: bytes, context: Context) -> str:
-    """Which columns were read, in a sentence, and what is not certain about their dates."""
+    """Say which columns were read, and what is uncertain about their dates."""
     lines = head.split(b"\n")
-    found = _columns(lines, context.when)
-    return described(found, _rows(lines), context.when) if found else ""
+    found = _detect_columns(lines, context.when)
+    return describe_columns(found, _sample_rows(lines), context.when) if found else ""
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """Each record as a log line."""
+    """Yield each record as a log line."""
     found, finder = None, Finder()
     rest: list[bytes] = []
     for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
-        found = found or _columns(context.sample.split(b"\n") if context.sample else lines, context.when)
-        last = _records(lines)[-1:]
+        found = found or _detect_columns(context.sample.split(b"\n") if context.sample else lines, context.when)
+        last = _split_records(lines)[-1:]
         cut = last[0].start if last else len(lines)
         rest = lines[cut:]
         if cut:
-            yield _texts(lines[:cut], found, finder)
+            yield _convert_lines(lines[:cut], found, finder)
     if rest:
-        yield _texts(rest, found, finder)
+        yield _convert_lines(rest, found, finder)
 
 
-def _texts(lines: Sequence[bytes], found: columns.Columns | None, finder: Finder) -> bytes:
-    """The lines, of which those with a message have the whole record."""
+def _convert_lines(lines: Sequence[bytes], found: columns.Columns | None, finder: Finder) -> bytes:
+    """Put each record on the line of its message, and empty the others."""
     texts = [b""] * len(lines)
-    for record in _records(lines):
+    for record in _split_records(lines):
         if found and found.message in record.places:
-            texts[record.places[found.message]] = columns.line(record.row, found, finder)
+            texts[record.places[found.message]] = columns.format_row(record.row, found, finder)
     return b"".join(text + b"\n" for text in texts)
 
 
-def _columns(lines: Sequence[bytes], when: float | None) -> columns.Columns | None:
-    """What the columns are, if the records have the same ones."""
-    rows = _rows(lines)
+def _detect_columns(lines: Sequence[bytes], when: float | None) -> columns.Columns | None:
+    """Detect the columns, if the records have the same ones."""
+    rows = _sample_rows(lines)
     names = Counter(name for row in rows for name in row)
-    if len(rows) < 2 or sum(count * 5 >= len(rows) * 4 for count in names.values()) < FEWEST:
+    if len(rows) < 2 or sum(count * 5 >= len(rows) * 4 for count in names.values()) < MIN_COLUMNS:
         return None
-    return columns.find(rows, when)
+    return columns.detect_columns(rows, when)
 
 
-def _rows(lines: Sequence[bytes]) -> Sequence[columns.Row]:
-    """The first records that may tell of the cluster."""
-    rows = [record.row for record in _records(lines[: LOOKED_AT * 20])]
-    return [row for row in rows if any(HINT.search(cell) for cell in row.values())][:LOOKED_AT]
+def _sample_rows(lines: Sequence[bytes]) -> Sequence[columns.Row]:
+    """Return the first records that may tell of a cluster."""
+    rows = [record.row for record in _split_records(lines[: SAMPLED_RECORDS * 20])]
+    return [row for row in rows if any(HINT.search(cell) for cell in row.values())][:SAMPLED_RECORDS]
 
 
-def _records(lines: Sequence[bytes]) -> list[Record]:
-    """Records begin behind what parts them, and where a column comes once more."""
+def _split_records(lines: Sequence[bytes]) -> list[Record]:
+    """Split lines into records, at separators and where a column comes again."""
     found: list[Record] = []
     parted = True
     last = ""

@@ -11,40 +11,40 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-DEEPEST = 12
+MAX_DEPTH = 12
 LABEL = re.compile(rb'([\w.-]+)="((?:[^"\\]|\\.)*)"')
 ARROW = re.compile(rb'"=>(?=["\[{\d])')
 PAIRED = [(name, said) for name in ("name", "key") for said in ("value", "content")]
 Row = dict[str, bytes]
 
 
-def opened(row: Mapping[str, bytes]) -> Row:
-    """The columns of a row, and those that its cells hold."""
+def expand_cells(row: Mapping[str, bytes]) -> Row:
+    """Return the columns of a row, with those of the objects in its cells."""
     inner = [(name, cell) for name, cell in row.items() if cell[:1] == b"{" and cell.rstrip()[-1:] == b"}"]
     found = dict(row)
     for name, cell in inner:
-        data = parsed(cell)
+        data = parse_json(cell)
         if isinstance(data, dict):
-            found |= flat(data, f"{name}.")
+            found |= flatten_object(data, f"{name}.")
         else:
             found |= {f"{name}.{label.decode()}": value for label, value in LABEL.findall(cell)}
     return found
 
 
-def flat(data: Mapping[str, Any], prefix: str = "", depth: int = 0) -> Row:
-    """An object as columns."""
+def flatten_object(data: Mapping[str, Any], prefix: str = "", depth: int = 0) -> Row:
+    """Flatten an object into columns with dotted names."""
     row: Row = {}
     for name, said in data.items():
-        value = pairs(said) or said
-        if isinstance(value, dict) and depth < DEEPEST:
-            row |= flat(value, f"{prefix}{name}.", depth + 1)
+        value = collect_pairs(said) or said
+        if isinstance(value, dict) and depth < MAX_DEPTH:
+            row |= flatten_object(value, f"{prefix}{name}.", depth + 1)
         else:
-            row[prefix + name] = as_text(value)
+            row[prefix + name] = format_value(value)
     return row
 
 
-def as_text(value: Any) -> bytes:
-    """A value as text; of a list the first one."""
+def format_value(value: Any) -> bytes:
+    """Format a value as text; of a list, its first item."""
     if isinstance(value, list):
         value = value[0] if value else ""
     if value is None or isinstance(value, (dict, list)):
@@ -52,8 +52,8 @@ def as_text(value: Any) -> bytes:
     return str(value).encode("utf-8", "surrogatepass")
 
 
-def parsed(text: bytes) -> Any:
-    """What the text says in JSON, or None; a comma may stand behind it, and Ruby writes `=>` for the colon."""
+def parse_json(text: bytes) -> Any:
+    """Parse JSON or return None; a trailing comma and Ruby's `=>` are accepted."""
     for form in (text, ARROW.sub(b'": ', text) if b'"=>' in text else b""):
         try:
             return json.loads(form.strip().rstrip(b","), strict=False)  # a tab may have lost its escape
@@ -62,16 +62,16 @@ def parsed(text: bytes) -> Any:
     return None
 
 
-def pairs(value: Any) -> dict[str, Any]:
-    """The columns that a list has as objects of a name and a value: `[{"name": "host", "content": "alpha"}]`."""
+def collect_pairs(value: Any) -> dict[str, Any]:
+    """Convert a list such as `[{"name": "host", "content": "alpha"}]` to columns."""
     if not isinstance(value, list) or not all(isinstance(one, dict) and len(one) == 2 for one in value):
         return {}
     for name, said in PAIRED:
         if all(isinstance(one.get(name), str) and said in one for one in value):
-            return {one[name]: _only(one[said]) for one in value}
+            return {one[name]: _unwrap_typed_value(one[said]) for one in value}
     return {}
 
 
-def _only(value: Any) -> Any:
-    """The value in an object that names just its type: `{"stringValue": "alpha"}`."""
+def _unwrap_typed_value(value: Any) -> Any:
+    """Return the value of an object that only names its type: `{"stringValue": "alpha"}`."""
     return next(iter(value.values())) if isinstance(value, dict) and len(value) == 1 else value

@@ -26,51 +26,51 @@ DELIMITERS = ",;\t"
 
 def detect(head: bytes) -> bool:
     """Return whether the text is short and has a cell with several messages."""
-    return len(head) < HEAD and apart(head) is not None
+    return len(head) < HEAD and split_shared_cells(head) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     """Yield the text with a row for each message."""
     text = b"".join(blocks)
-    yield apart(text) or text
+    yield split_shared_cells(text) or text
 
 
-def apart(text: bytes) -> bytes | None:
-    """The text with a row for each message; None where no cell has several."""
+def split_shared_cells(text: bytes) -> bytes | None:
+    """Give each message a row; return None if no cell has several."""
     exported = b'"' in text and any(line.count(b'"') % 2 for line in text.split(b"\n"))  # a cell goes on below
     framed = b"|" in text and (b"<br" in text or b"; " in text)
     if not (exported or framed) or not is_hinted(text) or (exported and _is_log(text)):
         return None
     whole = text.decode("utf-8", "surrogateescape")
-    found = _exported(whole) if exported else _framed(whole)
+    found = _split_csv(whole) if exported else _split_markdown(whole)
     return found.encode("utf-8", "surrogateescape") if found is not None else None
 
 
 def _is_log(text: bytes) -> bool:
-    """Whether lines have their own header: a mark in a message may open no cell then."""
+    """Return whether lines have their own header, so that a quotation mark in a message opens no cell."""
     finder = Finder()
     return any(finder.starts(line[:WIDEST_HEADER])[:1] == [0] for line in text.split(b"\n"))
 
 
-def _framed(text: str) -> str | None:
-    """The same for a table of Markdown, with other lines around it."""
+def _split_markdown(text: str) -> str | None:
+    """Split the cells of a Markdown table, and keep the lines around it."""
     lines: list[str] = []
     finder = Finder()
     for line in text.split("\n"):
-        rows = _rows(BAR.split(line), finder) if ROW.match(line) else []
+        rows = _split_row(BAR.split(line), finder) if ROW.match(line) else []
         lines += ["|".join(row) for row in rows] or [line]
     return "\n".join(lines) if len(lines) > text.count("\n") + 1 else None
 
 
-def _exported(text: str) -> str | None:
-    """The same for an export of a spreadsheet, where a cell has several lines."""
+def _split_csv(text: str) -> str | None:
+    """Split the multi-line cells of a spreadsheet export."""
     delimiter = max(DELIMITERS, key=text.count)
     found, many = io.StringIO(), False
     write = csv.writer(found, delimiter=delimiter, lineterminator="\n").writerow
     finder = Finder()
     try:
         for cells in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter):
-            rows = _rows(cells, finder)
+            rows = _split_row(cells, finder)
             many = many or bool(rows)
             for row in rows or [cells]:
                 write(row)
@@ -79,8 +79,8 @@ def _exported(text: str) -> str | None:
     return found.getvalue() if many else None
 
 
-def _rows(cells: Sequence[str], finder: Finder) -> list[list[str]]:
-    """A row for each message of the cell that has several; empty where none has."""
+def _split_row(cells: Sequence[str], finder: Finder) -> list[list[str]]:
+    """Return a row for each message of the cell that has several; empty if none has."""
     for at, cell in enumerate(cells):
         parts = BREAK.split(cell)
         begins = [number for number, part in enumerate(parts) if _is_record(part, finder)]
@@ -92,6 +92,6 @@ def _rows(cells: Sequence[str], finder: Finder) -> list[list[str]]:
 
 
 def _is_record(part: str, finder: Finder) -> bool:
-    """Whether a message with its program or subsystem begins there."""
+    """Return whether the text begins with a program or subsystem and its message."""
     text = part.strip(" `").encode("utf-8", "surrogateescape")
     return HINT.search(text) is not None and (found := finder.find(text)) is not None and not found.start

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pcmklog.parsers.exports import columns
-from pcmklog.parsers.exports.tables import described
+from pcmklog.parsers.exports.tables import describe_columns
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import chunks, lines_worth_a_look
 from pcmklog.parsers.transform import Context
@@ -22,56 +22,56 @@ ADDED = {b"_index", b"_id", b"_type", b"_score"}  # by Elasticsearch, to each re
 
 
 def detect(head: bytes) -> bool:
-    """Whether most lines have the same fields, of which some are Elasticsearch's own."""
-    return b"_index:" in head and _columns(_rows(lines_worth_a_look(head))) is not None
+    """Return whether most lines have the same fields, including some of Elasticsearch's own."""
+    return b"_index:" in head and _detect_columns(_parse_rows(lines_worth_a_look(head))) is not None
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """Each record as a log line."""
+    """Yield each record as a log line."""
     names, found, finder = set[bytes](), None, Finder()
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if found is None:
             first = lines_worth_a_look(context.sample or block)
-            names, found = _names(first), _columns(_rows(first), context.when)
+            names, found = _find_common_fields(first), _detect_columns(_parse_rows(first), context.when)
         texts = []
         for text in lines:
-            row = _row(text, names)
-            texts.append(columns.line(row, found, finder) if found and found.message in row else text)
+            row = _parse_row(text, names)
+            texts.append(columns.format_row(row, found, finder) if found and found.message in row else text)
         yield b"".join(text + b"\n" for text in texts)
 
 
 def describe(head: bytes, context: Context) -> str:
-    """Which columns were read, in a sentence, and what is not certain about their dates."""
-    rows = _rows(lines_worth_a_look(head))
-    found = _columns(rows, context.when)
-    return described(found, rows, context.when) if found else ""
+    """Say which columns were read, and what is uncertain about their dates."""
+    rows = _parse_rows(lines_worth_a_look(head))
+    found = _detect_columns(rows, context.when)
+    return describe_columns(found, rows, context.when) if found else ""
 
 
-def _columns(rows: Sequence[columns.Row], when: float | None = None) -> columns.Columns | None:
-    return columns.find(rows, when) if rows else None
+def _detect_columns(rows: Sequence[columns.Row], when: float | None = None) -> columns.Columns | None:
+    return columns.detect_columns(rows, when) if rows else None
 
 
-def _rows(lines: Sequence[bytes]) -> list[columns.Row]:
-    names = _names(lines)
-    return [_row(text, names) for text in lines] if names & ADDED else []
+def _parse_rows(lines: Sequence[bytes]) -> list[columns.Row]:
+    names = _find_common_fields(lines)
+    return [_parse_row(text, names) for text in lines] if names & ADDED else []
 
 
-def _names(lines: Sequence[bytes]) -> set[bytes]:
-    """The fields that nearly all records have."""
-    count = Counter(name for text in lines for name in {found[1] for found in _named(text)})
+def _find_common_fields(lines: Sequence[bytes]) -> set[bytes]:
+    """Return the fields that nearly all records have."""
+    count = Counter(name for text in lines for name in {found[1] for found in _find_field_names(text)})
     return {name for name, number in count.items() if number * 5 >= len(lines) * 4}
 
 
-def _named(text: bytes) -> Iterator[re.Match[bytes]]:
+def _find_field_names(text: bytes) -> Iterator[re.Match[bytes]]:
     return (NAMED_APART if b"_index: " in text else NAMED).finditer(text)
 
 
-def _row(text: bytes, names: set[bytes]) -> columns.Row:
-    """The fields of a record; a message may have words that look like their names."""
+def _parse_row(text: bytes, names: set[bytes]) -> columns.Row:
+    """Parse the fields of a record; its message may have words that look like field names."""
     places: dict[bytes, re.Match[bytes]] = {}
-    message = next((found.start() for found in _named(text) if found[1] == b"message"), len(text))
-    for found in _named(text):
+    message = next((found.start() for found in _find_field_names(text) if found[1] == b"message"), len(text))
+    for found in _find_field_names(text):
         if found[1] in names and (found[1] not in places or places[found[1]].start() > message):
             places[found[1]] = found
     if not places:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.journal.fields import LONGEST, RECORD_TOO_LONG, Boots, line, marker
+from pcmklog.parsers.journal.fields import MAX_RECORD_BYTES, RECORD_TOO_LONG, Boots, format_boot_marker, format_record
 from pcmklog.parsers.transform import Context
 
 FIELD = re.compile(rb"_{0,2}[A-Z][A-Z0-9_]{0,63}[=\n]")
@@ -20,48 +20,48 @@ NEXT = re.compile(rb"\n\n+(?=__CURSOR=)")
 
 
 def detect(head: bytes) -> bool:
-    """A record begins with its cursor."""
+    """Return whether the text begins with the cursor of a record."""
     return head.lstrip(b"\n").startswith(b"__CURSOR=") and b"\n__REALTIME_TIMESTAMP=" in head
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines of the records of all blocks."""
+    """Yield the records as log lines."""
     rest, boots = b"", Boots()
     for block in blocks:
-        text, used = _records(rest + block, boots)
+        text, used = _convert_records(rest + block, boots)
         rest = (rest + block)[used:]
-        if len(rest) > LONGEST:
+        if len(rest) > MAX_RECORD_BYTES:
             context.limits.append(RECORD_TOO_LONG)
             text, rest = text + b"\n" * rest.count(b"\n"), b""
         if text:
             yield text
     if rest:
         # The blank line that ends the last record is lost where it was copied.
-        yield _records(rest + b"\n", boots)[0][:-1] or b"\n" * rest.count(b"\n")
+        yield _convert_records(rest + b"\n", boots)[0][:-1] or b"\n" * rest.count(b"\n")
 
 
-def _records(data: bytes, boots: Boots) -> tuple[bytes, int]:
-    """The lines of all whole records, and how many bytes those have."""
+def _convert_records(data: bytes, boots: Boots) -> tuple[bytes, int]:
+    """Return the log lines of all complete records, and the number of bytes that they used."""
     lines: list[bytes] = []
     at = 0
     while at < len(data):
-        record = _record(data, at)
+        record = _parse_record(data, at)
         if record is None:
             break
         fields, places, end = record
         mine = [b""] * data.count(b"\n", at, end)
         if fields:
             if boots.turned(fields.get(b"_BOOT_ID", b"")):
-                mine[places[b"_BOOT_ID"]] = marker(fields)
+                mine[places[b"_BOOT_ID"]] = format_boot_marker(fields)
             if b"MESSAGE" in fields:
-                mine[places[b"MESSAGE"]] = line(fields)
+                mine[places[b"MESSAGE"]] = format_record(fields)
         lines += mine
         at = end
     return b"".join(text + b"\n" for text in lines), at
 
 
-def _record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
-    """The fields of a record, on which of its lines each stands, and where it ends; None when it goes on."""
+def _parse_record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
+    """Return the fields of a record, the line of each, and its end; None if it is incomplete."""
     fields: dict[bytes, bytes] = {}
     places: dict[bytes, int] = {}
     at, number = start, 0
@@ -72,8 +72,8 @@ def _record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[bytes, in
         after = end + 1
         if not is_text:
             first, after = end + 9, end + 9 + int.from_bytes(data[end + 1 : end + 9], "little") + 1
-            if not FIELD.match(data, at) or after - first > LONGEST:
-                return _lost(data, at)
+            if not FIELD.match(data, at) or after - first > MAX_RECORD_BYTES:
+                return _skip_damage(data, at)
             if after > len(data):
                 return None
             number += data.count(b"\n", at, first)
@@ -86,7 +86,7 @@ def _record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[bytes, in
     return None
 
 
-def _lost(data: bytes, at: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
-    """What is no field is skipped up to the next record."""
+def _skip_damage(data: bytes, at: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
+    """Skip what is no field, up to the next record."""
     found = NEXT.search(data, at)
     return ({}, {}, found.end()) if found else None

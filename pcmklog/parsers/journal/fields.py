@@ -13,8 +13,8 @@ DAEMON = 3 << 3  # the facility where the record has none
 LEVEL = re.compile(
     rb"\s*(?:\[|\S*:?\s*(?:EMERG|ALERT|CRIT|ERROR|WARN|emerg|alert|crit|err|error|warning|notice|info|debug)\b)"
 )
-LONGEST = 8 << 20  # bytes of one record that are carried over from block to block
-RECORD_TOO_LONG = f"A record of more than {LONGEST >> 20} MiB, the limit for the journal, was not read."
+MAX_RECORD_BYTES = 8 << 20  # bytes of one record that are carried over from block to block
+RECORD_TOO_LONG = f"A record of more than {MAX_RECORD_BYTES >> 20} MiB, the limit for the journal, was not read."
 Fields = Mapping[bytes, bytes]
 
 
@@ -30,8 +30,8 @@ class Boots:
         return bool(boot and before and boot != before)
 
 
-def line(fields: Fields) -> bytes:
-    """A record as a line of `syslog_rfc5424.py`; empty without a message or a time."""
+def format_record(fields: Fields) -> bytes:
+    """Format a record as a line of `syslog_rfc5424.py`; return nothing without a message or a time."""
     when = fields.get(b"_SOURCE_REALTIME_TIMESTAMP") or fields.get(b"__REALTIME_TIMESTAMP") or b""
     message = fields.get(b"MESSAGE", b"")
     if not message.strip() or not when.isdigit():
@@ -41,60 +41,60 @@ def line(fields: Fields) -> bytes:
         program = b"kernel"
     priority = fields.get(b"PRIORITY", b"")
     text = b" | ".join(part for part in message.splitlines() if part.strip())
-    return header(
+    return format_header(
         int(when),
         fields.get(b"_HOSTNAME", b""),
         program,
         fields.get(b"SYSLOG_PID") or fields.get(b"_PID", b""),
         priority,
-    ) + _with_level(text, priority)
+    ) + _add_level(text, priority)
 
 
-def marker(fields: Fields) -> bytes:
-    """The line that says that this record is the first of a boot."""
+def format_boot_marker(fields: Fields) -> bytes:
+    """Format the line that marks this record as the first of a boot."""
     when = fields.get(b"__REALTIME_TIMESTAMP") or b""
     if not when.isdigit():
         return b""
-    head = header(int(when), fields.get(b"_HOSTNAME", b""), b"systemd-journald", b"", b"5")
+    head = format_header(int(when), fields.get(b"_HOSTNAME", b""), b"systemd-journald", b"", b"5")
     return head + b"-- Boot " + fields.get(b"_BOOT_ID", b"") + b" --"
 
 
-def of_json(text: bytes) -> Fields | None:
-    """The fields of a record in JSON, None when the text is none; what is JSON but no object has no fields."""
+def parse_json_record(text: bytes) -> Fields | None:
+    """Parse the fields of a JSON record; return None for invalid JSON, and no fields for a non-object."""
     try:
         data = json.loads(text)
     except (ValueError, RecursionError):
         return None
     if not isinstance(data, dict):
         return {}
-    return {name.encode("utf-8", "replace"): _bytes(value) for name, value in data.items()}
+    return {name.encode("utf-8", "replace"): _decode_value(value) for name, value in data.items()}
 
 
-def header(when: int, host: bytes, program: bytes, pid: bytes, priority: bytes) -> bytes:
-    """The header of RFC 5424 for a moment in microseconds since 1970 UTC."""
+def format_header(when: int, host: bytes, program: bytes, pid: bytes, priority: bytes) -> bytes:
+    """Format the RFC 5424 header for a time in microseconds since 1970 UTC."""
     stamp = datetime.fromtimestamp(min(when // 1_000_000, 253402300799), UTC).strftime("%Y-%m-%dT%H:%M:%S").encode()
     pri = b"<%d>1 " % (DAEMON + int(priority)) if priority in (b"0", b"1", b"2", b"3", b"4", b"5", b"6", b"7") else b""
-    words = (_word(host, b"localhost"), _word(program, b"-"), pid if pid.isdigit() else b"-")
+    words = (_make_word(host, b"localhost"), _make_word(program, b"-"), pid if pid.isdigit() else b"-")
     return b"%s%s.%06dZ %s %s %s - - " % (pri, stamp, when % 1_000_000, *words)
 
 
-def _word(text: bytes, otherwise: bytes) -> bytes:
+def _make_word(text: bytes, otherwise: bytes) -> bytes:
     return re.sub(rb"[\s:\[\]]+", b"_", text.strip()) or otherwise
 
 
-def _with_level(text: bytes, priority: bytes) -> bytes:
-    """The text with the word for a severe priority where it has none of its own: such lines are looked at."""
+def _add_level(text: bytes, priority: bytes) -> bytes:
+    """Prefix a severe message with its level unless it has one, so that the scanner looks at it."""
     if priority in (b"0", b"1", b"2", b"3") and not LEVEL.match(text):
         return PRIORITIES[int(priority)].encode() + b": " + text
     return text
 
 
-def _bytes(value: object) -> bytes:
-    """A value as the journal had it: a string, a list of bytes, or several of them, of which the first counts."""
+def _decode_value(value: object) -> bytes:
+    """Return a JSON value as the journal had it: a string, a list of bytes, or the first of several."""
     if isinstance(value, str):
         return value.encode("utf-8", "surrogatepass")
     if not isinstance(value, list) or not value:
         return b""
     if all(isinstance(number, int) and 0 <= number < 256 for number in value):
         return bytes(value)
-    return _bytes(value[0])
+    return _decode_value(value[0])

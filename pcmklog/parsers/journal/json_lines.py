@@ -13,33 +13,33 @@ import re
 from collections.abc import Iterator
 
 from pcmklog import daemons
-from pcmklog.parsers.journal.fields import Boots, line, marker, of_json
+from pcmklog.parsers.journal.fields import Boots, format_boot_marker, format_record, parse_json_record
 from pcmklog.parsers.transform import Context
 
 START = re.compile(rb'(?:data: |\x1e)?\{[ \t]*"')
 
 
 def detect(head: bytes) -> bool:
-    """Whether the first line is an object of the journal."""
+    """Return whether the first line is a journal record."""
     return START.match(head.lstrip()) is not None and b'"__REALTIME_TIMESTAMP"' in head
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The lines of all blocks."""
+    """Yield the records as log lines."""
     boots = Boots()
     for block in blocks:
-        yield b"".join(_record(text, boots) + b"\n" for text in block.split(b"\n")[:-1])
+        yield b"".join(_convert_record(text, boots) + b"\n" for text in block.split(b"\n")[:-1])
 
 
-def _record(text: bytes, boots: Boots) -> bytes:
-    """One record; a line that is none stays as it is."""
-    fields = of_json(text.removeprefix(b"data: ").lstrip(b"\x1e"))
+def _convert_record(text: bytes, boots: Boots) -> bytes:
+    """Convert one record; leave any other line as it is."""
+    fields = parse_json_record(text.removeprefix(b"data: ").lstrip(b"\x1e"))
     if fields is None:
         return text
-    record = line(fields)
+    record = format_record(fields)
     if boots.turned(fields.get(b"_BOOT_ID", b"")):
         program = fields.get(b"SYSLOG_IDENTIFIER", b"").decode("utf-8", "replace")
         said = fields.get(b"MESSAGE", b"")
         if daemons.family(program) in ("", "system") and not said.startswith(b"Linux version"):
-            return marker(fields)
+            return format_boot_marker(fields)
     return record

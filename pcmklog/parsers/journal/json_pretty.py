@@ -13,7 +13,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.journal.fields import LONGEST, RECORD_TOO_LONG, Boots, line, marker, of_json
+from pcmklog.parsers.journal.fields import (
+    MAX_RECORD_BYTES,
+    RECORD_TOO_LONG,
+    Boots,
+    format_boot_marker,
+    format_record,
+    parse_json_record,
+)
 from pcmklog.parsers.transform import Context
 
 START = re.compile(rb'\{[ \t\r]*\n[ \t]+"[A-Z_]')
@@ -22,20 +29,20 @@ MESSAGE = re.compile(rb'(?m)^[ \t]+"MESSAGE"[ \t]*:')
 
 
 def detect(head: bytes) -> bool:
-    """Whether the first object is of the journal."""
+    """Return whether the first object is a journal record."""
     return START.match(head.lstrip()) is not None and b'"__REALTIME_TIMESTAMP"' in head
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines of the records of all blocks."""
+    """Yield the records as log lines."""
     rest, boots = b"", Boots()
     for block in blocks:
         data, at = rest + block, 0
         for end in END.finditer(data, max(len(rest) - 4, 0)):
-            yield _record(data[at : end.end()], boots)
+            yield _convert_record(data[at : end.end()], boots)
             at = end.end()
         rest = data[at:]
-        if len(rest) > LONGEST:
+        if len(rest) > MAX_RECORD_BYTES:
             context.limits.append(RECORD_TOO_LONG)
             yield rest
             rest = b""
@@ -43,17 +50,17 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
         yield rest
 
 
-def _record(text: bytes, boots: Boots) -> bytes:
-    """The lines of one record; what is no object stays as it is."""
+def _convert_record(text: bytes, boots: Boots) -> bytes:
+    """Convert the lines of one record; leave what is no object as it is."""
     begin = text.find(b"{")
-    fields = of_json(text[begin:]) if begin >= 0 else None
+    fields = parse_json_record(text[begin:]) if begin >= 0 else None
     if fields is None:
         return text
     before = text[:begin].count(b"\n")
     lines = text[:begin].split(b"\n")[:-1] + [b""] * (text.count(b"\n") - before)
     found = MESSAGE.search(text, begin)
     if boots.turned(fields.get(b"_BOOT_ID", b"")):
-        lines[before] = marker(fields)
+        lines[before] = format_boot_marker(fields)
     if found:
-        lines[text.count(b"\n", 0, found.start())] = line(fields)
+        lines[text.count(b"\n", 0, found.start())] = format_record(fields)
     return b"".join(text + b"\n" for text in lines)

@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.parsers.journal.fields import LONGEST, RECORD_TOO_LONG, Boots, line, marker
+from pcmklog.parsers.journal.fields import MAX_RECORD_BYTES, RECORD_TOO_LONG, Boots, format_boot_marker, format_record
 from pcmklog.parsers.transform import Context
 
 FIRST = re.compile(
@@ -23,36 +23,36 @@ FIELD = re.compile(rb"[ \t]+([A-Z_][A-Z0-9_]*)=(.*)")
 
 
 def detect(head: bytes) -> bool:
-    """Whether some line is the first of a record, and fields follow it."""
+    """Return whether a record with fields begins in the first lines."""
     found = FIRST.search(head[:4096])
     return found is not None and FIELD.match(head, head.find(b"\n", found.end()) + 1) is not None
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines of the records of all blocks."""
+    """Yield the records as log lines."""
     rest, boots = b"", Boots()
     for block in blocks:
         data = rest + block
         starts = [found.start() for found in FIRST.finditer(data)]
         cut = starts[-1] if starts else 0
-        if len(data) - cut > LONGEST:
+        if len(data) - cut > MAX_RECORD_BYTES:
             context.limits.append(RECORD_TOO_LONG)
             cut = len(data)
         if cut:
-            yield _records(data[:cut], boots)
+            yield _convert_records(data[:cut], boots)
         rest = data[cut:]
     if rest:
-        yield _records(rest, boots)
+        yield _convert_records(rest, boots)
 
 
-def _records(data: bytes, boots: Boots) -> bytes:
-    """Whole records, and what stands between them as it is."""
+def _convert_records(data: bytes, boots: Boots) -> bytes:
+    """Convert complete records, and keep what stands between them."""
     starts = [found.start() for found in FIRST.finditer(data)]
     before = data[: starts[0]] if starts else data
-    return before + b"".join(_record(data[start:end], boots) for start, end in pairwise([*starts, len(data)]))
+    return before + b"".join(_convert_record(data[start:end], boots) for start, end in pairwise([*starts, len(data)]))
 
 
-def _record(data: bytes, boots: Boots) -> bytes:
+def _convert_record(data: bytes, boots: Boots) -> bytes:
     lines = data.split(b"\n")[:-1]
     found = FIRST.match(data)
     fields = {b"__REALTIME_TIMESTAMP": b"%d" % int(found[1], 16)} if found else {}
@@ -69,7 +69,7 @@ def _record(data: bytes, boots: Boots) -> bytes:
         elif text.startswith(b"-- "):
             texts[number] = text
     if boots.turned(fields.get(b"_BOOT_ID", b"")):
-        texts[0] = marker(fields)
+        texts[0] = format_boot_marker(fields)
     if place:
-        texts[place] = line(fields)
+        texts[place] = format_record(fields)
     return b"".join(text + b"\n" for text in texts)

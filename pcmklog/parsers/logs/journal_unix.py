@@ -1,4 +1,4 @@
-"""`journalctl -o short-unix`; the rewriter of debug dumps uses it without decimals.
+"""`journalctl -o short-unix`; debug dumps are converted to it, without decimals.
 
 1793610901.123456 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2.1.5
 """

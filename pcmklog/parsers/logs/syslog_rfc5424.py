@@ -1,4 +1,4 @@
-"""RFC 5424 as it goes over the wire or into a file, with or without priority; the rewriters of the journal use it.
+"""RFC 5424 as it goes over the wire or into a file, with or without priority; journal exports are converted to it.
 
 <30>1 2026-11-02T10:15:01.123Z alpha corosync 2112 - - [TOTEM ] A processor failed, forming new configuration.
 2026-11-02T10:15:01.123+01:00 alpha corosync 2112 - - [TOTEM ] A processor failed, forming new configuration.

@@ -34,38 +34,40 @@ UNITS = (b"corosync", b"pacemakerd", b"sbd")
 
 
 def detect(head: bytes) -> bool:
-    """Whether a daemon of the cluster ended in it."""
-    return (any(mark in head for mark in GLANCE) and any(_ends(head.split(b"\n")))) or _stacked(head) is not None
+    """Return whether the text shows the crash of a cluster daemon."""
+    return (any(mark in head for mark in GLANCE) and any(_convert_signals(head.split(b"\n")))) or _detect_stack(
+        head
+    ) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The line that names the signal as a record; frames are empty."""
+    """Turn the line that names the signal into a record, and empty the frames."""
     name = b""
     for block in blocks:
         lines = block.split(b"\n")[:-1]
-        if not any(_ends(lines, name)) and (stacked := _stacked(block)):
+        if not any(_convert_signals(lines, name)) and (stacked := _detect_stack(block)):
             at, record = stacked
             texts = (b"" if FRAME.match(text) else text for text in lines)
             yield b"".join((record if number == at else text) + b"\n" for number, text in enumerate(texts))
             continue
         yield b"".join(
             (record or (b"" if FRAME.match(text) else text)) + b"\n"
-            for text, record in zip(lines, _ends(lines, name), strict=True)
+            for text, record in zip(lines, _convert_signals(lines, name), strict=True)
         )
         name = next((core["name"] for text in reversed(lines) if (core := CORE.match(text))), name)
 
 
-def _stacked(text: bytes) -> tuple[int, bytes] | None:
-    """The line on which a stack of Corosync begins, and the record of its crash; None where nothing tells of one."""
+def _detect_stack(text: bytes) -> tuple[int, bytes] | None:
+    """Return the line on which a stack of Corosync begins and the record of its crash, or None."""
     stack = STACK.search(text) if b".c:" in text and b"#" in text else None
     if stack is None:
         return None
     said = b"SIGABRT" if ABORTED.search(text) else b"SIGSEGV" if SEGFAULT.search(text) else b""
-    return (text.count(b"\n", 0, stack.start()), _record(b"corosync", said)) if said else None
+    return (text.count(b"\n", 0, stack.start()), _format_crash(b"corosync", said)) if said else None
 
 
-def _ends(lines: list[bytes], name: bytes = b"") -> Iterator[bytes]:
-    """For each line the record of the end that it tells of, or nothing; `name` dumped the core above them."""
+def _convert_signals(lines: list[bytes], name: bytes = b"") -> Iterator[bytes]:
+    """Yield for each line the record of the crash that it reports, or nothing; `name` dumped the core."""
     asserted = crashed = False
     for text in lines:
         if core := CORE.match(text):
@@ -74,13 +76,13 @@ def _ends(lines: list[bytes], name: bytes = b"") -> Iterator[bytes]:
         asserted = asserted or bool(ASSERTED.match(text))
         if not crashed and asserted and not ended and OF_COROSYNC.match(text):
             crashed = True
-            yield _record(b"corosync", b"SIGABRT")
+            yield _format_crash(b"corosync", b"SIGABRT")
             continue
         crashed = crashed or bool(ended)
-        yield _record((ended["name"] or name), ended["signal"]) if ended else b""
+        yield _format_crash((ended["name"] or name), ended["signal"]) if ended else b""
 
 
-def _record(name: bytes, said: bytes) -> bytes:
+def _format_crash(name: bytes, said: bytes) -> bytes:
     if daemons.family(name.decode()) in ("", "system"):
         return b""
     try:

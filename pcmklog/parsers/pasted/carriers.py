@@ -25,13 +25,13 @@ CARRIER = re.compile(rb"[\w.-]+:[ \t]?|(?:[ \t>|+#\"'`-]|\d{1,6}[.:)]?|\d{4}-\d\
 LISTED = re.compile(rb"[ \t]*(?:\d{1,6}[.:)]?|-)[ \t]*")  # a single line of a list
 PIECES = re.compile(rb"\d+|[^\d]")
 ENDING = re.compile(rb"[ \t]*(?:[\"'`],?|\|)[ \t]*\r?$")
-LOOKED_AT = 12  # lines behind the first one
+SAMPLED_LINES = 12  # lines behind the first one
 Beginning = tuple[tuple[bytes, ...], Callable[[], re.Pattern[bytes]]]
 """Marks of which each output has one, and a function that compiles the expression for its first line."""
 
 
-def unwrapped(text: bytes, first: Sequence[Beginning]) -> bytes:
-    """The bare lines; `first` is what may begin an output, anywhere in a line."""
+def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
+    """Return the bare lines; `first` is what may begin an output, anywhere in a line."""
     for transform in map(get_transform, ("rtf", "quoted-printable")):
         text = transform.apply_to(text) if transform.detect(text) else text
     if is_page := PAGE.match(text) is not None or BREAK.search(text) is not None:
@@ -45,15 +45,15 @@ def unwrapped(text: bytes, first: Sequence[Beginning]) -> bytes:
         marked = (one for marks, one in begins if any(mark in line for mark in marks))
         if found := next((match for one in marked if (match := one.search(line)) and match.start()), None):
             before = line[: found.start()]
-            if CARRIER.fullmatch(before) and (bare := _bare(lines, number, before)):
+            if CARRIER.fullmatch(before) and (bare := _strip_prefix(lines, number, before)):
                 return b"\n".join(bare)
             if is_page:  # the paragraph before it stood on the same line
                 lines[number] = line[len(before) :]
     return b"\n".join(lines) or text
 
 
-def _bare(lines: list[bytes], first: int, before: bytes) -> list[bytes]:
-    """The lines without such a beginning, if it is that of most from the first one on."""
+def _strip_prefix(lines: list[bytes], first: int, before: bytes) -> list[bytes]:
+    """Remove a prefix that most lines from the first one on have; return nothing if they do not."""
     shape = re.compile(
         b"".join(
             rb"[ \t]*\d+" if piece[:1].isdigit() else re.escape(piece) for piece in PIECES.findall(before.lstrip())
@@ -62,7 +62,7 @@ def _bare(lines: list[bytes], first: int, before: bytes) -> list[bytes]:
         else re.escape(before)
     )
     start = re.compile(rb"[ \t]*" + shape.pattern) if before.strip() else shape
-    behind = [line for line in lines[first + 1 :] if line.strip()][:LOOKED_AT]
+    behind = [line for line in lines[first + 1 :] if line.strip()][:SAMPLED_LINES]
     if not behind and LISTED.fullmatch(before):
         return [line[len(before) :] if number == first else line for number, line in enumerate(lines)]
     if not behind or sum(start.match(line) is not None for line in behind) * 3 < len(behind) * 2:

@@ -3,8 +3,8 @@
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT prov>
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT pr...
 
-One mark stands for all of them then; `reading/chopped.py` completes the messages, for it knows them.  Without a mark
-lines were cut where many different ones are as wide as the widest.
+One mark stands for all of them then; `reading/recovery/chopped.py` completes the messages from the catalogue.
+Without a mark lines were cut where many different ones are as wide as the widest.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pcmklog.parsers.transform import Context
 
 MARKS = (b">", b"...", b"\xe2\x80\xa6")
 CUT = b"\x1a"  # in no text, unlike points
-NARROWEST = 60
+MIN_WIDTH = 60
 TAIL = 20  # bytes
 LETTERS = re.compile(rb"[^A-Za-z]+")
 MANY = 3  # lines of one width that end with different words; at least one of FEW has to be so wide
@@ -25,41 +25,41 @@ FEW = 4
 
 
 def detect(head: bytes) -> bool:
-    """Whether the widest lines were cut."""
-    return _mark(lines_worth_a_look(head)) is not None
+    """Return whether the widest lines were cut."""
+    return _detect_mark(lines_worth_a_look(head)) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The same lines, with CUT where they were cut."""
+    """Yield the lines, with CUT where they were cut."""
     mark, width = None, 0
     for block in chunks(blocks):
         if not width:
             lines = lines_worth_a_look(block)
-            mark, width = _mark(lines), max(map(_width, lines), default=0)
+            mark, width = _detect_mark(lines), max(map(_measure_width, lines), default=0)
         texts = (text.rstrip(b"\r") for text in block.split(b"\n")[:-1])
-        yield b"".join(_marked(text, mark, width) + b"\n" for text in texts)
+        yield b"".join(_mark_cut(text, mark, width) + b"\n" for text in texts)
 
 
-def _marked(text: bytes, mark: bytes | None, width: int) -> bytes:
-    cut = mark is not None and text.endswith(mark) and _width(text) == width
+def _mark_cut(text: bytes, mark: bytes | None, width: int) -> bytes:
+    cut = mark is not None and text.endswith(mark) and _measure_width(text) == width
     return text.removesuffix(mark or b"") + CUT if cut else text
 
 
-def _mark(lines: Sequence[bytes]) -> bytes | None:
-    """What the widest lines end with, and no others; None where they were not cut."""
+def _detect_mark(lines: Sequence[bytes]) -> bytes | None:
+    """Return what only the widest lines end with; None if they were not cut."""
     texts = [text.rstrip(b"\r") for text in lines]
-    widest = max(map(_width, texts), default=0)
-    if widest < NARROWEST:
+    widest = max(map(_measure_width, texts), default=0)
+    if widest < MIN_WIDTH:
         return None
     for mark in MARKS:
         marked = [text for text in texts if text.endswith(mark)]
         # the same message again ends alike
-        if len({text[-TAIL:] for text in marked}) > 1 and {*map(_width, marked)} == {widest}:
+        if len({text[-TAIL:] for text in marked}) > 1 and {*map(_measure_width, marked)} == {widest}:
             return mark
-    wide = [text for text in texts if _width(text) == widest]
+    wide = [text for text in texts if _measure_width(text) == widest]
     ends = {LETTERS.sub(b"", text[-TAIL:]) for text in wide}
     return b"" if len(ends) >= MANY and len(wide) * FEW >= len(texts) else None
 
 
-def _width(text: bytes) -> int:
+def _measure_width(text: bytes) -> int:
     return len(text.rstrip(b"\r").decode("utf-8", "replace"))

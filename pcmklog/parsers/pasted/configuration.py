@@ -16,7 +16,7 @@ from itertools import pairwise
 
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config import cib_xml, cluster_conf, corosync_conf
-from pcmklog.parsers.pasted.carriers import unwrapped
+from pcmklog.parsers.pasted.carriers import strip_carrier
 
 QUOTED = re.compile(rb"^(?:[ \t]*>)+ ?", re.MULTILINE)
 # What web pages and word processors make of blanks and quotation marks.
@@ -37,12 +37,12 @@ SECTION = re.compile(rb"[ \t]*(?:" + corosync_conf.SECTIONS + rb")[ \t]*\{[ \t\r
 STATEMENT = re.compile(rb"[ \t]*(?:#.*|[\w.-]+[ \t]*(?:\{|:.*)|\})?[ \t\r]*$")
 
 
-def pasted(data: bytes) -> ConfigResult | None:
-    """The settings and errors of all configuration in a text; None where there is none."""
+def parse_pasted(data: bytes) -> ConfigResult | None:
+    """Parse all configuration in a text; return None if there is none."""
     begun = any(expression.search(data) for expression in BEGUN)
     if not begun and data.isascii():
         return None
-    found = list(_parts(_typed(unwrapped(data, BEGINS) if begun else data)))
+    found = list(_parse_parts(_restore_characters(strip_carrier(data, BEGINS) if begun else data)))
     if not found:
         return None
     settings: list[Setting] = []
@@ -53,16 +53,16 @@ def pasted(data: bytes) -> ConfigResult | None:
     return ConfigResult(tuple(settings), tuple(errors))
 
 
-def _parts(data: bytes) -> Iterator[ConfigResult]:
+def _parse_parts(data: bytes) -> Iterator[ConfigResult]:
     for module, expression in DOCUMENTS:
         if match := expression.search(data):
-            yield module.settings(_blank(data[: match.start()]) + match[0])
-    if b"totem" in data and (text := _corosync(data)):
+            yield module.settings(_blank_lines(data[: match.start()]) + match[0])
+    if b"totem" in data and (text := _isolate_corosync_conf(data)):
         yield corosync_conf.settings(text)
 
 
-def _typed(data: bytes) -> bytes:
-    """The text as its author typed it; what is no UTF-8 was saved by an editor of Windows."""
+def _restore_characters(data: bytes) -> bytes:
+    """Undo typographic characters and mail quoting; what is no UTF-8 is taken as Windows-1252."""
     try:
         data.decode("utf-8")
     except UnicodeDecodeError:
@@ -74,12 +74,12 @@ def _typed(data: bytes) -> bytes:
     return data
 
 
-def _blank(data: bytes) -> bytes:
+def _blank_lines(data: bytes) -> bytes:
     return b"\n" * data.count(b"\n")
 
 
-def _corosync(data: bytes) -> bytes:
-    """The sections of a corosync.conf, what stands before and behind them blanked out.
+def _isolate_corosync_conf(data: bytes) -> bytes:
+    """Return the sections of a corosync.conf, with the lines before them blanked out.
 
     Nothing without a whole `totem`, or where a line that is not understood may be a slip in the configuration itself.
     """

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.parsers import status
-from pcmklog.parsers.documents.html_text import BLOCK_END, in_lines
+from pcmklog.parsers.documents.html_text import BLOCK_END, break_paragraphs
 from pcmklog.parsers.exports.embedded import RECORD, convert_document
 from pcmklog.parsers.exports.json_records import START
-from pcmklog.parsers.exports.objects import parsed
+from pcmklog.parsers.exports.objects import parse_json
 from pcmklog.parsers.sampling import HEAD, HINT, PAGE, find_cluster_record, is_hinted
 from pcmklog.parsers.transform import Context
 
-SHORTEST = 300  # bytes of a line that holds several records
+MIN_LINE_BYTES = 300  # bytes of a line that holds several records
 MANY = 3  # records on one line
 FEW = 5  # paragraphs on one line
 
@@ -24,8 +24,8 @@ def detect(head: bytes) -> bool:
         return False
     if PAGE.match(head):  # its beginning may be style sheets only
         return True
-    one_document = is_json and (parsed(head.lstrip().split(b"\n", 1)[0]) is None or b"\n" not in head.strip())
-    return one_document or _crowded(long)
+    one_document = is_json and (parse_json(head.lstrip().split(b"\n", 1)[0]) is None or b"\n" not in head.strip())
+    return one_document or _is_crowded(long)
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
@@ -34,29 +34,31 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     head = data[:HEAD]
     wanted = START.match(head) and (is_hinted(head) or find_cluster_record(data) is not None)
     if PAGE.match(head):
-        yield _page(data)
-    elif wanted and (text := convert_document(parsed(data), data.count(b"\n"))):
+        yield _divide_page(data)
+    elif wanted and (text := convert_document(parse_json(data), data.count(b"\n"))):
         yield text
     else:
-        yield RECORD.sub(b"\n", data) if _crowded(_select_long_lines(head)) else data
+        yield RECORD.sub(b"\n", data) if _is_crowded(_select_long_lines(head)) else data
 
 
 def _select_long_lines(text: bytes) -> list[bytes]:
-    return [line for line in text.split(b"\n") if len(line) >= SHORTEST]
+    return [line for line in text.split(b"\n") if len(line) >= MIN_LINE_BYTES]
 
 
-def _page(data: bytes) -> bytes:
-    """A web page, with a line for each paragraph where several log lines stand on one."""
-    hints = [text for text in data.split(b"\n") if len(text) >= SHORTEST and HINT.search(text)]
+def _divide_page(data: bytes) -> bytes:
+    """Give each paragraph of a web page a line, if several log lines share one."""
+    hints = [text for text in data.split(b"\n") if len(text) >= MIN_LINE_BYTES and HINT.search(text)]
     crowded = any(len(BLOCK_END.findall(text)) >= MANY and len(HINT.findall(text)) >= MANY for text in hints)
-    if not crowded and any(len(BLOCK_END.findall(text)) > FEW for text in data.split(b"\n") if len(text) >= SHORTEST):
-        whole = in_lines(data)
+    if not crowded and any(
+        len(BLOCK_END.findall(text)) > FEW for text in data.split(b"\n") if len(text) >= MIN_LINE_BYTES
+    ):
+        whole = break_paragraphs(data)
         crowded = not status.is_status(data) and status.is_status(whole)
-    return in_lines(data) if crowded else data
+    return break_paragraphs(data) if crowded else data
 
 
-def _crowded(lines: list[bytes]) -> bool:
-    """Whether most records share their line with others."""
+def _is_crowded(lines: list[bytes]) -> bool:
+    """Return whether most records share their line with others."""
     found = [sum(1 for _ in RECORD.finditer(text)) for text in lines]
     crowded = sum(count for count in found if count >= MANY)
     return crowded * 2 > sum(found) > 0

@@ -22,7 +22,7 @@ NAMES = {b"dlm": b"dlm_controld", b"gfs": b"gfs_controld"}
 
 
 def detect(head: bytes) -> bool:
-    """Whether all lines are of that shape, and one names the daemon."""
+    """Return whether all lines have this shape, and one names the daemon."""
     if not LINE.match(head) or not DAEMON.search(head):
         return False
     lines = [text for text in head.split(b"\n") if text.strip()]
@@ -30,7 +30,7 @@ def detect(head: bytes) -> bool:
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """The lines with the name of the daemon."""
+    """Yield the lines with the name of the daemon."""
     name = b""
     for block in blocks:
         if not name and (found := DAEMON.search(block)):

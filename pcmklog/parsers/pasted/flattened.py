@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.documents.html_text import in_lines
+from pcmklog.parsers.documents.html_text import break_paragraphs
 from pcmklog.parsers.sampling import PAGE
 from pcmklog.parsers.transform import Context
 
@@ -40,24 +40,24 @@ ENTRY = re.compile(
 
 def detect(head: bytes) -> bool:
     """Return whether output in the first lines lost its line feeds."""
-    return unflattened(head) is not None
+    return restore_lines(head) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     """Yield the text with the lines of its output restored."""
     text = b"".join(blocks)
-    yield unflattened(text) or text
+    yield restore_lines(text) or text
 
 
-def unflattened(text: bytes) -> bytes | None:
-    r"""The output with its lines; None where none was lost.
+def restore_lines(text: bytes) -> bytes | None:
+    r"""Restore the lines of the output; return None if none was lost.
 
-    >>> unflattened(b"Stack: corosync Current DC: a Online: [ a ] OFFLINE: [ b ] Full list of resources: vip")
+    >>> restore_lines(b"Stack: corosync Current DC: a Online: [ a ] OFFLINE: [ b ] Full list of resources: vip")
     b'Stack: corosync\nCurrent DC: a\nOnline: [ a ]\nOFFLINE: [ b ]\nFull list of resources: vip'
     """
     if TAG.search(text):  # the lines of a whole page are found elsewhere
         crowded = any(len(TAG.findall(line)) > MANY for line in text.split(b"\n"))
-        return in_lines(text) if crowded and not PAGE.match(text) else None
+        return break_paragraphs(text) if crowded and not PAGE.match(text) else None
     lines = text.split(b"\n")
     if escaped := [number for number, line in enumerate(lines) if line.count(b"\\n") > MANY]:
         for number in escaped:

@@ -18,8 +18,8 @@ PROMPT = re.compile(
 OWN_LOG = re.compile(rb"(?:sudo )?(?:journalctl\b(?!.* (?:--file|--directory|--merge|-D|-m)\b)|(?!ssh ).*[ ]/var/log/)")
 
 
-def told_host(head: bytes) -> bytes:
-    """The name of the host; empty where nothing tells it, or several are named."""
+def find_host(head: bytes) -> bytes:
+    """Return the name of the host; empty if nothing names it, or several are named."""
     found = {host["host"] for labels in LABELS.findall(head) if (host := LABEL.search(labels))}
     if not found:
         found = {

@@ -25,21 +25,21 @@ def detect(head: bytes) -> bool:
         or head.lstrip().startswith((b"[", b"{"))
     ):
         return False
-    return any(len(text) >= SHORT for text in head.split(b"\n")) and is_hinted(head) and _divided(head) is not None
+    return any(len(text) >= SHORT for text in head.split(b"\n")) and is_hinted(head) and _divide_lines(head) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     """Give each record a line."""
     text = b"".join(blocks)
-    yield _divided(text) or text
+    yield _divide_lines(text) or text
 
 
-def _divided(text: bytes) -> bytes | None:
-    """A short text with a line for each record; None where each has one."""
+def _divide_lines(text: bytes) -> bytes | None:
+    """Give each record a line; return None if each has one."""
     finder = Finder()
     lines: list[bytes] = []
     for line in text.split(b"\n"):
-        parts = _unescaped(line) if b"\\n" in line else [line]
+        parts = _split_string(line) if b"\\n" in line else [line]
         parts = parts if sum(bool(finder.starts(part)) for part in parts) > 1 else [line]
         for part in parts:
             starts = finder.starts(part)[1:] if len(part) >= SHORT else []
@@ -48,7 +48,7 @@ def _divided(text: bytes) -> bytes | None:
     return b"\n".join(lines) if len(lines) > text.count(b"\n") + 1 else None
 
 
-def _unescaped(text: bytes) -> list[bytes]:
-    """The lines of a string as programs write it; what stands around it is no part of them."""
+def _split_string(text: bytes) -> list[bytes]:
+    """Split a string literal at its escaped line feeds, without its quotation marks."""
     found = STRING.fullmatch(text)
     return (found["text"] if found else text).replace(b"\\t", b"\t").split(b"\\n")

@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.records import ANY_DAY, Finder, Found
 from pcmklog.parsers.sampling import chunks, lines_worth_a_look
-from pcmklog.parsers.timestamps.times import Time, read
+from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
 
 UNTIMED = Time(0, 0, 0, b"", b"", None, 0)
@@ -58,53 +58,55 @@ class Wrapping(NamedTuple):
 
 
 def detect(head: bytes) -> bool:
-    """Whether a good part of the records has something before it, or the same behind it."""
+    """Return whether many records have something before them, or the same behind them."""
     lines = lines_worth_a_look(head)
     if not lines:
         return False
     finder = Finder(ANY_DAY)
     found = [(text, record) for text in lines if (record := finder.find(text))]
-    behind = [time for text, record in found if record.start and (time := read(text, record.start) or UNTIMED)]
+    behind = [time for text, record in found if record.start and (time := parse_time(text, record.start) or UNTIMED)]
     dated = sum(time.month > 0 for time in behind)
     # A time without a date may be the rest of a damaged one.
     if (dated and (dated * 4 >= len(found) or len(found) < FEW)) or len(behind) * 2 > len(found):
         return True
-    return bool(found and _wrapping(found).end)
+    return bool(found and _find_common_wrapping(found).end)
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines without what stands around them."""
+    """Yield the lines without what stands around them."""
     finder = Finder(ANY_DAY)
     wrapping = None
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if wrapping is None:
-            wrapping = _of(context.sample.split(b"\n") if context.sample else lines, finder)
-        yield b"".join(_bare(text, wrapping, finder) + b"\n" for text in lines)
+            wrapping = _detect_wrapping(context.sample.split(b"\n") if context.sample else lines, finder)
+        yield b"".join(_unwrap_line(text, wrapping, finder) + b"\n" for text in lines)
 
 
 def describe(head: bytes, _context: Context) -> str:
-    """What was taken off, in a sentence."""
-    wrapping = _of(head.split(b"\n"), Finder(ANY_DAY))
+    """Say what was removed."""
+    wrapping = _detect_wrapping(head.split(b"\n"), Finder(ANY_DAY))
     places = ((wrapping.shown, "at the beginning"), (wrapping.end, "at the end"))
     parts = [f"`{text.decode('utf-8', 'replace').strip()}` {place}" for text, place in places if text.strip()]
     return f"Removed from its lines before they were read: {' and '.join(parts)}." if parts else ""
 
 
-def _of(lines: Sequence[bytes], finder: Finder) -> Wrapping:
-    return _wrapping(
+def _detect_wrapping(lines: Sequence[bytes], finder: Finder) -> Wrapping:
+    return _find_common_wrapping(
         [(text, record) for text in lines_worth_a_look(b"\n".join(lines)) if (record := finder.find(text))]
     )
 
 
-def _wrapping(found: Sequence[tuple[bytes, Found]]) -> Wrapping:
-    """What most of these lines have in common around their record."""
-    before = Counter(_shape(text[: record.start]) for text, record in found)
+def _find_common_wrapping(found: Sequence[tuple[bytes, Found]]) -> Wrapping:
+    """Return what most of these lines have around their record."""
+    before = Counter(_generalize_prefix(text[: record.start]) for text, record in found)
     shape, count = before.most_common(1)[0] if before else (b"", 0)
     common = shape if count * 2 >= len(found) else b""
-    shown = next((text[: record.start] for text, record in found if _shape(text[: record.start]) == common), b"")
+    shown = next(
+        (text[: record.start] for text, record in found if _generalize_prefix(text[: record.start]) == common), b""
+    )
     quoted = any(quote in shown for quote in QUOTES)
-    ends = Counter(_ending(text, quoted=quoted) for text, _ in found)
+    ends = Counter(_find_ending(text, quoted=quoted) for text, _ in found)
     end, count = ends.most_common(1)[0] if ends else (b"", 0)
     common_end = end if count * 5 >= len(found) * 4 and (len(found) > 1 or quoted) else b""
     quote = next((mark for mark in (b'"', b"'") if mark in shown and mark in common_end), b"")
@@ -113,16 +115,16 @@ def _wrapping(found: Sequence[tuple[bytes, Found]]) -> Wrapping:
     return Wrapping(re.compile(common) if common else None, shown if common else b"", common_end, quote)
 
 
-def _shape(before: bytes) -> bytes:
-    """An expression for such a beginning: numbers and the widths of blanks may differ."""
+def _generalize_prefix(before: bytes) -> bytes:
+    """Return an expression for such a prefix, in which numbers and runs of blanks may differ."""
     return b"".join(
         rb"\d+" if piece[:1].isdigit() else rb"[ \t]+" if piece[:1] in b" \t" else re.escape(piece)
         for piece in PIECES.findall(before)
     )
 
 
-def _ending(text: bytes, *, quoted: bool) -> bytes:
-    """What the line ends with that is no part of a message; quotation marks where one stands before the record."""
+def _find_ending(text: bytes, *, quoted: bool) -> bytes:
+    """Return the end of a line that is no part of its message; quotation marks count if `quoted`."""
     tail = text.rstrip()[-LONGEST_ENDING:]
     found = None if tail[-1:] in NO_ENDING and b"\\" not in tail else ENDING.search(tail)
     if not found:
@@ -133,14 +135,14 @@ def _ending(text: bytes, *, quoted: bool) -> bytes:
     return end if quoted or end not in (b",", b";") else b""
 
 
-def _bare(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
-    """The line without what stands around its text, as it was before a program put it between quotation marks."""
-    bare = _inner(text, wrapping, finder)
-    return _unescaped(bare, wrapping.quote) if wrapping.quote else bare
+def _unwrap_line(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    """Remove the wrapping of a line, and the escapes that quoting added."""
+    bare = _strip_wrapping(text, wrapping, finder)
+    return _unescape(bare, wrapping.quote) if wrapping.quote else bare
 
 
-def _unescaped(text: bytes, quote: bytes) -> bytes:
-    """The text of a string in JSON, Python, YAML or CSV."""
+def _unescape(text: bytes, quote: bytes) -> bytes:
+    """Unescape a string of JSON, Python, YAML or CSV."""
     if b"\\" not in text:
         return text.replace(quote * 2, quote)
     inside = text.replace(b"\\'", b"'") if quote == b'"' else text.replace(b"\\'", b"'").replace(b'"', b'\\"')
@@ -150,8 +152,8 @@ def _unescaped(text: bytes, quote: bytes) -> bytes:
         return text
 
 
-def _inner(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
-    """The line without what stands around its text."""
+def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+    """Remove what stands around the text of a line."""
     if wrapping.end:
         whole = text.rstrip()
         text = whole[: -len(wrapping.end)].rstrip(b" \t") if whole.endswith(wrapping.end) else LAST.sub(b"", text)
@@ -159,10 +161,10 @@ def _inner(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
     if mark:
         inner = text[mark.end() :]
         if finder.exact(inner):
-            return _inside(text, mark.end())
+            return _cut_record(text, mark.end())
     found = finder.find(text)
     if found and found.start:
-        return _inside(text, found.start)
+        return _cut_record(text, found.start)
     if mark and not found:
         return text[mark.end() :]
     # What was broken off at the width of a window is as far to the right as the record above.
@@ -171,8 +173,8 @@ def _inner(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
     return text
 
 
-def _inside(text: bytes, start: int) -> bytes:
-    """The record that begins there, without the marks that stand on both sides of it."""
+def _cut_record(text: bytes, start: int) -> bytes:
+    """Return the record that begins at `start`, without the marks on both sides of it."""
     if says := SAYS.search(text, 0, start):
         inside, end, _ = text[start:].partition(ENDS[says[1]])
         if end and not inside.endswith(b"\\"):

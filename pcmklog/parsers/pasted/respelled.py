@@ -14,36 +14,36 @@ from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from itertools import pairwise
 
-from pcmklog.parsers.pasted.host_hints import told_host
+from pcmklog.parsers.pasted.host_hints import find_host
 from pcmklog.parsers.records import NOBODY, Finder
 from pcmklog.parsers.sampling import chunks, lines_worth_a_look
-from pcmklog.parsers.timestamps.days import day, doubt, order
-from pcmklog.parsers.timestamps.times import Time, read
+from pcmklog.parsers.timestamps.days import choose_order, describe_ambiguity, get_day
+from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
 
 HALF_A_DAY = 12
-LOOKED_AT = 400  # lines
+SAMPLED_LINES = 400  # lines
 
 
 def detect(head: bytes) -> bool:
-    """Whether a good part of the records has a header that no format knows as it stands."""
-    finder = Finder(day(None))
+    """Return whether many records have a header that no format knows as it stands."""
+    finder = Finder(get_day(None))
     found = [(text, record) for text in lines_worth_a_look(head) if (record := finder.find(text))]
     return sum(record.text != text for text, record in found) * 4 > len(found) > 0
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines with usual headers; `when` is when the file was written, in seconds since 1970."""
+    """Yield the lines with usual headers."""
     finder, hour, undated = None, None, False
     for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if finder is None:
-            finder = _finder(lines, context.when)
-            undated = any(not time.month for time in _times(lines))
+            finder = _make_finder(lines, context.when)
+            undated = any(not time.month for time in _parse_times(lines))
         texts = []
         for text in lines:
-            if undated and (time := read(text)) and not time.month:
-                finder.today = _next(finder.today, hour, time.hour)
+            if undated and (time := parse_time(text)) and not time.month:
+                finder.today = _advance_day(finder.today, hour, time.hour)
                 hour = time.hour
             record = finder.find(text)
             texts.append(record.text if record and not record.start else text)
@@ -51,38 +51,41 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 
 def describe(head: bytes, context: Context) -> str:
-    """What is not certain about the times, in a sentence."""
-    times = _times(head.split(b"\n"))
+    """Say what is uncertain about the times."""
+    times = _parse_times(head.split(b"\n"))
     if times and not any(time.month for time in times):
-        first = _first_day(times, context.when)
+        first = _guess_first_day(times, context.when)
         return f"Its lines have a time but no date: {first.isoformat()} was assumed, from the time of the file."
-    return doubt(times, context.when)
+    return describe_ambiguity(times, context.when)
 
 
-def _finder(lines: Sequence[bytes], when: float | None) -> Finder:
-    times = _times(lines)
-    first = _first_day(times, when)
-    host = told_host(b"\n".join(lines[:LOOKED_AT])) or NOBODY
-    return Finder((first.year, first.month, first.day), order(times, when), host)
+def _make_finder(lines: Sequence[bytes], when: float | None) -> Finder:
+    times = _parse_times(lines)
+    first = _guess_first_day(times, when)
+    host = find_host(b"\n".join(lines[:SAMPLED_LINES])) or NOBODY
+    return Finder((first.year, first.month, first.day), choose_order(times, when), host)
 
 
-def _times(lines: Sequence[bytes]) -> list[Time]:
-    return [time for text in lines if (time := read(text))]
+def _parse_times(lines: Sequence[bytes]) -> list[Time]:
+    return [time for text in lines if (time := parse_time(text))]
 
 
-def _first_day(times: Sequence[Time], when: float | None) -> date:
-    """The day of the first line, if the last one is of the day on which the file was written."""
-    turns = sum(_turn(before.hour, after.hour) for before, after in pairwise(time for time in times if not time.month))
-    return date(*day(when)) - timedelta(days=max(0, turns))
+def _guess_first_day(times: Sequence[Time], when: float | None) -> date:
+    """Return the day of the first line, assuming that the file was written on the day of the last."""
+    turns = sum(
+        _count_midnights(before.hour, after.hour)
+        for before, after in pairwise(time for time in times if not time.month)
+    )
+    return date(*get_day(when)) - timedelta(days=max(0, turns))
 
 
-def _turn(before: int, hour: int) -> int:
-    """By how many days a time goes on from the one before it."""
+def _count_midnights(before: int, hour: int) -> int:
+    """Return by how many days an hour follows the one before it: -1, 0 or 1."""
     return (before - hour > HALF_A_DAY) - (hour - before > HALF_A_DAY)
 
 
-def _next(today: tuple[int, int, int] | None, before: int | None, hour: int) -> tuple[int, int, int] | None:
-    if today is None or before is None or not (turn := _turn(before, hour)):
+def _advance_day(today: tuple[int, int, int] | None, before: int | None, hour: int) -> tuple[int, int, int] | None:
+    if today is None or before is None or not (turn := _count_midnights(before, hour)):
         return today
     next_day = date(*today) + timedelta(days=turn)
     return next_day.year, next_day.month, next_day.day

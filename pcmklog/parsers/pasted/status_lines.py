@@ -14,8 +14,8 @@ from itertools import pairwise
 from pcmklog.parsers.status.answers import ADVISED, CODE, RECORD
 
 TERMINAL = 80
-NARROWEST = 60  # of terminals, and of mails whose lines are wrapped
-MOST = 3  # lines of one that was wrapped
+MIN_WIDTH = 60  # of terminals, and of mails whose lines are wrapped
+MAX_WRAPPED_LINES = 3  # lines of one that was wrapped
 BORDER = re.compile(r"[\s+|=\u2500-\u257f-]*$|.*[|\u2502\u250a]\s*$")
 BEGINS = re.compile(r"\s*(?:[*\u2022-] |[A-Z][\w ]*:\s*$|\[?[\w.-]+@|$)")  # an entry, a heading, a prompt
 QUOTED = re.compile(
@@ -26,53 +26,59 @@ QUOTE = re.compile(r"^(?:[>|] ?)+")  # what a mail puts before each line
 Recognises = Callable[[str], bool]
 
 
-def whole(lines: Sequence[str], recognises: Recognises) -> Iterator[str]:
-    """The lines, with wrapped ones in one piece and empty ones for their rests."""
+def join_wrapped(lines: Sequence[str], recognises: Recognises) -> Iterator[str]:
+    """Yield the lines with wrapped ones joined, and empty lines in place of their continuations."""
     widths = [len(line) for line in lines]
     # Two neighbours of one width, of which the lower one begins nothing, were cut there, whatever else is in the text.
-    alike = (len(one) for one, other in pairwise(lines) if NARROWEST <= len(one) == len(other) and not _opens(other))
+    alike = (
+        len(one) for one, other in pairwise(lines) if MIN_WIDTH <= len(one) == len(other) and not _opens_entry(other)
+    )
     width = max(alike, default=max(widths, default=0))
-    cut = width >= NARROWEST and (width == TERMINAL or widths.count(width) > 1)
+    cut = width >= MIN_WIDTH and (width == TERMINAL or widths.count(width) > 1)
     at = 0
     while at < len(lines):
         line, taken = lines[at], 1
         if cut and widths[at] == width and not BORDER.match(line):
-            while at + taken < len(lines) and taken < MOST and _goes_on(lines[at + taken], recognises):
+            while (
+                at + taken < len(lines)
+                and taken < MAX_WRAPPED_LINES
+                and _is_continuation(lines[at + taken], recognises)
+            ):
                 line += lines[at + taken]
                 taken += 1
                 if widths[at + taken - 1] < width:
                     break
         elif line.strip() and not recognises(line):
-            taken = _wrapped(lines[at : at + MOST], recognises)
-            line = _joined(lines[at : at + taken]) if taken > 1 else line
+            taken = _count_wrapped(lines[at : at + MAX_WRAPPED_LINES], recognises)
+            line = _join_lines(lines[at : at + taken]) if taken > 1 else line
         yield from (line, *[""] * (taken - 1))
         at += taken
 
 
-def _opens(line: str) -> bool:
+def _opens_entry(line: str) -> bool:
     return BEGINS.match(line) is not None
 
 
-def _goes_on(line: str, recognises: Recognises) -> bool:
-    return not _opens(line) and not recognises(line)
+def _is_continuation(line: str, recognises: Recognises) -> bool:
+    return not _opens_entry(line) and not recognises(line)
 
 
-def _wrapped(lines: Sequence[str], recognises: Recognises) -> int:
-    """How many of these lines are one that is status output; 1 if none is."""
+def _count_wrapped(lines: Sequence[str], recognises: Recognises) -> int:
+    """Return how many of these lines together are one line of status output; 1 if none are."""
     for count in range(2, len(lines) + 1):
-        if not _goes_on(lines[count - 1], recognises):
+        if not _is_continuation(lines[count - 1], recognises):
             return 1
-        if recognises(_joined(lines[:count])):
+        if recognises(_join_lines(lines[:count])):
             return count
     return 1
 
 
-def _joined(lines: Sequence[str]) -> str:
+def _join_lines(lines: Sequence[str]) -> str:
     return " ".join(QUOTE.sub("", line).strip() for line in lines)
 
 
-def unquoted(line: str, recognises: Recognises) -> str:
-    """What a sentence quotes, if that is status output; else the line."""
+def extract_quotation(line: str, recognises: Recognises) -> str:
+    """Return what a sentence quotes, if that is status output; otherwise the line."""
     for found in QUOTED.finditer(line) if line.strip() and not recognises(line) else ():
         said, before = found[found.lastgroup or 0].strip(), line[: found.start(found.lastgroup or 0)]
         if recognises(said) and not any(other.search(before) for other in (ADVISED, CODE, RECORD)):

@@ -19,11 +19,11 @@ from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import is_hinted
 from pcmklog.parsers.transform import Context
 
-LOOKED_AT = 300  # lines
+SAMPLED_LINES = 300  # lines
 HEADED = re.compile(USUAL_STAMP.pattern + rb"(?:[:.,]\d+)*(?:Z|[+-]\d\d:?\d\d)? +(?:\[\d+\]|[A-Za-z][\w.-]*) ")
-WIDEST = 400
+MAX_WIDTH = 400
 WIDEST_HEADER = 100
-NARROWEST = 60
+MIN_WIDTH = 60
 FEW = 3  # lines, of which all may be as wide as the window by chance
 TERMINALS = (80, 100, 120, 132, 160, 200, 240)  # letters
 CARRIED = 64  # lines
@@ -33,112 +33,118 @@ Join = Callable[[list[bytes]], list[bytes]]
 
 
 def detect(head: bytes) -> bool:
-    """Whether a good part of the lines is a header on its own, or what was broken off at one width."""
+    """Return whether many lines are headers on their own, or were broken at one width."""
     if not is_hinted(head):
         return False
     lines = head.split(b"\n")
-    full = [text.rstrip() for text in lines if text.strip()][:LOOKED_AT]
+    full = [text.rstrip() for text in lines if text.strip()][:SAMPLED_LINES]
     if all(map(USUAL_STAMP.match, full)):  # as in any clean log
         return False
     blanks = head.count(b" \n") + head.count(b" \r\n") > 1
-    return _split(full) or _width(lines) > 0 or (blanks and _flows(lines))
+    return _has_lone_headers(full) or _detect_width(lines) > 0 or (blanks and _is_flowed(lines))
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """The lines with whole records."""
-    join, rest = _way(context.sample.split(b"\n")[:-1]) if context.sample else None, b""
+    """Yield the lines with each record joined."""
+    join, rest = _choose_join(context.sample.split(b"\n")[:-1]) if context.sample else None, b""
     for block in blocks:
         data = rest + block
         lines = data.split(b"\n")[:-1]
-        if join is None and len(lines) < LOOKED_AT:
+        if join is None and len(lines) < SAMPLED_LINES:
             rest = data
             continue
-        join = join or _way(lines)
-        cut = _last_record(lines)
+        join = join or _choose_join(lines)
+        cut = _find_last_record(lines)
         rest = b"".join(text + b"\n" for text in lines[cut:])
         if cut:
             yield b"".join(text + b"\n" for text in join(lines[:cut]))
     lines = rest.split(b"\n")[:-1]
     if lines:
-        yield b"".join(text + b"\n" for text in (join or _way(lines))(lines))
+        yield b"".join(text + b"\n" for text in (join or _choose_join(lines))(lines))
 
 
-def _way(lines: list[bytes]) -> Join:
-    if _flows(lines):
+def _choose_join(lines: list[bytes]) -> Join:
+    if _is_flowed(lines):
         return _join_flowed
-    if not _width(lines) and _split([text.rstrip() for text in lines if text.strip()][:LOOKED_AT]):
+    if not _detect_width(lines) and _has_lone_headers(
+        [text.rstrip() for text in lines if text.strip()][:SAMPLED_LINES]
+    ):
         return _join_split
     return _Folded(lines)
 
 
-def _last_record(lines: list[bytes]) -> int:
-    """Where the last record begins, which may go on in the next block."""
+def _find_last_record(lines: list[bytes]) -> int:
+    """Return the line on which the last record begins; it may continue in the next block."""
     for number in range(len(lines) - 1, max(len(lines) - CARRIED, 0), -1):
         if USUAL_STAMP.match(lines[number]):
             return number
     return len(lines)
 
 
-def _alone(text: bytes) -> bool:
-    """Whether the line is a header, or the first part of one, with no message behind it."""
+def _is_lone_header(text: bytes) -> bool:
+    """Return whether the line is a header, or its first part, without a message."""
     if not USUAL_STAMP.match(text) or len(text) > WIDEST_HEADER:
         return False
     found = Finder(ANY_DAY).exact(text)
     return not text[found.end() :].strip() if found else True
 
 
-def _joined(above: bytes, below: bytes) -> bytes | None:
-    """Header and message as one line, if that makes a record."""
+def _join_header(above: bytes, below: bytes) -> bytes | None:
+    """Join a header and a message, if that makes a record."""
     text = above.rstrip() + b" " + below.strip()
     found = Finder(ANY_DAY).exact(text)
     return text if found and text[found.end() :].strip() else None
 
 
-def _split(lines: list[bytes]) -> bool:
-    """Whether at least a fifth of the lines are headers on their own with their message below."""
+def _has_lone_headers(lines: list[bytes]) -> bool:
+    """Return whether at least a fifth of the lines are headers with their message below."""
     if sum(not USUAL_STAMP.match(text) for text in lines) * 5 < len(lines):
         return False
     pairs = sum(
-        _alone(above) and not USUAL_STAMP.match(below) and _joined(above, below) is not None
+        _is_lone_header(above) and not USUAL_STAMP.match(below) and _join_header(above, below) is not None
         for above, below in pairwise(lines)
     )
     return pairs >= 2 and pairs * 5 >= len(lines)
 
 
-def _flows(lines: list[bytes]) -> bool:
-    """Whether a blank at the end of lines tells those that go on, and most of the others have none.
+def _is_flowed(lines: list[bytes]) -> bool:
+    """Return whether a trailing blank marks the lines that continue, and few others.
 
     What stands before the first record, or apart from any, does not count.
     """
-    texts = [text.rstrip(b"\r") for text in lines][: 2 * LOOKED_AT]
+    texts = [text.rstrip(b"\r") for text in lines][: 2 * SAMPLED_LINES]
     if sum(text.endswith(b" ") for text in texts) < 2:
         return False
     finder = Finder(ANY_DAY)
-    texts = [*dropwhile(lambda text: not _begins(text, finder), texts)]
-    pairs = [(above, _begins(below, finder)) for above, below in pairwise(texts) if above.strip() and below.strip()]
+    texts = [*dropwhile(lambda text: not _begins_record(text, finder), texts)]
+    pairs = [
+        (above, _begins_record(below, finder)) for above, below in pairwise(texts) if above.strip() and below.strip()
+    ]
     bare = [above for above, begins in pairs if not begins]
     ended = sum(text.endswith(b" ") for text in bare)
     others = sum(above.endswith(b" ") for above, begins in pairs if begins)
     return ended > 1 and ended * 10 >= len(bare) * 8 and others * 2 <= len(pairs) - len(bare)
 
 
-def _width(lines: list[bytes]) -> int:
-    """At which width lines were broken; 0 if they were not.
+def _detect_width(lines: list[bytes]) -> int:
+    """Return the width at which lines were broken; 0 if they were not.
 
     What has no header follows lines that are nearly as wide as can be, or stands apart.
     """
     finder = Finder(ANY_DAY)
-    apart = [not above.strip() for above, text in pairwise([b"", *lines]) if text.strip()][:LOOKED_AT]
-    lines = [text.rstrip() for text in lines if text.strip()][:LOOKED_AT]
-    heads = _beginnings(lines, finder)
+    apart = [not above.strip() for above, text in pairwise([b"", *lines]) if text.strip()][:SAMPLED_LINES]
+    lines = [text.rstrip() for text in lines if text.strip()][:SAMPLED_LINES]
+    heads = _mark_beginnings(lines, finder)
     widest = max((len(text) for text, head in zip(lines, heads, strict=True) if head), default=0)
     # A long header may be alone on its line, and no header as wide as what follows it.
-    behind = max((len(text) for text in _behind(lines, heads, apart)), default=0)
-    return _broken(lines, heads, apart, widest) or (_broken(lines, heads, apart, behind) if behind > widest else 0)
+    behind = max((len(text) for text in _find_continuations(lines, heads, apart)), default=0)
+    return _confirm_width(lines, heads, apart, widest) or (
+        _confirm_width(lines, heads, apart, behind) if behind > widest else 0
+    )
 
 
-def _behind(lines: list[bytes], heads: list[bool], apart: list[bool]) -> Iterator[bytes]:
-    """The lines that go on from one with a header."""
+def _find_continuations(lines: list[bytes], heads: list[bool], apart: list[bool]) -> Iterator[bytes]:
+    """Yield the lines that continue one with a header."""
     inside = False
     for text, head, alone in zip(lines, heads, apart, strict=True):
         inside = head or (inside and not alone)
@@ -146,19 +152,19 @@ def _behind(lines: list[bytes], heads: list[bool], apart: list[bool]) -> Iterato
             yield text
 
 
-def _broken(lines: list[bytes], heads: list[bool], apart: list[bool], widest: int) -> int:
-    """The width, if lines were broken at it."""
-    others = _others(lines, widest)
-    heads = [head or _program(text) in others for text, head in zip(lines, heads, strict=True)]
+def _confirm_width(lines: list[bytes], heads: list[bool], apart: list[bool], widest: int) -> int:
+    """Return the width if lines were broken at it, otherwise 0."""
+    others = _find_bare_programs(lines, widest)
+    heads = [head or _parse_program(text) in others for text, head in zip(lines, heads, strict=True)]
     bare, inside = [], False
     for n, head in enumerate(heads):
-        broken = inside and not head and _full(lines[n - 1], lines[n], widest)
+        broken = inside and not head and _is_full(lines[n - 1], lines[n], widest)
         if broken or (inside and not head and not apart[n]):
             bare.append(n)
         inside = head or broken
-    if not NARROWEST <= widest <= WIDEST or not bare:
+    if not MIN_WIDTH <= widest <= MAX_WIDTH or not bare:
         return 0
-    full = sum(_full(lines[n - 1], lines[n], widest) for n in bare)
+    full = sum(_is_full(lines[n - 1], lines[n], widest) for n in bare)
     cut = sum(len(lines[n - 1]) == widest for n in bare)
     if cut == len(bare) and (cut > 1 or widest in TERMINALS):
         return widest
@@ -167,37 +173,38 @@ def _broken(lines: list[bytes], heads: list[bool], apart: list[bool], widest: in
     return widest if full >= 3 and full * 6 >= len(lines) and full * 10 >= len(bare) * 9 else 0
 
 
-def _begins(text: bytes, finder: Finder) -> bool:
-    """Whether a record begins the line; its header may go on in the next one."""
+def _begins_record(text: bytes, finder: Finder) -> bool:
+    """Return whether a record begins the line; its header may continue in the next one."""
     if HEADED.match(text):
         return True
     found = finder.find(text)
     return found is not None and found.start == 0
 
 
-def _beginnings(lines: Sequence[bytes], finder: Finder) -> list[bool]:
-    """Which lines begin a record; what stands below half a header may look like one."""
+def _mark_beginnings(lines: Sequence[bytes], finder: Finder) -> list[bool]:
+    """Tell for each line whether it begins a record; the rest of half a header does not."""
     pairs = pairwise([b"", *lines])
     return [
-        _begins(text, finder) and (USUAL_STAMP.match(text) is not None or not _alone(above)) for above, text in pairs
+        _begins_record(text, finder) and (USUAL_STAMP.match(text) is not None or not _is_lone_header(above))
+        for above, text in pairs
     ]
 
 
-def _program(text: bytes) -> bytes:
-    """The word before a colon that begins the line."""
+def _parse_program(text: bytes) -> bytes:
+    """Return the word before a colon at the beginning of the line."""
     found = PROGRAM.match(text)
     return found[1] if found else b""
 
 
-def _others(lines: list[bytes], width: int) -> set[bytes]:
-    """Programs without a number that begin records of a log without times: some of these follow a short line."""
+def _find_bare_programs(lines: list[bytes], width: int) -> set[bytes]:
+    """Return programs without a pid that begin records of an untimed log, as they follow short lines."""
     if any(map(USUAL_STAMP.match, lines)):
         return set()
-    return {_program(below) for above, below in pairwise(lines) if not _full(above, below, width)} - {b""}
+    return {_parse_program(below) for above, below in pairwise(lines) if not _is_full(above, below, width)} - {b""}
 
 
-def _full(above: bytes, below: bytes, width: int) -> bool:
-    """Whether the first word of the line below had no room in the one above."""
+def _is_full(above: bytes, below: bytes, width: int) -> bool:
+    """Return whether the first word of the line below had no room in the one above."""
     return len(above) + len(below.lstrip().split(b" ", 1)[0]) >= width * NEARLY - 1
 
 
@@ -206,14 +213,14 @@ class _Folded:
 
     def __init__(self, lines: list[bytes]) -> None:
         self.finder = Finder(ANY_DAY)
-        self.width = _width(lines) or WIDEST
-        first = [text.rstrip(b"\r") for text in lines if text.strip()][:LOOKED_AT]
-        self.others = _others(first, self.width)
-        records = dropwhile(lambda text: not _begins(text, self.finder), first)
+        self.width = _detect_width(lines) or MAX_WIDTH
+        first = [text.rstrip(b"\r") for text in lines if text.strip()][:SAMPLED_LINES]
+        self.others = _find_bare_programs(first, self.width)
+        records = dropwhile(lambda text: not _begins_record(text, self.finder), first)
         broken = [
             above
             for above, below in pairwise(records)
-            if _full(above, below, self.width) and not _begins(below, self.finder)
+            if _is_full(above, below, self.width) and not _begins_record(below, self.finder)
         ]
         # A terminal cuts words, and keeps the blank that ends a line; a mail program breaks between words.
         kept = sum(text.endswith(b" ") for text in broken)
@@ -224,20 +231,20 @@ class _Folded:
     def __call__(self, lines: list[bytes]) -> list[bytes]:
         texts = list(lines)
         first: int | None = None
-        for number, (text, begins) in enumerate(zip(lines, _beginnings(lines, self.finder), strict=True)):
+        for number, (text, begins) in enumerate(zip(lines, _mark_beginnings(lines, self.finder), strict=True)):
             if begins:
                 first = number
-            elif first is not None and self._goes_on(lines[number - 1], text):
-                texts[first] = self._joined(texts[first], lines[number - 1], text)
+            elif first is not None and self._continues(lines[number - 1], text):
+                texts[first] = self._append(texts[first], lines[number - 1], text)
                 texts[number] = b""
             else:
                 first = None
         return texts
 
-    def _goes_on(self, above: bytes, text: bytes) -> bool:
-        return bool(text.strip()) and _full(above, text, self.width) and _program(text) not in self.others
+    def _continues(self, above: bytes, text: bytes) -> bool:
+        return bool(text.strip()) and _is_full(above, text, self.width) and _parse_program(text) not in self.others
 
-    def _joined(self, record: bytes, above: bytes, below: bytes) -> bytes:
+    def _append(self, record: bytes, above: bytes, below: bytes) -> bytes:
         if not self.cut:
             return record.rstrip() + b" " + below.strip()
         missing = self.width - len(above.rstrip(b"\r"))
@@ -245,12 +252,12 @@ class _Folded:
 
 
 def _join_flowed(lines: list[bytes]) -> list[bytes]:
-    """Each record on its first line, with what its blanks at the ends say belongs to it."""
+    """Join each record onto its first line, following the trailing blanks."""
     finder = Finder(ANY_DAY)
     texts = [text.rstrip(b"\r") for text in lines]
     first: int | None = None
     for number, text in enumerate(texts):
-        if _begins(text, finder):
+        if _begins_record(text, finder):
             first = number
         elif first is not None and text.strip() and texts[first].endswith(b" "):
             texts[first], texts[number] = texts[first] + text, b""
@@ -260,13 +267,13 @@ def _join_flowed(lines: list[bytes]) -> list[bytes]:
 
 
 def _join_split(lines: list[bytes]) -> list[bytes]:
-    """Each record on the line of its message; the lines of headers are empty."""
+    """Join each header onto the line of its message, and empty its own."""
     texts = list(lines)
     waiting: int | None = None
     for number, text in enumerate(lines):
         if not text.strip():
             continue
-        if waiting is not None and not USUAL_STAMP.match(text) and (joined := _joined(lines[waiting], text)):
+        if waiting is not None and not USUAL_STAMP.match(text) and (joined := _join_header(lines[waiting], text)):
             texts[waiting], texts[number] = b"", joined
-        waiting = number if _alone(text) else None
+        waiting = number if _is_lone_header(text) else None
     return texts

@@ -22,7 +22,7 @@ import ahocorasick_rs
 from pcmklog import packaged
 from pcmklog.parsers.explained import explains
 from pcmklog.parsers.pasted import status_lines
-from pcmklog.parsers.pasted.carriers import unwrapped
+from pcmklog.parsers.pasted.carriers import strip_carrier
 from pcmklog.parsers.status import answers
 from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine, in_one_zone
 
@@ -109,13 +109,15 @@ def bare(text: bytes, *, by_hand: bool = True) -> bytes:
     """
     short = by_hand and len(text) <= SMALL
     starts = (start for start in _list_starts() if short or not start.alone)
-    text = unwrapped(text, [(start.marks, partial(_compile_start, start, "{}")) for start in starts])
+    text = strip_carrier(text, [(start.marks, partial(_compile_start, start, "{}")) for start in starts])
     if not short or not any(_has_words(ENDS.sub(between, text)) for between in (b" ", b"")):
         return text
     if explains(text.decode("utf-8", "replace")):
         return text
     lines = text.decode("utf-8", "surrogateescape").split("\n")
-    found = (status_lines.unquoted(line, _recognises) for line in status_lines.whole(lines, _recognises))
+    found = (
+        status_lines.extract_quotation(line, _recognises) for line in status_lines.join_wrapped(lines, _recognises)
+    )
     return "\n".join(found).encode("utf-8", "surrogateescape")
 
 

@@ -106,7 +106,7 @@ def moment(text: str) -> Moment | None:
         text = f"{year}-{month or 0:02d}-{day:02d} {found['clock']} {found['zone'] or ''}".strip()
     match = ISO.search(text)
     try:
-        stamp = stamps.iso(match[0].encode()) if match else None
+        stamp = stamps.parse_iso(match[0].encode()) if match else None
         return None if stamp is None else Moment(_seconds(stamp), stamp.offset)
     except ValueError:
         return None

@@ -11,37 +11,41 @@ MONTHS = 12
 Numbers = tuple[int, int, int]
 
 
-def day(when: float | None) -> tuple[int, int, int]:
-    """The day of a moment, in seconds since 1970; today without one."""
+def get_day(when: float | None) -> tuple[int, int, int]:
+    """Return the UTC day of a time in seconds since 1970; today without one."""
     moment = datetime.fromtimestamp(when, UTC) if when else datetime.now(UTC)
     return moment.year, moment.month, moment.day
 
 
-def order(times: Sequence[Time], when: float | None) -> str:
-    """The order that fits all dates, and among several the one by which the last is nearest to `when`, not after it.
+def choose_order(times: Sequence[Time], when: float | None) -> str:
+    """Choose the order that fits all dates; of several, the one whose last date is nearest before `when`.
 
     A clock with `PM` in capitals is American: there the month stands first.
     """
     dated = [time for time in times if time.numbers]
     if not dated:
         return DAY_FIRST
-    fitting = [one for one in (DAY_FIRST, MONTH_FIRST, YEAR_FIRST) if all(_date(time, one, when) for time in dated)]
-    last = date(*day(when)) + timedelta(days=1)
-    past = [one for one in fitting if (found := _date(dated[-1], one, when)) and found <= last]
+    fitting = [
+        one for one in (DAY_FIRST, MONTH_FIRST, YEAR_FIRST) if all(_make_date(time, one, when) for time in dated)
+    ]
+    last = date(*get_day(when)) + timedelta(days=1)
+    past = [one for one in fitting if (found := _make_date(dated[-1], one, when)) and found <= last]
     if MONTH_FIRST in (past or fitting) and any(time.half for time in dated):
         return MONTH_FIRST
     if not past:
         return fitting[0] if fitting else DAY_FIRST
-    return max(past, key=lambda one: _date(dated[-1], one, when) or date.min)
+    return max(past, key=lambda one: _make_date(dated[-1], one, when) or date.min)
 
 
-def doubt(times: Sequence[Time], when: float | None) -> str:
-    """Which dates can mean several days and how they were read, in a sentence; empty where none can."""
+def describe_ambiguity(times: Sequence[Time], when: float | None) -> str:
+    """Say which dates are ambiguous and how they were read; empty if none is."""
     dated = [time for time in times if time.numbers]
-    chosen = order(times, when)
+    chosen = choose_order(times, when)
     for one in (DAY_FIRST, MONTH_FIRST, YEAR_FIRST):
-        if one != chosen and dated and all(_date(time, one, when) for time in dated):
-            doubted = next((time for time in dated if _date(time, one, when) != _date(time, chosen, when)), None)
+        if one != chosen and dated and all(_make_date(time, one, when) for time in dated):
+            doubted = next(
+                (time for time in dated if _make_date(time, one, when) != _make_date(time, chosen, when)), None
+            )
             if doubted and doubted.numbers:
                 first, second, last = doubted.numbers
                 shown = f"{first:02d}/{second:02d}" + (f"/{last:02d}" if last else "")
@@ -49,8 +53,8 @@ def doubt(times: Sequence[Time], when: float | None) -> str:
     return ""
 
 
-def _date(time: Time, one: str, when: float | None) -> date | None:
-    """The day that a time names in that order; None where it names none."""
+def _make_date(time: Time, one: str, when: float | None) -> date | None:
+    """Return the date that a time names in that order; None if it is invalid."""
     assert time.numbers
     first, second, last = time.numbers
     if one == YEAR_FIRST:
@@ -59,7 +63,7 @@ def _date(time: Time, one: str, when: float | None) -> date | None:
         year = time.year if not last else 2000 + last
         month, number = (first, second) if one == MONTH_FIRST else (second, first)
     if not year:
-        year = day(when)[0] - ((month, number) > day(when)[1:])
+        year = get_day(when)[0] - ((month, number) > get_day(when)[1:])
     if one == YEAR_FIRST and not last:
         return None
     try:

@@ -15,8 +15,8 @@ NAMES = tuple(MONTHS)[:12]
 
 
 @cache
-def foreign_months(kind: str = "names") -> dict[bytes, bytes]:
-    """The English short name of a month by the one of another language, in every encoding that has its letters.
+def load_foreign_months(kind: str = "names") -> dict[bytes, bytes]:
+    """Map foreign month names, in every encoding that has their letters, to short English ones.
 
     `kind` is a table of `months.toml`: short `names`, or `whole` ones.
     """
@@ -24,14 +24,14 @@ def foreign_months(kind: str = "names") -> dict[bytes, bytes]:
     names: dict[bytes, bytes] = {}
     for language in languages.values():
         for name, english in zip(language.split(), NAMES, strict=True):
-            names |= dict.fromkeys(_encoded(name), english)
+            names |= dict.fromkeys(_encode_name(name), english)
     for known in MONTHS:
         names.pop(known, None)
     return names
 
 
-def _encoded(name: str) -> list[bytes]:
-    """The name in every encoding that has its letters."""
+def _encode_name(name: str) -> list[bytes]:
+    """Encode a name in every encoding that has its letters."""
     found = []
     for encoding in ENCODINGS:
         try:

@@ -7,23 +7,27 @@ import re
 from pcmklog.parsers.timestamps.stamps import ZONES
 
 
-def _any(*words: str) -> bytes:
-    """An expression for one of these words."""
+def _match_any(*words: str) -> bytes:
+    """Return an expression for one of these words."""
     return b"(?:" + b"|".join(re.escape(word.encode()) for word in words) + b")"
 
 
 WORD = rb"[A-Za-z\x80-\xff]{3,20}"
 # What stands behind numbers in Chinese, Japanese and Korean: year, month, day, day of the week; hour, minute, second.
-YEAR, MONTH, DAY = _any("\u5e74", "\ub144"), _any("\u6708", "\uc6d4"), _any("\u65e5", "\u53f7", "\uc77c")
+YEAR, MONTH, DAY = (
+    _match_any("\u5e74", "\ub144"),
+    _match_any("\u6708", "\uc6d4"),
+    _match_any("\u65e5", "\u53f7", "\uc77c"),
+)
 WEEKDAY = rb"(?: ?\(?(?:[\xe3-\xed][\x80-\xbf]{2}){1,3}\)?(?= ))?"
 # Danes, Finns and Italians part the hour, minute and second with points; `times.py` wants a date before such a clock.
-HOUR = rb"(?::|\.(?=\d\d\.\d\d(?![\d.]))|" + _any("\u6642", "\u65f6", "\u70b9", "\uc2dc", "h") + rb" ?)"
-MINUTE = rb"(?::|(?<=\.\d\d)\.|" + _any("\u5206", "\ubd84", "m", "min") + rb" ?)"
-SECOND = _any("\u79d2", "\ucd08", "s")
-MORNING = _any("\u4e0a\u5348", "\u5348\u524d", "\uc624\uc804")
-EVENING = _any("\u4e0b\u5348", "\u5348\u5f8c", "\uc624\ud6c4")
+HOUR = rb"(?::|\.(?=\d\d\.\d\d(?![\d.]))|" + _match_any("\u6642", "\u65f6", "\u70b9", "\uc2dc", "h") + rb" ?)"
+MINUTE = rb"(?::|(?<=\.\d\d)\.|" + _match_any("\u5206", "\ubd84", "m", "min") + rb" ?)"
+SECOND = _match_any("\u79d2", "\ucd08", "s")
+MORNING = _match_any("\u4e0a\u5348", "\u5348\u524d", "\uc624\uc804")
+EVENING = _match_any("\u4e0b\u5348", "\u5348\u5f8c", "\uc624\ud6c4")
 # Between a date and its clock: `8 November 2026 um 21:34:51`.
-AT = _any("at", "@", "-", "um", "\u00e0", "\u00e0s", "a las", "alle", "alle ore", "\u0432", "o", "kl.", "kl")
+AT = _match_any("at", "@", "-", "um", "\u00e0", "\u00e0s", "a las", "alle", "alle ore", "\u0432", "o", "kl.", "kl")
 DATE = (
     rb"(?:(?P<y1>(?:19|20)\d\d)(?P<_1>[-/.]?)(?P<m1>[01]\d)(?P=_1)(?P<d1>[0-3]\d)"
     rb"|(?:(?P<y8>(?:19|20)\d\d) ?" + YEAR + rb" ?)?(?P<m8>\d\d?) ?" + MONTH + rb" ?(?P<d8>\d\d?)" + DAY + b"?"

@@ -42,52 +42,52 @@ ZONES = {
 CTIME = re.compile(rb"([A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d)(?: (\d{4}))?")
 
 
-def bsd(text: bytes) -> Stamp | None:
-    """`Nov  2 10:15:01`, `Nov 02 10:15:01.123`: no year, no zone; the day is padded with a blank or a zero."""
+def parse_bsd(text: bytes) -> Stamp | None:
+    """Parse `Nov  2 10:15:01` or `Nov 02 10:15:01.123`, which have neither year nor zone."""
     month = MONTHS.get(text[:3])
     if month is None:
         return None
     digits = max(0, len(text) - 16)
     fraction = float(text[15:]) if digits else 0.0
-    return Stamp(0, month, _int(text[4:6]), _clock(text[7:15]) + fraction, None, digits)
+    return Stamp(0, month, _parse_int(text[4:6]), _parse_clock(text[7:15]) + fraction, None, digits)
 
 
-def iso(text: bytes) -> Stamp | None:
-    """`2026-11-02T10:15:01.123456+01:00`, `2010/11/02_10:15:01`, `2026-11-02 10:15:01 UTC`."""
+def parse_iso(text: bytes) -> Stamp | None:
+    """Parse `2026-11-02T10:15:01.123456+01:00`, `2010/11/02_10:15:01` or `2026-11-02 10:15:01 UTC`."""
     found = ISO.search(text)
     if found is None:
         return None
     year, month, day, hour, minute, second, fraction, zone = found.groups()
-    seconds = _clock(b":".join((hour, minute, second))) + (float(b"0." + fraction) if fraction else 0.0)
-    return Stamp(int(year), int(month), int(day), seconds, _offset(zone), len(fraction or b""))
+    seconds = _parse_clock(b":".join((hour, minute, second))) + (float(b"0." + fraction) if fraction else 0.0)
+    return Stamp(int(year), int(month), int(day), seconds, _parse_offset(zone), len(fraction or b""))
 
 
-def ctime(text: bytes) -> Stamp | None:
-    """`Nov  2 10:15:01 2026`, the year may be missing."""
+def parse_ctime(text: bytes) -> Stamp | None:
+    """Parse `Nov  2 10:15:01 2026`; the year may be missing."""
     found = CTIME.match(text)
-    stamp = bsd(found[1]) if found else None
+    stamp = parse_bsd(found[1]) if found else None
     return stamp._replace(year=int(found[2] or 0)) if found and stamp else None
 
 
-def unix(text: bytes) -> Stamp | None:
-    """`1793610901.123456`, seconds since 1970 UTC."""
+def parse_unix(text: bytes) -> Stamp | None:
+    """Parse seconds since 1970 UTC: `1793610901.123456`."""
     whole, _, fraction = text.partition(b".")
     day, seconds = divmod(int(whole), 86400)
-    return Stamp(*_date(day), seconds + (float(b"0." + fraction) if fraction else 0.0), 0, len(fraction))
+    return Stamp(*_convert_day_number(day), seconds + (float(b"0." + fraction) if fraction else 0.0), 0, len(fraction))
 
 
-def none(_: bytes) -> Stamp | None:
-    """A header without a stamp."""
+def parse_nothing(_: bytes) -> Stamp | None:
+    """Return None, for a header without a timestamp."""
     return None
 
 
 FACES: dict[str, Callable[[bytes], Stamp | None]] = {
-    "bsd": bsd, "iso": iso, "ctime": ctime, "unix": unix, "none": none,
+    "bsd": parse_bsd, "iso": parse_iso, "ctime": parse_ctime, "unix": parse_unix, "none": parse_nothing,
 }  # fmt: skip
 
 
 @lru_cache(65536)
-def _clock(text: bytes) -> int:
+def _parse_clock(text: bytes) -> int:
     hour, minute, second = int(text[:2]), int(text[3:5]), int(text[6:8])
     if hour > 23 or minute > 59 or second > 60:  # 60 is a leap second
         raise ValueError(f"no clock shows {text!r}")
@@ -95,18 +95,18 @@ def _clock(text: bytes) -> int:
 
 
 @lru_cache(64)
-def _int(text: bytes) -> int:
+def _parse_int(text: bytes) -> int:
     return int(text)
 
 
 @lru_cache(4096)
-def _date(day: int) -> tuple[int, int, int]:
+def _convert_day_number(day: int) -> tuple[int, int, int]:
     date = datetime.fromtimestamp(min(day, 2932896) * 86400, UTC)  # 9999-12-31
     return date.year, date.month, date.day
 
 
 @lru_cache(64)
-def _offset(zone: bytes | None) -> int | None:
+def _parse_offset(zone: bytes | None) -> int | None:
     if zone is None:
         return None
     if zone[:1] not in b"+-":

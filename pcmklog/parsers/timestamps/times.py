@@ -5,7 +5,7 @@ Nov 8 21:34:51    Nov  8 2026 21:34:51    2026 Nov  8 21:34:51    Nov 8, 2026 @ 
 8 Nov 21:34:51    08-Nov-2026 21:34:51    08/Nov/2026:21:34:51 +0100    08/11/2026 21:34:51    11/8/2026 9:34:51 PM
 8 de noviembre de 2026 21:34:51    8. November 2026 um 21:34:51 Uhr    2026-11-08 21:34    11-08 21:34:51    21:34:51
 
-The Chinese, Japanese and Korean forms have characters behind the numbers, as in `tests/test_shapes.py`.
+The Chinese, Japanese and Korean forms have characters behind the numbers, as in `tests/parsers/test_shapes.py`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.parsers.timestamps.month_names import NAMES, foreign_months
+from pcmklog.parsers.timestamps.month_names import NAMES, load_foreign_months
 from pcmklog.parsers.timestamps.spellings import TIME
 from pcmklog.parsers.timestamps.stamps import MONTHS, ZONES
 
@@ -58,18 +58,18 @@ class Time(NamedTuple):
         return b"%s %02d %s" % (NAMES[month - 1], day, self.clock)
 
 
-def read(text: bytes, at: int = 0, order: str = DAY_FIRST) -> Time | None:
-    """The time that stands at a place of a text, if one does; `order` is that of a date in numbers."""
+def parse_time(text: bytes, at: int = 0, order: str = DAY_FIRST) -> Time | None:
+    """Parse the time at an offset of a text, if there is one; `order` is that of a numeric date."""
     found = TIME.match(text, at)
     if found is None:
         return None
     if found["epoch"]:
-        return _epoch(found)
+        return _parse_epoch(found)
     if found["day"]:
-        return _compact(found)
+        return _parse_compact(found)
     part = found.groupdict()
     rough = part["second"] is None
-    date = _date(part, order)
+    date = _parse_date(part, order)
     pointed = b"." in text[found.start("hour") : found.start("minute")]
     if date is None or ((rough or pointed) and not date[1]):
         return None
@@ -86,11 +86,11 @@ def read(text: bytes, at: int = 0, order: str = DAY_FIRST) -> Time | None:
     if numbers and len(part["y6"] or b"") == 4:
         numbers = (*numbers[:2], 0)
     american = (part["half"] or b"a") in b"AP" and found[0].rstrip().endswith(b"M")
-    return Time(year, month, day, clock, _zone(part["zone"]), numbers, found.end(), american, rough)
+    return Time(year, month, day, clock, _format_zone(part["zone"]), numbers, found.end(), american, rough)
 
 
-def _date(part: dict[str, bytes], order: str) -> tuple[int, int, int] | None:
-    """Year, month and day, 0 for what is missing; None where a word is the name of no month."""
+def _parse_date(part: dict[str, bytes], order: str) -> tuple[int, int, int] | None:
+    """Return year, month and day, with 0 for what is missing; None if a word is no month."""
     year = next((int(part[name]) for name in ("y1", "y2", "y3", "y4", "y5", "y6", "y7", "y8") if part[name]), 0)
     if part["a"]:
         first, second, last = int(part["a"]), int(part["b"]), part["y6"] or b""
@@ -99,13 +99,13 @@ def _date(part: dict[str, bytes], order: str) -> tuple[int, int, int] | None:
         turned = (order == MONTH_FIRST and part["_2"] != b"." and first <= 12) or second > 12
         return year + 2000 * (0 < year < 100), *((first, second) if turned else (second, first))
     name = part["n2"] or part["n3"] or part["n4"]
-    month = _month(name) if name else int(part["m1"] or part["m8"] or 0)
+    month = _parse_month(name) if name else int(part["m1"] or part["m8"] or 0)
     day = next((int(part[name]) for name in ("d1", "d2", "d3", "d4", "d8") if part[name]), 0)
     return None if name and not month else (year + 2000 * (0 < year < 100), month, day)
 
 
-def _compact(found: re.Match[bytes]) -> Time | None:
-    """The time of `20261108213451`."""
+def _parse_compact(found: re.Match[bytes]) -> Time | None:
+    """Parse a time such as `20261108213451`."""
     day, time = found["day"], found["time"]
     clock = b":".join((time[:2], time[2:4], time[4:]))
     if found["part"]:
@@ -113,10 +113,10 @@ def _compact(found: re.Match[bytes]) -> Time | None:
     year, month, date = int(day[:4]), int(day[4:6]), int(day[6:])
     if not (0 < month <= 12 and 0 < date <= 31 and time < b"24"):
         return None
-    return Time(year, month, date, clock, _zone(found["zone2"]), None, found.end())
+    return Time(year, month, date, clock, _format_zone(found["zone2"]), None, found.end())
 
 
-def _epoch(found: re.Match[bytes]) -> Time:
+def _parse_epoch(found: re.Match[bytes]) -> Time:
     moment = datetime.fromtimestamp(int(found["epoch"]), UTC)
     fraction = (found["finer"] or found["decimals"] or b"")[:6]
     clock = moment.strftime("%H:%M:%S").encode() + (b"." + fraction if fraction else b"")
@@ -124,8 +124,8 @@ def _epoch(found: re.Match[bytes]) -> Time:
 
 
 @lru_cache(64)
-def _zone(zone: bytes | None) -> bytes:
-    """A zone as an offset, `+01:00`; empty for none, and for a name that means several."""
+def _format_zone(zone: bytes | None) -> bytes:
+    """Format a zone as an offset such as `+01:00`; empty without one."""
     if not zone:
         return b""
     if zone[:1] in b"+-":
@@ -135,12 +135,12 @@ def _zone(zone: bytes | None) -> bytes:
 
 
 @lru_cache(256)
-def _month(name: bytes) -> int:
-    """The number of a month by its name in any language; 0 for another word."""
+def _parse_month(name: bytes) -> int:
+    """Return the number of a month named in any language; 0 for another word."""
     if found := MONTHS.get(name[:1].upper() + name[1:].lower()):
         return found
     if name.lower() in FULL:
         return FULL.index(name.lower()) + 1
-    short, whole = foreign_months(), foreign_months("whole")
+    short, whole = load_foreign_months(), load_foreign_months("whole")
     english = short.get(name) or short.get(name + b".") or whole.get(name.lower())
     return MONTHS[english] if english else 0

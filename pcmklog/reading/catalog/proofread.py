@@ -18,38 +18,38 @@ FILLING = {"int": "7", "word": "vip", None: "some text"}
 
 
 def proofread(catalog: Catalog) -> None:
-    """Raises PcmklogError with one sentence for the first thing that is wrong with the user's entries."""
+    """Raise PcmklogError with one sentence for the first mistake in the user's entries."""
     own = [template for template in catalog.templates if template.user]
-    for mistake in mistakes(own, catalog.templates):
+    for mistake in find_mistakes(own, catalog.templates):
         raise PcmklogError(f"the message file {mistake}")
 
 
-def mistakes(checked: list[Template], all_: tuple[Template, ...]) -> Iterator[str]:
-    """What is wrong with `checked` among all templates: `own.toml, entry 2 (some.event) is wrong: ...`."""
+def find_mistakes(checked: list[Template], all_: tuple[Template, ...]) -> Iterator[str]:
+    """Yield what is wrong with `checked` among all templates: `own.toml, entry 2 (some.event) is wrong: ...`."""
     by_literal: dict[bytes, list[Template]] = defaultdict(list)
     for template in all_:
         by_literal[template.literal].append(template)
     for template in checked:
         text = template.sample or HOLE.sub(lambda hole: FILLING[hole[2]], template.text)
-        fitting = _fitting(text, by_literal)
-        why = _versions(template) or _reach(template, text, fitting)
+        fitting = _match_templates(text, by_literal)
+        why = _check_versions(template) or _check_reachable(template, text, fitting)
         if why:
             yield f"{template.where} is wrong: {why}"
 
 
-def _fitting(text: str, by_literal: dict[bytes, list[Template]]) -> list[Template]:
-    """The templates that fit a text, in the order in which they are chosen."""
+def _match_templates(text: str, by_literal: dict[bytes, list[Template]]) -> list[Template]:
+    """Return the templates that match a text, in the order in which they are chosen."""
     raw = text.encode()
     possible = [template for literal, group in by_literal.items() if literal in raw for template in group]
     possible.sort(key=lambda template: (-template.rank, not template.user, template.id))
     return [t for t in possible if (t.pattern.search(raw) if t.anywhere else t.pattern.match(raw))]
 
 
-def _reach(template: Template, text: str, fitting: list[Template]) -> str:
-    """Why the text of the entry would not be told by the entry; nothing if it would."""
+def _check_reachable(template: Template, text: str, fitting: list[Template]) -> str:
+    """Say why the entry would not recognise its own text; empty if it would."""
     if template not in fitting:
         return f"the sample {text!r} does not fit its template {template.text!r}"
-    rivals = [t for t in fitting if t is not template and t.rank >= template.rank and _shared(t, template)]
+    rivals = [t for t in fitting if t is not template and t.rank >= template.rank and _share_emitter(t, template)]
     # The user may give a wording of ours another kind: that is how an entry of ours is replaced.
     rivals = [t for t in rivals if t.user == template.user or t.rank > template.rank]
     if not rivals:
@@ -61,13 +61,13 @@ def _reach(template: Template, text: str, fitting: list[Template]) -> str:
     return f"{taken} {text!r} also fits {rival.text!r} of {rival.where}"
 
 
-def _shared(a: Template, b: Template) -> bool:
-    """Whether one program may say both; an entry without emitter may be said by any."""
+def _share_emitter(a: Template, b: Template) -> bool:
+    """Return whether one program may log both; an entry without emitter fits any."""
     return not a.emitter or not b.emitter or bool(set(a.emitter) & set(b.emitter))
 
 
-def _versions(template: Template) -> str:
-    """What is wrong with the releases, whose form the loader has checked."""
+def _check_versions(template: Template) -> str:
+    """Say what is wrong with the releases, whose syntax the loader has checked."""
     if not template.versions:
         return ""
     if not template.product:

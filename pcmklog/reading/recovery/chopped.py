@@ -17,10 +17,12 @@ from pcmklog.parsers.pasted.chopped import CUT
 from pcmklog.reading.catalog import HOLE, Catalog, Template
 from pcmklog.reading.scanner.headers import Heads
 
-ENDED = "Messages that were copied without their end, over two lines or with a remark behind them were restored."
-LETTER = 8192  # bytes of what somebody may have copied by hand
+RESTORED_NOTE = (
+    "Messages that were copied without their end, over two lines or with a remark behind them were restored."
+)
+MAX_RESTORED_BYTES = 8192  # bytes of what somebody may have copied by hand
 KNOWN = 8  # letters at the beginning by which templates are found
-FEWEST = 12  # letters that have to be there
+MIN_LETTERS = 12  # letters that have to be there
 SURE = 5  # letters behind a hole by which its end is told
 MAY_LACK = re.compile(r"<(?:reason|rest|details|description|id)>|<result>(?=')")  # a message is sure without them
 NAMES = re.compile(r"<(?:node|target|rsc|by)\b")  # half a name would be another node or resource
@@ -55,63 +57,63 @@ class Completer:
                 first = template.text[:KNOWN]
                 self.templates[HOLE.split(template.text, 1)[0][:KNOWN] if "<" in first else first].append(template)
 
-    def completed(self, block: bytes) -> bytes:
-        """The lines, with what is missing in those that were cut."""
+    def complete_cut_lines(self, block: bytes) -> bytes:
+        """Complete the lines that are marked as cut."""
         lines = block.split(b"\n")
         for number, line in enumerate(lines):
             if line.endswith(CUT):
                 begin = self.heads.parts(line, 0, len(line)).inner
                 text = line[begin:].removesuffix(CUT).decode("utf-8", "surrogateescape")
-                lines[number] = line[:begin] + self.message(text).encode("utf-8", "surrogateescape")
+                lines[number] = line[:begin] + self.complete_message(text).encode("utf-8", "surrogateescape")
         return b"\n".join(lines)
 
-    def ended(self, block: bytes) -> bytes:
-        """A short text with its messages as they were logged; the last may have been copied without its end."""
+    def restore_messages(self, block: bytes) -> bytes:
+        """Restore the messages of a short text as they were logged; the last may lack its end."""
         lines = block.split(b"\n")
         if any(mark in block for mark in POINTERS):
-            lines = [*map(self._without_remark, lines)]
+            lines = [*map(self._strip_remark, lines)]
         if len(lines) <= FEW:
             for number in range(len(lines) - 1):
-                if joined := self._joined(*lines[number : number + 2]):
+                if joined := self._join_lines(*lines[number : number + 2]):
                     lines[number : number + 2] = joined, b""
-        return self._last(b"\n".join(lines))
+        return self._complete_last_line(b"\n".join(lines))
 
-    def _known(self, line: bytes) -> bool:
-        """Whether it is a log line with a message of the catalogue."""
+    def _is_known(self, line: bytes) -> bool:
+        """Return whether it is a log line with a message of the catalogue."""
         parts = self.heads.parts(line, 0, len(line))
         texts = (line[begin:].decode("utf-8", "replace") for begin in {parts.inner, parts.outer})
         return parts.header is not None and any(map(self.catalog.find, texts))
 
-    def _without_remark(self, line: bytes) -> bytes:
+    def _strip_remark(self, line: bytes) -> bytes:
         bare = re.sub(REMARK, b"", line)
-        return bare if bare != line and self._known(bare) else line
+        return bare if bare != line and self._is_known(bare) else line
 
-    def _joined(self, above: bytes, below: bytes) -> bytes | None:
-        """Two lines as one, if only together they are a message."""
+    def _join_lines(self, above: bytes, below: bytes) -> bytes | None:
+        """Join two lines, if only together they are a known message."""
         if not above.strip() or not below.strip(CLOSING) or self.heads.parts(below, 0, len(below)).header:
             return None
         joined = above.rstrip() + b" " + below.strip()
-        return joined if self._known(joined) and not self._known(above) else None
+        return joined if self._is_known(joined) and not self._is_known(above) else None
 
-    def _last(self, block: bytes) -> bytes:
+    def _complete_last_line(self, block: bytes) -> bytes:
         end = len(block.rstrip(CLOSING))
         begin = block.rfind(b"\n", 0, end) + 1
         parts = self.heads.parts(block, begin, end)
         text = block[parts.inner : end].decode("utf-8", "surrogateescape")
-        whole = text if parts.header is None else self.message(text)
+        whole = text if parts.header is None else self.complete_message(text)
         if whole == text or self.catalog.find(text):
             return block
         return block[: parts.inner] + whole.encode("utf-8", "surrogateescape") + block[end:] if whole else block
 
     @lru_cache(10_000)  # noqa: B019 - lives as long as the analysis
-    def message(self, text: str) -> str:
-        """The whole message; as it is where several begin so, and empty where they differ by a value that was cut."""
-        if len(text) < FEWEST:
+    def complete_message(self, text: str) -> str:
+        """Complete a message; keep it if several begin so, and drop it if they differ by a cut value."""
+        if len(text) < MIN_LETTERS:
             return text
         near = [template for length in range(KNOWN + 1) for template in self.templates.get(text[:length], ())]
-        begun = [found for template in near if (found := _begun(template, text))]
+        begun = [found for template in near if (found := _match_beginning(template, text))]
         most = max((found.letters for found in begun), default=0)
-        if most < FEWEST:
+        if most < MIN_LETTERS:
             return text
         close = [
             found
@@ -130,54 +132,54 @@ class Completer:
         return max(filter(text.startswith, wordings), key=len, default=text)
 
 
-def _begun(template: Template, text: str) -> Begun | None:
-    """How far a text is the beginning of a message; the holes before its end have to be whole."""
-    first = _first_word(template.text)
+def _match_beginning(template: Template, text: str) -> Begun | None:
+    """Return how far a text is the beginning of a message; the holes before its end must be complete."""
+    first = _get_first_word(template.text)
     if first not in text and not _ends_inside(text, first):
         return None
-    words, before, tails = _steps(template.text)
+    words, before, tails = _split_template(template.text)
     letters = 0
     best = None
     for number, word in enumerate(words):
         for known in range(min(len(word), len(text)), 0 if number else KNOWN - 1, -1):
-            if text.endswith(word[:known]) and _expression(before[number]).fullmatch(text, 0, len(text) - known):
+            if text.endswith(word[:known]) and _compile(before[number]).fullmatch(text, 0, len(text) - known):
                 sure = known >= SURE or not number
-                best = Begun(letters + known, template, _without(tails[number][known:]) if sure else None)
+                best = Begun(letters + known, template, _fill_optional_holes(tails[number][known:]) if sure else None)
                 break
         if word not in text:  # nor does anything behind it fit, and most expressions need not be compiled
             break
         letters += len(word)
         if not letters or number == len(words) - 1 or (best is not None and best.letters >= letters):
             continue
-        if _expression(before[number + 1]).fullmatch(text):
+        if _compile(before[number + 1]).fullmatch(text):
             value = text[text.rfind(word) + len(word) :]
             tail = tails[number][len(word) :]
-            best = Begun(letters, template, _without(tail), value, bool(NAMES.match(tail)))
+            best = Begun(letters, template, _fill_optional_holes(tail), value, bool(NAMES.match(tail)))
     return best
 
 
 @cache
-def _first_word(template: str) -> str:
+def _get_first_word(template: str) -> str:
     return next(filter(None, HOLE.split(template)[::3]), "")
 
 
 def _ends_inside(text: str, word: str) -> bool:
-    """Whether a text ends with the beginning of a word."""
+    """Return whether a text ends with the beginning of a word."""
     at = word.find(text[-1])
     while at >= 0 and not text.endswith(word[: at + 1]):
         at = word.find(text[-1], at + 1)
     return at >= 0
 
 
-def _without(tail: str) -> str | None:
-    """The rest of a message, with a mark for what it may lack; None where a value is missing that it may not."""
+def _fill_optional_holes(tail: str) -> str | None:
+    """Mark the optional holes in the rest of a message; return None if a required value is missing."""
     rest = MAY_LACK.sub("(...)", tail)
     return None if HOLE.search(rest) else rest
 
 
 @cache
-def _steps(template: str) -> tuple[list[str], list[str], list[str]]:
-    """The words of a template between its holes, expressions for all that stands before each, and all from each on."""
+def _split_template(template: str) -> tuple[list[str], list[str], list[str]]:
+    """Return the words between a template's holes, an expression for all before each, and the rest from each."""
     parts = HOLE.split(template)
     steps, tails = [""], [template]
     for word, kind, hole in zip(parts[::3], parts[2::3], HOLE.finditer(template), strict=False):
@@ -186,4 +188,4 @@ def _steps(template: str) -> tuple[list[str], list[str], list[str]]:
     return parts[::3], steps, tails
 
 
-_expression = cache(re.compile)
+_compile = cache(re.compile)

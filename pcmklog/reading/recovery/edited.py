@@ -23,7 +23,7 @@ from pcmklog.reading.scanner.headers import Head
 
 PIECE = r"[^\W\d_]+|\d+"
 CUT = r"(?<!\S)[^\s<]*?(?:(?:\.{3}|\x1a)\S{0,4}|>)\s*$"  # half a word; `systemctl status` keeps the last letters
-LONGEST = 48  # words and numbers
+MAX_TOKENS = 48  # words and numbers
 WORDS, LETTERS = 3, 16  # that no other message has by chance
 PLAIN = 30  # letters that say what happened without the rest
 FILLERS = frozenset({"a", "the", "to", "is", "was", "has", "been", "now"})
@@ -77,34 +77,34 @@ class Edited:
         return found
 
     def find(self, head: Head, texts: Iterable[str]) -> tuple[Template, str, dict[str, str]] | None:
-        """The template that one of the texts was made from, that text, and the fields that are left in it."""
+        """Return the template that one of the texts was edited from, that text, and its remaining fields."""
         if head.level in ("info", "debug", "trace") or daemons.family(head.daemon) in ("", "system", "agents"):
             return None
-        fits = [(reading, template, text) for text in texts for template, reading in self._fits(head, text)]
+        fits = [(reading, template, text) for text in texts for template, reading in self._match_templates(head, text)]
         most = max((reading.letters for reading, *_ in fits), default=0)
-        fits = sorted((fit for fit in fits if fit[0].letters == most), key=lambda fit: _missing(fit[0]))
-        fits = [fit for fit in fits if not _missing(fit[0])] or fits
+        fits = sorted((fit for fit in fits if fit[0].letters == most), key=lambda fit: _count_missing(fit[0]))
+        fits = [fit for fit in fits if not _count_missing(fit[0])] or fits
         if len({template.kind for _, template, _ in fits}) != 1:
             return None
         return next(((template, text.rstrip(":"), dict(one.fields)) for one, template, text in fits if one.sure), None)
 
-    def _fits(self, head: Head, text: str) -> Iterator[tuple[Template, Reading]]:
+    def _match_templates(self, head: Head, text: str) -> Iterator[tuple[Template, Reading]]:
         tokens = [*re.finditer(PIECE, re.sub(CUT, "", text))]
         words = dict.fromkeys(token[0].lower() for token in tokens)
-        for word in words if len(tokens) <= LONGEST else ():
+        for word in words if len(tokens) <= MAX_TOKENS else ():
             for template in filter(head.may_say, self._by_word.get(word, ())):
-                steps = _steps(template.text)
+                steps = _split_template(template.text)
                 if sum(name in words for name, _ in steps) >= WORDS and (reading := _Line(tokens, steps).read(0, 0)):
                     yield template, reading
 
 
-def _missing(reading: Reading) -> int:
+def _count_missing(reading: Reading) -> int:
     return len(reading.words) + len(reading.holes)
 
 
 @cache
-def _steps(template: str) -> list[tuple[str, str]]:
-    """The words of a template, and its holes with their types."""
+def _split_template(template: str) -> list[tuple[str, str]]:
+    """Return the words of a template, and its holes with their types."""
     found = re.finditer(f"{HOLE.pattern}|{PIECE}", template)
     return [(one[1], one[2] or "text") if one[1] else (one[0].lower(), "") for one in found]
 
@@ -115,19 +115,22 @@ class _Line:
     def __init__(self, tokens: Sequence[re.Match[str]], steps: Sequence[tuple[str, str]]) -> None:
         self.tokens = tokens
         self.steps = steps
-        self.read = cache(self._read)
+        self.read = cache(self._align)
 
-    def _read(self, at: int, step: int) -> Reading | None:
-        """The best reading of the line from one of its words on, and of the template from a step on."""
+    def _align(self, at: int, step: int) -> Reading | None:
+        """Return the best alignment of the line from one word on with the template from one step on."""
         rest = self.steps[step:]
         if at == len(self.tokens):
             return Reading((), tuple(name for name, hole in rest if not hole), tuple(n for n, hole in rest if hole))
         if not rest:
             return None
-        ways = (*(self._hole(at, step) if rest[0][1] else self._word(at, step)), *self._left_out(at, step))
-        return max(ways, key=lambda one: (one.letters, -_missing(one)), default=None)
+        ways = (
+            *(self._align_hole(at, step) if rest[0][1] else self._align_word(at, step)),
+            *self._skip_detail(at, step),
+        )
+        return max(ways, key=lambda one: (one.letters, -_count_missing(one)), default=None)
 
-    def _word(self, at: int, step: int) -> Iterator[Reading]:
+    def _align_word(self, at: int, step: int) -> Iterator[Reading]:
         word, wanted = self.tokens[at][0].lower(), self.steps[step][0]
         if word == wanted and (rest := self.read(at + 1, step + 1)):
             yield rest._replace(same=(word, *rest.same))
@@ -136,15 +139,15 @@ class _Line:
         if word in FILLERS and (rest := self.read(at + 1, step)):
             yield rest
 
-    def _left_out(self, at: int, step: int) -> Iterator[Reading]:
-        """A detail with the word that announces it: `for <client>`, `pid=<pid>`."""
+    def _skip_detail(self, at: int, step: int) -> Iterator[Reading]:
+        """Skip a detail with the word that announces it: `for <client>`, `pid=<pid>`."""
         match self.steps[step : step + 2]:
             case [(word, ""), (name, hole)] if step and hole and name in DETAILS and not re.fullmatch(VERDICTS, word):
                 if rest := self.read(at, step + 2):
                     yield rest._replace(words=(word, *rest.words), holes=(name, *rest.holes))
 
-    def _hole(self, at: int, step: int) -> Iterator[Reading]:
-        """Its value is one word, but for a reason or result: any text could hide a `not`."""
+    def _align_hole(self, at: int, step: int) -> Iterator[Reading]:
+        """Fill a hole with one word; only a reason or result takes more, since any text could hide a `not`."""
         name, hole = self.steps[step]
         text, begin = self.tokens[at].string, self.tokens[at].start()
         begin -= text[begin - 1 : begin] in ("-", "/") and not text[max(begin - 2, 0)].isalnum()

@@ -18,24 +18,24 @@ BEFORE = rb"(?<![\w/.%-])"
 BLANK = re.compile(r"[ \t]+")
 
 
-def find(line: bytes, templates: Iterable[Template]) -> tuple[int, int] | None:
-    """Where the message of one of these templates stands in a line; the most specific one is meant."""
+def find_message(line: bytes, templates: Iterable[Template]) -> tuple[int, int] | None:
+    """Return the span of the most specific of these templates' messages inside a line."""
     for template in sorted(templates, key=lambda template: -template.rank):
-        if template.distinct and (found := _expression(template).search(line)):
+        if template.distinct and (found := _compile_template(template).search(line)):
             return found.span()
     return None
 
 
 @lru_cache(1000)
-def _expression(template: Template) -> re.Pattern[bytes]:
-    """The template inside a line: its holes are short, and nothing has to follow."""
+def _compile_template(template: Template) -> re.Pattern[bytes]:
+    """Compile a template for use inside a line: its holes are short, and anything may follow."""
     first, *rest = HOLE.split(template.text)
-    parts = [_escaped(first)]
+    parts = [_escape_words(first)]
     for type_, after in zip(rest[1::3], rest[2::3], strict=True):
         hole = HOLES[type_ or ""] if parts != [b""] else rb"[^\s\"'(<>%:]+"
-        parts.append(b"(?>" + hole + (_escaped(after) if after.strip() else ENDS) + b")")
+        parts.append(b"(?>" + hole + (_escape_words(after) if after.strip() else ENDS) + b")")
     return re.compile(BEFORE + b"".join(parts) + rb"(?![A-Za-z0-9_%])")
 
 
-def _escaped(text: str) -> bytes:
+def _escape_words(text: str) -> bytes:
     return rb"[ \t]+".join(re.escape(word.encode()) for word in BLANK.split(text))

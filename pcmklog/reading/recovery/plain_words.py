@@ -39,7 +39,7 @@ SHARED = re.compile(rb"(?:block )?drbd|dlm: |gfs2: |GFS2?: |ocfs2: |OCFS2: |o2(?
 
 
 def is_failure(daemon: str, level: str, text: bytes) -> bool:
-    """Whether the program may mean a failure: one without levels, or an agent whatever its level is."""
+    """Return whether the text may report a failure: of a program without levels, or of an agent at any level."""
     if not FAILS.search(text) or HARMLESS.search(text):
         return False
     if daemon == "kernel":

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from itertools import chain
 
 from pcmklog.reading.catalog import Template
-from pcmklog.reading.scanner.rows import holes, message
+from pcmklog.reading.scanner.rows import decode_message, format_fields
 
 # A word behind the literal and one before it that the template needs, and whether no blank stands behind the latter.
 _Try = tuple[bytes, bytes, bool, Template]
@@ -31,7 +31,7 @@ class Fit:
         """The message, and its holes."""
         if self._told is None:
             match = self.match
-            self._told = message(match.string, match.start(), match.endpos), holes(self.template, match)
+            self._told = decode_message(match.string, match.start(), match.endpos), format_fields(self.template, match)
         return self._told
 
 
@@ -64,7 +64,7 @@ class Groups(dict[int, list[_Try]]):
         return group
 
 
-def weight(place: Placed) -> tuple[int, bool]:
-    """The most specific last; of equals one whose message begins with its literal."""
+def rank_fit(place: Placed) -> tuple[int, bool]:
+    """Return a sort key: the most specific last, and of equals one whose message begins with its literal."""
     template = place[0].template
     return template.rank, template.leads

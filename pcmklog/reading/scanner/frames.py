@@ -11,8 +11,8 @@ from pcmklog.reading.signs import PIECE, Sign
 FRAME = 4 * PIECE
 
 
-def cuts(ends: np.ndarray, signs: Mapping[int, int]) -> list[int]:
-    """The numbers of the lines with which a new frame begins, in a block whose lines end there.
+def choose_cuts(ends: np.ndarray, signs: Mapping[int, int]) -> list[int]:
+    """Return the numbers of the lines that begin a new frame, in a block whose lines end at `ends`.
 
     `signs` are those of its pieces: what is logged of a change of the configuration stays together.
     """
@@ -31,8 +31,8 @@ def cuts(ends: np.ndarray, signs: Mapping[int, int]) -> list[int]:
     return found
 
 
-def of_part(signs: Mapping[int, int], begin: int, end: int) -> int:
-    """The signs of the text from `begin` to `end`."""
+def combine_signs(signs: Mapping[int, int], begin: int, end: int) -> int:
+    """Return the signs of the text from `begin` to `end`."""
     found = 0
     for piece in range(begin // PIECE, (end - 1) // PIECE + 1):
         found |= signs.get(piece, 0)

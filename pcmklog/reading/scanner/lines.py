@@ -21,12 +21,12 @@ from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.reading.matcher import Hits, matcher
 from pcmklog.reading.recovery import plain_words
 from pcmklog.reading.recovery.edited import Edited
-from pcmklog.reading.scanner.fits import Fit, Groups, Placed, weight
-from pcmklog.reading.scanner.headers import Head, Heads, Moment, Parts, Said, faces, stamp_ends
-from pcmklog.reading.scanner.rows import LONGEST_TEXT, Found, Place, Row, fill, message
+from pcmklog.reading.scanner.fits import Fit, Groups, Placed, rank_fit
+from pcmklog.reading.scanner.headers import Head, Heads, Moment, Parts, Said, classify_stamps, find_stamp_ends
+from pcmklog.reading.scanner.rows import MAX_MESSAGE_BYTES, Found, Place, Row, decode_message, fill_columns
 from pcmklog.reading.signs import CASELESS, EXACT, HARMLESS, PIECE, REPEATED, SIGNS, Seen
 
-SAMPLED = 16  # lines of a block that are parsed to see where its messages begin
+SAMPLED_LINES = 16  # lines of a block that are parsed to see where its messages begin
 BEFORE_MESSAGE = (b": ", b"] ", b") ", b"  ")
 # A line that carries one of these is worth a look even if no template knows it: errors and warnings not recognised.
 WORDS = (b"emerg", b"alert", b"crit", b"error", b"warning")
@@ -41,7 +41,7 @@ UNEXPLAINED = "log.unexplained"
 # Agents name their functions after operations: `ERROR: pgsql_promote: ...`
 TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
 LONGEST_FUNCTION = 60
-MOST_KNOWN = 10_000  # texts whose templates are remembered: most messages of a large log were there before
+MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before
 Told = tuple[Head, int | None, str, int, str, str, str] | None  # a row behind its place, if a template gives one
 
 
@@ -67,7 +67,7 @@ class Reader:
         self.told: dict[tuple[int, int, bytes], Told] = {}  # by face, number of fits, and the line behind its stamp
 
     def tidied(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
-        """The block with everything put right that stands in the way, the hits of the automaton, and its signs."""
+        """Clean a block; return it with the hits of the automaton and its signs."""
         hits = self.matcher.hits(block)
         literals = hits[0]
         marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
@@ -75,20 +75,20 @@ class Reader:
         return clean, hits if clean is block or clean == block else self.matcher.hits(clean), self.signs(block, hits)
 
     def learn(self, literal: int, text: bytes) -> list[Fit]:
-        """The templates that a text fits, which begins with their literal; `known` has them from now on."""
+        """Match and cache the templates of a literal against a text that begins with it."""
         found, plain = [], is_plain(text)
         for behind, before, near, template in self.templates[literal]:
             if text.find(behind) >= 0 and (match := (template.plain if plain else template.tail).match(text)):
                 found.append(Fit(template, match, before, near=near))
                 if not before:  # what is less specific is not asked any more
                     break
-        if len(self.known) >= MOST_KNOWN:
+        if len(self.known) >= MAX_CACHED_TEXTS:
             self.known.clear()
         self.known[literal, text] = found
         return found
 
     def signs(self, block: bytes, hits: Hits) -> Mapping[int, int]:
-        """What later stages have to look for, by the number of the PIECE of the block that has it."""
+        """Return what later stages have to look for, by the number of the PIECE of the block."""
         found: dict[int, int] = {}
         numbers = hits[0] - self.signs_from
         ours = numbers >= 0
@@ -131,15 +131,15 @@ class _BlockReader:
         told = literals < self.reader.marks_from
         found.see(self.moment(0))
         if told.any() or failing:
-            self._hits(literals[told], offsets[told])
-        fill(found, self.rows, self)
-        if not self.rows and (host := self._host()):
+            self._read_hits(literals[told], offsets[told])
+        fill_columns(found, self.rows, self)
+        if not self.rows and (host := self._find_host()):
             found.hosts[host] += 1
         found.see(self.heads.last(self.block, self.starts, self.ends))
         return found
 
-    def _host(self) -> str:
-        """The host of the first line, if a program of the cluster wrote it, where none has anything to tell."""
+    def _find_host(self) -> str:
+        """Return the host of the first line if a cluster program wrote it; used for a block without events."""
         start, end = int(self.starts[0]), int(self.ends[0])
         head, _ = self.heads.head(self.block, self.heads.parts(self.block, start, end), (start, start), 0)
         ours = AGENT.fullmatch(head.daemon) or daemons.family(head.daemon) not in ("", "system")
@@ -149,54 +149,54 @@ class _BlockReader:
         """The stamp of a line, whatever its format."""
         return self.heads.parts(self.block, int(self.starts[line]), int(self.ends[line])).moment
 
-    def _hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
-        """Tries the templates whose literals were found, and reads the lines that one of them fits, in their order."""
+    def _read_hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
+        """Try the templates whose literals were found, and read the matching lines in order."""
         is_severe = literals >= self.reader.severe_from
         severe = np.sort(offsets[is_severe])
         for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
             self.severe.setdefault(line, []).append(end)
-        fits = self._fits(*self._worth_a_try(literals[~is_severe], offsets[~is_severe]))
+        fits = self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
         lines = np.array(sorted(fits.keys() | self.severe.keys() | self.failing), int)
         starts = self.starts[lines]
-        kinds = faces(self.data, starts)
-        columns = lines, starts, stamp_ends(self.data, starts, kinds), self._stops(lines), kinds
-        if len(self.reader.told) >= MOST_KNOWN:
+        kinds = classify_stamps(self.data, starts)
+        columns = lines, starts, find_stamp_ends(self.data, starts, kinds), self._find_stops(lines), kinds
+        if len(self.reader.told) >= MAX_CACHED_TEXTS:
             self.reader.told.clear()
         for place in zip(*map(np.ndarray.tolist, columns), strict=True):
             line = place[0]
-            if line in fits and (told := self._line(place, fits[line])):
+            if line in fits and (told := self._read_line(place, fits[line])):
                 self.rows.append((place, *told))
             elif line in self.failing:
-                self._in_excerpt(place)
+                self._read_excerpt_line(place)
             elif line in self.severe:
-                self._unexplained(place)
+                self._read_unexplained(place)
 
-    def _worth_a_try(self, literals: np.ndarray, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """The literals, and where they begin, that may be what a message says."""
+    def _filter_hits(self, literals: np.ndarray, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return the literals that may begin a message, with their offsets."""
         begins = offsets - self.reader.lengths[literals]
         after = self.data[np.minimum(offsets, len(self.data) - 1)]
         apart = ~self.reader.words[literals] | (after == 32) | (after == 9) | (after == 35)
         literals, begins = literals[apart], begins[apart]
-        if self._usual():
-            keep = self._placed(begins) | ~self.reader.only_leading[literals]
+        if self._has_usual_headers():
+            keep = self._may_begin_message(begins) | ~self.reader.only_leading[literals]
             literals, begins = literals[keep], begins[keep]
         return literals, begins
 
-    def _stops(self, lines: np.ndarray) -> np.ndarray:
-        """Where the lines of these numbers end, without a carriage return."""
+    def _find_stops(self, lines: np.ndarray) -> np.ndarray:
+        """Return where these lines end, without a carriage return."""
         ends = self.ends[lines]
         stops: np.ndarray = ends - (self.data[np.maximum(ends - 1, self.starts[lines])] == ord("\r"))
         return stops
 
-    def _fits(self, literals: np.ndarray, begins: np.ndarray) -> dict[int, list[Placed]]:
-        """By line: the most specific template that the text from a literal on fits, for each of its literals.
+    def _match_literals(self, literals: np.ndarray, begins: np.ndarray) -> dict[int, list[Placed]]:
+        """Return by line the most specific template that matches from each of its literals on.
 
         Most literals stand in messages of others, which this tells at the least cost: no header is parsed for them.
         """
         lines = np.searchsorted(self.ends, begins)
         order = np.lexsort((begins, literals, lines))
         lines = lines[order]
-        columns = lines, literals[order], self.starts[lines], begins[order], self._stops(lines)
+        columns = lines, literals[order], self.starts[lines], begins[order], self._find_stops(lines)
         block, known, learn = self.block, self.reader.known, self.reader.learn
         fits: dict[int, list[Placed]] = {}
         for line, literal, start, begin, end in zip(*map(np.ndarray.tolist, columns), strict=True):
@@ -211,21 +211,21 @@ class _BlockReader:
                 break
         return fits
 
-    def _next(self, fit: Fit, begin: int, end: int) -> list[Placed]:
-        """The next template of the same literal, where the line was not what the first one says."""
+    def _try_next_template(self, fit: Fit, begin: int, end: int) -> list[Placed]:
+        """Match the next template of the same literal, after the first one was rejected."""
         for other in self.reader.templates.less[fit.template.id]:
             if found := other.tail.match(self.block, begin, end):
                 return [(Fit(other, found), begin)]
         return []
 
-    def _usual(self) -> bool:
-        """Whether messages of this block begin behind `: `, `] `, `) ` or a tab only, as in most formats.
+    def _has_usual_headers(self) -> bool:
+        """Return whether messages of this block begin only behind `: `, `] `, `) ` or a tab.
 
         A sample of lines tells.  It saves looking at short literals in the middle of other messages.
         """
         usual_block = True
         count = len(self.starts)
-        for line in range(0, count, max(1, count // SAMPLED)):
+        for line in range(0, count, max(1, count // SAMPLED_LINES)):
             start, end = int(self.starts[line]), int(self.ends[line])
             parts = self.heads.parts(self.block, start, end)
             before = self.block[max(0, parts.outer - 2) : parts.outer]
@@ -235,8 +235,8 @@ class _BlockReader:
                 usual_block &= not (start < parts.outer < end and (parts.bare or not usual))
         return usual_block
 
-    def _placed(self, begins: np.ndarray) -> np.ndarray:
-        """Whether a message may begin there: at the start of a line, behind a colon or bracket and blanks, or a tab.
+    def _may_begin_message(self, begins: np.ndarray) -> np.ndarray:
+        """Tell for each offset whether it is at a line start, or behind a colon, bracket or tab.
 
         Where a log was copied without its tabs, messages stand right behind the colon of a function.
         """
@@ -245,17 +245,17 @@ class _BlockReader:
         placed: np.ndarray = (begins < 2) | (gap == 10) | (gap == 9) | (gap == 58) | ((gap == 32) & colon)
         return placed
 
-    def _line(self, place: Place, fits: list[Placed]) -> Told:
-        """What a line tells: the most specific template that fits is meant."""
+    def _read_line(self, place: Place, fits: list[Placed]) -> Told:
+        """Return the row of a line by the most specific template that matches."""
         _, start, stop, end, face = place
         key, known = (face, len(fits), self.block[stop:end]), self.reader.told
         if key in known:
             return known[key]
-        parts, told, usual = None, None, end - stop <= LONGEST_TEXT
+        parts, told, usual = None, None, end - stop <= MAX_MESSAGE_BYTES
         fits.reverse()  # of equals the first is meant
         while fits and not told:
             if len(fits) > 1:
-                fits.sort(key=weight)
+                fits.sort(key=rank_fit)
             fit, begin = fits.pop()
             template = fit.template
             if template.leads:
@@ -264,19 +264,19 @@ class _BlockReader:
             else:
                 parts = parts or self.heads.parts(self.block, start, end)
                 said = self.heads.head(self.block, parts, (start, stop), face)
-                whole = self._whole(template, parts, end) if said[0].may_say(template) else None
+                whole = self._match_whole(template, parts, end) if said[0].may_say(template) else None
                 meant = Fit(template, whole) if whole else None
             usual = usual and said is not None and said[0].usual
             if said and meant:
                 told = *said, template.kind, template.id, said[0].level or template.level, *meant.told
             else:
-                fits += self._next(fit, begin, end)
+                fits += self._try_next_template(fit, begin, end)
         if usual:  # with another stamp it tells the same
             known[key] = told
         return told
 
-    def _whole(self, template: Template, parts: Parts, end: int) -> re.Match[bytes] | None:
-        """The match of a template that does not begin with its literal."""
+    def _match_whole(self, template: Template, parts: Parts, end: int) -> re.Match[bytes] | None:
+        """Match a template that does not begin with its literal."""
         block, pattern = self.block, template.pattern
         if template.anywhere:
             return pattern.search(block, parts.outer, end)
@@ -287,56 +287,56 @@ class _BlockReader:
             match = pattern.match(block, parts.bare, end)
         return match
 
-    def _in_excerpt(self, place: Place) -> None:
-        """The row of a line that somebody chose and that no template fits; `error: ` in it may be no level."""
+    def _read_excerpt_line(self, place: Place) -> None:
+        """Add the row of an excerpt's line that no template matches; `error: ` in it may be no level."""
         rows = len(self.rows)
-        if not self._edited(place) and place[0] in self.severe:
-            self._unexplained(place)
+        if not self._read_edited(place) and place[0] in self.severe:
+            self._read_unexplained(place)
         if len(self.rows) == rows:
-            self._in_plain_words(place)
+            self._read_plain_words(place)
 
-    def _edited(self, place: Place) -> bool:
-        """Adds the row of a message that somebody shortened or typed again; its wording tells no release."""
+    def _read_edited(self, place: Place) -> bool:
+        """Add the row of a message that somebody shortened or retyped; its wording proves no release."""
         _, start, stop, end, face = place
         parts = self.heads.parts(self.block, start, end)
         said = self.heads.head(self.block, parts, (start, stop), face)
-        texts = (message(self.block, begin, end) for begin in sorted({parts.inner, parts.outer}))
+        texts = (decode_message(self.block, begin, end) for begin in sorted({parts.inner, parts.outer}))
         if found := self.reader.edited.find(said[0], texts):
             known, text, fields = found
             self.rows.append((place, *said, known.kind, -1, said[0].level or known.level, text, json.dumps(fields)))
         return found is not None
 
-    def _unexplained(self, place: Place) -> None:
-        """The row of a severe line that no template knows."""
+    def _read_unexplained(self, place: Place) -> None:
+        """Add the row of a severe line that no template matches."""
         _, start, stop, end, face = place
-        found = self._behind_level(place)
+        found = self._parse_up_to_level(place)
         if found is not None:
             said, begin = found
         else:
             parts = self.heads.parts(self.block, start, end)
             said, begin = self.heads.head(self.block, parts, (start, stop), face), parts.inner
         head, _ = said
-        complaint = _complaint(head.daemon) if head.level in SEVERE_LEVELS and head.known else None
+        complaint = _classify_complaint(head.daemon) if head.level in SEVERE_LEVELS and head.known else None
         if complaint is not None:
             kind, fields = complaint
             if kind == COMPLAINT and (task := TASK.search(self.block[max(start, begin - LONGEST_FUNCTION) : begin])):
                 fields = json.dumps({**json.loads(fields), "task": task[1].decode()})
-            self.rows.append((place, *said, kind, -1, head.level, message(self.block, begin, end), fields))
+            self.rows.append((place, *said, kind, -1, head.level, decode_message(self.block, begin, end), fields))
 
-    def _in_plain_words(self, place: Place) -> None:
-        """The row of a line that no template knows, and that speaks of a failure without a level that says so."""
+    def _read_plain_words(self, place: Place) -> None:
+        """Add the row of an unknown line that reports a failure without a severe level."""
         _, start, stop, end, face = place
         parts = self.heads.parts(self.block, start, end)
         said = self.heads.head(self.block, parts, (start, stop), face)
         head, agent = said[0], AGENT.fullmatch(said[0].daemon)
         begin = parts.inner if agent else parts.outer  # `INFO:` looks like a function
         if head.known and plain_words.is_failure(head.daemon, head.level, self.block[begin:end]):
-            kind, fields = _complaint(head.daemon) or (UNEXPLAINED, "{}")
+            kind, fields = _classify_complaint(head.daemon) or (UNEXPLAINED, "{}")
             level = head.level or ("info" if agent else "warning")
-            self.rows.append((place, *said, kind, -1, level, message(self.block, begin, end), fields))
+            self.rows.append((place, *said, kind, -1, level, decode_message(self.block, begin, end), fields))
 
-    def _behind_level(self, place: Place) -> tuple[Said, int] | None:
-        """The head of a severe line and where its message begins, if the word for its level is the last before it."""
+    def _parse_up_to_level(self, place: Place) -> tuple[Said, int] | None:
+        """Return the head of a severe line and its message's offset, if its level comes last."""
         line, start, stop, end, face = place
         for begin in self.severe[line]:
             said = self.heads.before(self.block, (start, stop, begin, end), face) if face and begin >= stop else None
@@ -347,8 +347,8 @@ class _BlockReader:
 
 
 @lru_cache(4096)
-def _complaint(daemon: str) -> tuple[str, str] | None:
-    """Kind and fields of what no template knows, if it is of the cluster or of an agent."""
+def _classify_complaint(daemon: str) -> tuple[str, str] | None:
+    """Return kind and fields of an unknown message, if a cluster daemon or an agent logged it."""
     if agent := AGENT.fullmatch(daemon):
         return COMPLAINT, json.dumps(agent.groupdict())
     family = daemons.family(daemon)

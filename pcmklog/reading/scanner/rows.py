@@ -16,10 +16,10 @@ import numpy as np
 
 from pcmklog.model import COLUMNS, Columns
 from pcmklog.reading.catalog import Template
-from pcmklog.reading.scanner.headers import Head, Moment, bsd_stamps, moment
+from pcmklog.reading.scanner.headers import Head, Moment, parse_bsd_stamps, parse_moment
 from pcmklog.words import WESTERN
 
-LONGEST_TEXT = 4000
+MAX_MESSAGE_BYTES = 4000
 SOLID = bytes(set(range(33, 127)) - set(b'"\\'))
 NO_MOMENT = (0, 0, None, None, -1)
 Stamps = tuple[list[object], list[object], list[object], list[object]]  # the columns year, local, zone, digits
@@ -47,12 +47,12 @@ class Found:
     impossible: int = 0
 
     def see(self, moment: Moment | None) -> None:
-        """Takes over the next stamp."""
+        """Record the next timestamp."""
         if moment is None:
             return
         if not moment.year:
             first, last = self.months
-            self.turns += turn(last, moment.month)
+            self.turns += count_year_turns(last, moment.month)
             self.months = first or moment.month, moment.month
         self.last = moment
         self.first = self.first or moment
@@ -68,8 +68,8 @@ class Text(Protocol):
         """The stamp of a line."""
 
 
-def fill(found: Found, rows: list[Row], text: Text) -> None:
-    """Makes columns of rows that stand in the order of their lines."""
+def fill_columns(found: Found, rows: list[Row], text: Text) -> None:
+    """Turn rows, in the order of their lines, into the columns of `found`."""
     if not rows:
         return
     places, heads, pids, kinds, templates, levels, said, fields = map(list, zip(*rows, strict=True))
@@ -79,26 +79,27 @@ def fill(found: Found, rows: list[Row], text: Text) -> None:
         if head.host:
             found.hosts[head.host] += count
     columns = (
-        [place[0] for place in places], *(_alike(found, places, heads, text) or _one_by_one(found, rows, text)),
+        [place[0] for place in places],
+        *(_parse_stamps_at_once(found, places, heads, text) or _parse_stamps_singly(found, rows, text)),
         [head.host for head in heads], [head.daemon for head in heads], [head.subsystem for head in heads],
         pids, kinds, templates, levels, said, fields,
     )  # fmt: skip
     found.columns = dict(zip(COLUMNS, columns, strict=True))
 
 
-def _alike(found: Found, places: list[Place], heads: list[Head], text: Text) -> Stamps | None:
-    """The stamps of rows that all have one of the month before, as syslog and Pacemaker write it."""
+def _parse_stamps_at_once(found: Found, places: list[Place], heads: list[Head], text: Text) -> Stamps | None:
+    """Parse the timestamps with numpy, if all are syslog stamps of the current month."""
     if not all(head.face == "bsd" and head.usual for head in set(heads)):
         return None
     starts, stops = np.array([place[1] for place in places]), np.array([place[2] for place in places])
-    month, local, digits = bsd_stamps(text.data, starts, stops)
+    month, local, digits = parse_bsd_stamps(text.data, starts, stops)
     if not month or month != found.months[1]:
         return None
     found.see(Moment(0, month, float(local[-1]), None, int(digits[-1])))
     return [found.turns] * len(places), local.tolist(), [None] * len(places), digits.tolist()
 
 
-def _one_by_one(found: Found, rows: list[Row], text: Text) -> Stamps:
+def _parse_stamps_singly(found: Found, rows: list[Row], text: Text) -> Stamps:
     stamps = []
     looked_at = 0  # before this line no stamp is looked for again
     for (line, start, stop, *_), head, *_ in rows:
@@ -107,7 +108,7 @@ def _one_by_one(found: Found, rows: list[Row], text: Text) -> Stamps:
             looked_at = line
             told = False
         else:
-            own = moment(head.face, text.block[start:stop]) if head.usual else text.moment(line)
+            own = parse_moment(head.face, text.block[start:stop]) if head.usual else text.moment(line)
             found.see(own)
             told = own is not None
             found.impossible += not told
@@ -117,8 +118,8 @@ def _one_by_one(found: Found, rows: list[Row], text: Text) -> Stamps:
     return years, locals_, zones, decimals
 
 
-def turn(before: int, month: int) -> int:
-    """By how many years a stamp without year goes on from the month of the stamp before it (0 without one).
+def count_year_turns(before: int, month: int) -> int:
+    """Return by how many years a month follows that of the timestamp before it (0 without one).
 
     Lines of one file go back by hours at most, so two months back are a new year; a file that is not sorted may have a
     line of December behind the first ones of January.
@@ -127,13 +128,13 @@ def turn(before: int, month: int) -> int:
     return (step <= -2) - (step >= 10)
 
 
-def message(text: bytes, begin: int, end: int) -> str:
-    """A message as rows have it, which stands there in the text."""
-    return text[begin : min(end, begin + LONGEST_TEXT)].decode("utf-8", WESTERN).strip()
+def decode_message(text: bytes, begin: int, end: int) -> str:
+    """Decode a message as it is stored in a row."""
+    return text[begin : min(end, begin + MAX_MESSAGE_BYTES)].decode("utf-8", WESTERN).strip()
 
 
-def holes(template: Template, match: re.Match[bytes]) -> str:
-    """What stands in the holes, as a JSON object; most are plain words, which need no escapes."""
+def format_fields(template: Template, match: re.Match[bytes]) -> str:
+    """Format the values of the holes as a JSON object; most are plain words, which need no escapes."""
     values = match.groups()
     if not values:
         return "{}"

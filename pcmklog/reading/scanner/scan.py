@@ -27,11 +27,11 @@ from pcmklog.parsers.transform import Context
 from pcmklog.reading.blocks import BLOCK, blocks, plain
 from pcmklog.reading.catalog import Catalog
 from pcmklog.reading.other_logs import only_resembles_syslog
-from pcmklog.reading.recovery.chopped import ENDED, LETTER, Completer
-from pcmklog.reading.scanner.frames import cuts, of_part
+from pcmklog.reading.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, Completer
+from pcmklog.reading.scanner.frames import choose_cuts, combine_signs
 from pcmklog.reading.scanner.headers import Moment
 from pcmklog.reading.scanner.lines import Reader
-from pcmklog.reading.scanner.rows import Found, turn
+from pcmklog.reading.scanner.rows import Found, count_year_turns
 from pcmklog.reading.signs import ANY, Sign
 from pcmklog.reading.workers import Workers, forks, processors, threads
 
@@ -39,9 +39,9 @@ if TYPE_CHECKING:
     from pcmklog.reading.recovery.quoted import Quotes
 
 FIRST_YEAR = 1000  # what is below counts turns of the year
-MOST_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
+MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
 FIRST_LINES = 400
-SAMPLED = 80  # lines of its beginning that tell a log
+SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
 SINGLE, JOINED = 12, 3  # behind so many blocks of a source, so many are read as one
 WORKERS_FROM = 12  # blocks that are read before other processes are worth their start
@@ -105,7 +105,7 @@ class _Done(NamedTuple):
 class Scanner:
     """Scans sources one after the other with the same automaton.
 
-    Large ones are read by `jobs` processes (0: as many as there are processors, up to MOST_JOBS), which are forked now
+    Large ones are read by `jobs` processes (0: as many as there are processors, up to MAX_JOBS), which are forked now
     or never: only while this process has one thread.  `size` is that of the bundle, in bytes.
     """
 
@@ -114,9 +114,9 @@ class Scanner:
         self.catalog = catalog
         self.reader = Reader(catalog, engine or ("" if size >= LARGE else "ahocorasick"))
         self.compress = zstandard.ZstdCompressor(level=1).compress
-        self.jobs = jobs if jobs and forks() else min(MOST_JOBS, processors())
+        self.jobs = jobs if jobs and forks() else min(MAX_JOBS, processors())
         several = size >= LARGE and self.jobs > 1 and threads() == 1
-        self._workers: Workers[_Task, _Done] | None = Workers(self.done, self.jobs) if several else None
+        self._workers: Workers[_Task, _Done] | None = Workers(self.read_task, self.jobs) if several else None
         self._blocks = 0
 
     @cached_property
@@ -135,7 +135,7 @@ class Scanner:
         """Return whether at least a tenth of a sample of the first lines, once unwrapped, have a known header."""
         first = clean_block(b"\n".join([*text.split(b"\n", FIRST_LINES)[:FIRST_LINES], b""]))
         lines = [line for line in first.split(b"\n") if line.strip()]
-        lines = lines[:: max(1, len(lines) // SAMPLED)]
+        lines = lines[:: max(1, len(lines) // SAMPLED_LINES)]
         known = sum(self.reader.heads.knows(line, 0, len(line)) and not only_resembles_syslog(line) for line in lines)
         return known > 0 and known * 10 >= len(lines)
 
@@ -150,27 +150,27 @@ class Scanner:
             lines, frame = block.count(b"\n"), self.compress(block)
             digest.update(frame)
             signs = self.reader.signs(block, self.reader.matcher.hits(block))
-            yield Block(summary.lines + 1, lines, frame, {}, of_part(signs, 0, len(block)))
+            yield Block(summary.lines + 1, lines, frame, {}, combine_signs(signs, 0, len(block)))
             summary.lines += lines
         summary.digest = digest.hexdigest()
 
     def close(self) -> None:
-        """Lets the processes end that were started."""
+        """Stop the worker processes."""
         if self._workers is not None:
             self._workers.close()
             self._workers = None
 
-    def work(self, tasks: Iterator[_Task]) -> Iterator[_Done]:
-        """What blocks give, in their order; the workers take part when there has been enough to be worth it."""
+    def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_Done]:
+        """Read blocks in order; the workers join in once there is enough to be worth their start."""
         for task in tasks:
             if self._workers is not None and task.begun and self._blocks >= WORKERS_FROM:
                 yield from self._workers.map(chain([task], tasks))
                 return
             self._blocks += 1
-            yield self.done(task)
+            yield self.read_task(task)
 
-    def done(self, task: _Task) -> _Done:
-        """One block read: depends on the block alone, whichever process does it."""
+    def read_task(self, task: _Task) -> _Done:
+        """Read one block; the result depends on that block alone, whichever process does it."""
         raw, text, begun = task
         block, hits, signs = self.reader.tidied(raw if text is None else text)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
@@ -189,10 +189,10 @@ class Scanner:
             return _Done([_Part(len(ends), self.compress(raw), int(ANY) | pasted, found.last)], sorts, found)
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, view, begin, before = [], memoryview(raw), 0, 0
-        for line in (*cuts(stops, signs), len(stops)):
+        for line in (*choose_cuts(stops, signs), len(stops)):
             end = int(stops[line - 1]) + 1
             last = self.reader.heads.last(block, starts[before:line], ends[before:line])
-            part_signs = of_part(signs, begin, end) | _find_pasted(join_headerless(before, line))
+            part_signs = combine_signs(signs, begin, end) | _find_pasted(join_headerless(before, line))
             parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs, last))
             begin, before = end, line
         return _Done(parts, sorts, found)
@@ -212,17 +212,17 @@ class _SourceScan:
     def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
         summary = self.summary
         digest = sha256()
-        for parts, sorts, found in self.scanner.work(_joined(self._tasks(stream))):
-            self._count(sorts)
-            before, turns = summary.last, self._turns(found)
-            columns = self._columns(found, summary.lines + 1, turns)
+        for parts, sorts, found in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
+            self._count_lines(sorts)
+            before, turns = summary.last, self._count_turns(found)
+            columns = self._continue_columns(found, summary.lines + 1, turns)
             last = summary.last
             for number, part in enumerate(parts, 1):
                 digest.update(part.frame)
                 if number == len(parts):
                     summary.last = last
                 elif stamp := part.last:
-                    turned = turns + turn(found.months[0], stamp.month)
+                    turned = turns + count_year_turns(found.months[0], stamp.month)
                     before = summary.last = stamp.year or turned, stamp.local, stamp.zone
                 else:
                     summary.last = before or summary.first
@@ -231,12 +231,12 @@ class _SourceScan:
                 summary.lines += part.lines
         summary.digest = digest.hexdigest()
 
-    def _tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+    def _make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
         begun, size = False, 0
         summary = self.summary
         if summary.quoted:
             for raw in blocks(stream, summary):
-                yield _Task(raw, self.scanner.quotes.records(raw, summary.when), begun=True)
+                yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.when), begun=True)
             return
         rest = blocks(stream, summary)
         first = take_lookahead(rest) if self.layout is None else []
@@ -245,14 +245,14 @@ class _SourceScan:
         for raw, text in apply_layout(layout, chain(first, rest), plain, Context(summary.when, limits=summary.limits)):
             size += len(text)
             if "chopped" in layout.names:
-                text = self.scanner.completer.completed(text)  # noqa: PLW2901
-            elif size < LETTER and (whole := self.scanner.completer.ended(text)) != text:
-                text, summary.told = whole, (*layout.notes, ENDED)  # noqa: PLW2901
+                text = self.scanner.completer.complete_cut_lines(text)  # noqa: PLW2901
+            elif size < MAX_RESTORED_BYTES and (whole := self.scanner.completer.restore_messages(text)) != text:
+                text, summary.told = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
             yield _Task(raw, None if text == raw else text, begun)
             begun = True
 
-    def _count(self, sorts: Sorts) -> None:
-        """Adds the sorts of lines to the summary."""
+    def _count_lines(self, sorts: Sorts) -> None:
+        """Add the counts of parsed, continued and unknown lines to the summary."""
         summary = self.summary
         if sorts.unknown and not summary.first_unknown:
             summary.first_unknown = summary.lines + sorts.unknown[0] + 1
@@ -260,8 +260,8 @@ class _SourceScan:
         summary.continued += sorts.continued
         summary.unknown += len(sorts.unknown)
 
-    def _columns(self, found: Found, first_line: int, turns: int) -> Columns:
-        """The rows of a block as columns of the source: lines, years and stamps go on from the block before."""
+    def _continue_columns(self, found: Found, first_line: int, turns: int) -> Columns:
+        """Return the columns of a block with line numbers, years and timestamps continued from the last."""
         summary = self.summary
         summary.formats += found.formats
         summary.sampled += found.sampled
@@ -280,15 +280,15 @@ class _SourceScan:
         columns["line"] = (np.array(columns["line"]) + first_line).tolist()
         columns["year"] = np.where(years < FIRST_YEAR, years + turns, years).tolist()
         if before is not None and columns["local"][0] is None:
-            _carry(columns, before)
+            _carry_stamp(columns, before)
         return columns
 
-    def _turns(self, found: Found) -> int:
-        """How often the year had turned at the first stamp of the block; `year` and `month` are those of its last."""
+    def _count_turns(self, found: Found) -> int:
+        """Return how often the year had turned at the block's first timestamp, and advance to its last."""
         first, last = found.months
         turns = self.year
         if first:
-            turns += turn(self.month, first)
+            turns += count_year_turns(self.month, first)
             self.month, self.year = last, turns + found.turns
         return turns
 
@@ -300,16 +300,16 @@ def _find_pasted(lines: bytes) -> int:
     return int(Sign.STATUS) * status.begins_output(lines) | int(Sign.CONFIG) * config.begins_in(lines)
 
 
-def _joined(tasks: Iterator[_Task]) -> Iterator[_Task]:
-    """Larger blocks in a large log, for much is done once a block; what was rewritten is one frame, and stays small."""
+def _merge_tasks(tasks: Iterator[_Task]) -> Iterator[_Task]:
+    """Merge the blocks of a large log to save per-block work; a transformed block is one frame and stays small."""
     yield from islice(tasks, SINGLE)
     for as_written, run in groupby(tasks, lambda task: task.text is None):
         while some := [*islice(run, JOINED if as_written else 1)]:
             yield some[0]._replace(raw=b"".join(task.raw for task in some))
 
 
-def _carry(columns: Columns, before: tuple[int, float, int | None]) -> None:
-    """The first lines of a block that have no stamp take that of the last line before."""
+def _carry_stamp(columns: Columns, before: tuple[int, float, int | None]) -> None:
+    """Give the first lines of a block that have no timestamp that of the previous line."""
     stamps = columns["local"]
     bare = next((row for row, stamp in enumerate(stamps) if stamp is not None), len(stamps))
     for name, value in zip(("year", "local", "zone"), before, strict=True):
