@@ -82,7 +82,8 @@ class Columns(NamedTuple):
 class Lines:
     """A chunk unpacked: where each line begins and ends, and its time.
 
-    In a log of several nodes, `owners` has for each line the place of its own in `nodes`.
+    In a log of several nodes, `owners` has for each line the place of its own in `nodes`.  `readable` is the text as
+    the scanner saw it, line for line: without colours and wrappers, each record on one line.
     """
 
     chunk: Row
@@ -92,6 +93,7 @@ class Lines:
     ts: np.ndarray
     nodes: Sequence[str] = ()
     owners: np.ndarray | None = None
+    readable: bytes = b""
 
     def of(self, nodes: Sequence[str]) -> np.ndarray:
         """For each line whether it is of one of these nodes."""
@@ -129,7 +131,7 @@ def between(store: Store, since: float, until: float, nodes: Sequence[str] = ())
 
 def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[Columns]:
     """The same lines as columns, some thousand at a time."""
-    chunks = _chunks(store, since, until, nodes)
+    chunks = find_chunks(store, since, until, nodes)
     begins = [
         since,
         *(chunk.since for chunk in chunks[CHUNKS::CHUNKS] if chunk.since > since),
@@ -139,7 +141,7 @@ def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ())
     for begin, end in pairwise(begins):
         inside = [chunk for chunk in chunks if chunk.since < end and chunk.until >= begin]
         store.frames.expect([(chunk.place, chunk.size) for chunk in inside if chunk.place not in at_hand])
-        at_hand = {c.place: at_hand.get(c.place) or _lines(store, c) for c in inside}
+        at_hand = {c.place: at_hand.get(c.place) or unpack_chunk(store, c) for c in inside}
         if some := _merged([*at_hand.values()], begin, end, nodes):
             yield some
 
@@ -150,7 +152,7 @@ def _rows(some: Columns, zone: Zone) -> Iterator[RawLine]:
 
 def ends(store: Store, pattern: re.Pattern[bytes], nodes: Sequence[str] = ()) -> tuple[RawLine, RawLine] | None:
     """The first and the last line that the pattern is found in, in the logs of these nodes; None without any."""
-    chunks = _chunks(store, -np.inf, np.inf, nodes)
+    chunks = find_chunks(store, -np.inf, np.inf, nodes)
     first: RawLine | None = None
     for chunk in chunks:
         if first and chunk.since > first.ts:
@@ -169,25 +171,25 @@ def having(store: Store, sign: Sign, parts: Parts) -> Iterator[Lines]:
 
     `parts` says from where to where the lines of a chunk are wanted: times are read of these only.
     """
-    chunks = [chunk for chunk in _chunks(store, -np.inf, np.inf) if chunk.signs & sign]
+    chunks = [chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & sign]
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
         text = unpacked(store.frames.read(chunk.place, chunk.size))
         wanted = [*parts(text)]
-        whole = _lines(store, chunk, text) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
+        whole = unpack_chunk(store, chunk, text) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
         before = counted = 0
         for begin, end in wanted:
             first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
             before, counted = before + text.count(b"\n", counted, first), first
             part = chunk._replace(first_line=chunk.first_line + before)
             if whole is None:
-                yield _lines(store, part, text[first:stop])
+                yield unpack_chunk(store, part, text[first:stop])
             else:
                 there = slice(before, before + text.count(b"\n", first, stop))
                 owners = None if whole.owners is None else whole.owners[there]
                 yield Lines(part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners)
 
 
-def _chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:
+def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:
     """The chunks that may have lines of that time, and of these nodes."""
     shared = hosts(store)
     of_them = {source for source, known in shared.items() if any(row.node in nodes for row in known.values())}
@@ -204,7 +206,7 @@ def _matching(store: Store, chunk: Row, pattern: re.Pattern[bytes], nodes: Seque
     places = [found.start() for found in pattern.finditer(unpacked(store.frames.read(chunk.place, chunk.size)))]
     if not places:
         return []
-    lines = _lines(store, chunk)
+    lines = unpack_chunk(store, chunk)
     indices = np.searchsorted(lines.starts, places, "right") - 1
     if nodes and not len(indices := indices[lines.of(nodes)[indices]]):
         return []
@@ -233,7 +235,8 @@ def _is_usual(chunk: Row) -> bool:
     return chunk.format in COMMON or any(chunk.format == known.NAME for known in formats())
 
 
-def _lines(store: Store, chunk: Row, text: bytes = b"") -> Lines:
+def unpack_chunk(store: Store, chunk: Row, text: bytes = b"") -> Lines:
+    """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already."""
     text = text or unpacked(store.frames.read(chunk.place, chunk.size))
     starts, ends = _grid(np.frombuffer(text, np.uint8))
     shown = b"" if _is_usual(chunk) else b"".join(readable for _, readable in unwrap_blocks([text], plain))
@@ -246,7 +249,7 @@ def _lines(store: Store, chunk: Row, text: bytes = b"") -> Lines:
     ts = np.asarray(logged - _shift(store, chunk, logged, SHIFTS, chunk.source))
     known = hosts(store).get(chunk.source)
     if known is None:
-        return Lines(chunk, text, starts, ends, ts)
+        return Lines(chunk, text, starts, ends, ts, readable=shown)
     names, owners = named(shown, *grid)
     for number, name in enumerate(names):
         if host := known.get(name):  # else its clock is not known
@@ -254,7 +257,8 @@ def _lines(store: Store, chunk: Row, text: bytes = b"") -> Lines:
             own = logged + (chunk.utc_offset - host.utc_offset if chunk.first_zone is None else 0.0)
             own = own - _shift(store, chunk._replace(**clock), own, OWN_SHIFTS, chunk.source, host.node)
             ts = np.where(owners == number, own, ts)
-    return Lines(chunk, text, starts, ends, ts, [known[name].node if name in known else name for name in names], owners)
+    nodes = [known[name].node if name in known else name for name in names]
+    return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
 
 
 def _shift(store: Store, chunk: Row, logged: np.ndarray, query: str, *values: object) -> np.ndarray | float:

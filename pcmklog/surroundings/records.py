@@ -1,0 +1,136 @@
+"""Split the text of a log line into program, process id, level and message."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import NamedTuple
+
+from pcmklog import daemons
+from pcmklog.model import Line
+from pcmklog.parsers import formats, lead
+from pcmklog.surroundings.timestamps import Timestamp
+
+LEVELS = {
+    **{name: name for name in (*lead.PRIORITIES, "trace")},
+    **dict.fromkeys(("critical", "fatal", "panic", "f"), "crit"),
+    **dict.fromkeys(("err", "erro", "severe", "e"), "error"),
+    **dict.fromkeys(("warn", "w"), "warning"),
+    **dict.fromkeys(("log", "i"), "info"),
+    "note": "notice",
+    "d": "debug",
+}
+LEVEL_WORD = "|".join(name for name in LEVELS if len(name) > 1)
+# A word is a level if it has brackets or a colon, or capitals: "Error reading x" has none.
+LEVEL = (
+    rf"(?:[\[<](?:\w*:)?(?P<enclosed>(?i:{LEVEL_WORD})) *[\]>]:?|(?P<labelled>(?i:{LEVEL_WORD}))[:>](?=\s)"
+    rf"|level=(?P<assigned>(?i:{LEVEL_WORD}))\b|(?P<capitals>{LEVEL_WORD.upper()})(?=\s))"
+)
+PID = r"\[(?:pid )?(\d{1,7})(?::tid \d+|-\d+)?\]:?|\((\d{1,7})\) ?:|(\d{1,7})#\d+:|#(\d{1,7})\]"
+LEVEL_AFTER_HEADER = re.compile(rf"\s*(?:\[\s*\d+\.\d+\]\s*)?(?:{LEVEL}(?:\s+\(\d+\) :)?)?")
+# What stands between a timestamp and the level: anything in brackets, a number, user@database, key=value.
+FIELD = r"(?:\[[^\]]{0,80}\]:?|[\d#:\]-]{1,20}|[^\s@=]{0,64}[@=]\S{0,128})"
+LEVEL_AFTER_TIMESTAMP = re.compile(rf"(?:{FIELD}\s+){{0,5}}?{LEVEL}|(?P<letter>[diwef]) (?=\w+ +\S+\(\d+\) :)")
+LEADING_PID = re.compile(rf"\s*(?:{PID})")
+ANY_PID = re.compile(rf"{PID}|^(\d{{1,7}}):[A-Z] ")
+AFTER_TIMESTAMP = re.compile(r"(?::\d+\))?[\]:,|]*\s*")
+SEPARATOR = re.compile(r"\s*(?:-- :|[-*#.:|](?=\s))?\s*")
+CUT_HEADER = re.compile(rb"(?:\S+ +){0,4}(?P<prog>[A-Za-z][\w.()-]*)\[(?P<pid>\d+)\]:(?= )")
+FUNCTION = re.compile(r"\s*(?:\w+: *\t|[a-z]\w*_\w+: )")  # of Pacemaker 1.1; later it is part of the header
+DETAIL = " | "  # Pacemaker's detail log has more behind it than syslog has
+
+
+class LogLine(NamedTuple):
+    """A line on the cluster's clock; `level` is one of `Event.level`, or empty.
+
+    A line that `continues` a record has its time, program, process id and level.  `detail` is what Pacemaker's detail
+    log has behind the message.
+    """
+
+    ts: float
+    node: str | None
+    file: str
+    proof: Line
+    program: str
+    pid: int | None
+    level: str
+    message: str
+    detail: str = ""
+    continues: bool = False
+
+
+class Record(NamedTuple):
+    """The fields of a `LogLine` that come from its text."""
+
+    program: str
+    pid: int | None
+    level: str
+    message: str
+    detail: str = ""
+    continues: bool = False
+
+    def continue_with(self, text: str) -> Record:
+        """Return the record of a line below this one that has no header."""
+        return Record(self.program, self.pid, self.level, text.strip(), continues=True)
+
+
+def split_known_header(line: bytes) -> Record | None:
+    """Return the record of a line in one of the formats of cluster and system logs."""
+    for form in formats():
+        if header := form.HEADER.match(line):
+            return _split_message(line, header, getattr(form, "PROG", ""))
+    return None
+
+
+def find_host(line: bytes) -> str:
+    """Return the host that the header of a line names; empty if it has none."""
+    header = next(filter(None, (form.HEADER.match(line) for form in formats())), None)
+    return (header.groupdict().get("host") or b"").decode(errors="replace") if header else ""
+
+
+def split_cut_header(line: bytes) -> Record | None:
+    """Return the record of a line whose start was lost when it was copied, if it still has `program[pid]:`."""
+    header = CUT_HEADER.match(line)
+    return _split_message(line, header, "") if header else None
+
+
+def _split_message(line: bytes, header: re.Match[bytes], default_program: str) -> Record:
+    fields = header.groupdict()
+    program = (fields.get("prog") or b"").decode(errors="replace") or default_program
+    pid = fields.get("pid") or b""
+    level = lead.LEVELS.get(fields.get("sev") or b"", "")
+    message, detail = line[header.end() :].decode(errors="replace"), ""
+    if stated := LEVEL_AFTER_HEADER.match(message):
+        level, message = _name_level(stated) or level, message[stated.end() :]
+    if _is_pacemaker(program):
+        if not fields.get("func") and (function := FUNCTION.match(message)):
+            message = message[function.end() :]
+        if DETAIL in message and not message.rstrip().endswith("]"):  # else it is inside of an agent's output
+            message, _, detail = message.rpartition(DETAIL)
+    return Record(
+        program, int(pid) if pid.isdigit() and len(pid) < 10 else None, level, message.strip(), detail.strip()
+    )
+
+
+def split_after_timestamp(line: str, stamp: Timestamp, program: str) -> Record:
+    """Return the record of a line in any format, of which only the timestamp is known."""
+    position = _skip(AFTER_TIMESTAMP, line, stamp.end)
+    level = LEVEL_AFTER_TIMESTAMP.match(line, position)
+    position = _skip(LEADING_PID, line, level.end() if level else position)
+    pid = ANY_PID.search(line, 0, position)
+    message = line[_skip(SEPARATOR, line, position) :].strip()
+    return Record(program, int(pid[pid.lastindex or 0]) if pid else None, _name_level(level), message)
+
+
+def _skip(pattern: re.Pattern[str], line: str, position: int) -> int:
+    found = pattern.match(line, position)
+    return found.end() if found else position
+
+
+def _name_level(found: re.Match[str] | None) -> str:
+    return LEVELS.get(found[found.lastgroup].lower(), "") if found and found.lastgroup else ""
+
+
+@lru_cache(maxsize=256)
+def _is_pacemaker(program: str) -> bool:
+    return bool(daemons.role(program)) and daemons.family(program) == "pacemaker"
