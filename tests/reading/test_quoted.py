@@ -32,8 +32,8 @@ Failed Resource Actions:
 def said(text):
     """The messages in a text, with the program that is taken to have logged each."""
     quotes = scanner().quotes
-    found = quotes.apart(text.encode())
-    records = quotes.records(found + b"\n").decode().split("\n") if found else []
+    found = quotes.split_messages(text.encode())
+    records = quotes.convert_block(found + b"\n").decode().split("\n") if found else []
     return [(line.split()[3], line.partition(" - - - ")[2]) for line in records if line]
 
 
@@ -107,7 +107,7 @@ def test_prose_about_a_cluster_is_no_log(text):
     ],
 )
 def test_a_message_without_its_program_keeps_time_and_host(text, stamp, host):
-    assert scanner().quotes.records(f"{text}\n".encode()).decode().startswith(f"{stamp} {host} ")
+    assert scanner().quotes.convert_block(f"{text}\n".encode()).decode().startswith(f"{stamp} {host} ")
 
 
 def test_a_text_shorter_than_a_timestamp_is_read():
@@ -132,7 +132,7 @@ def test_a_quoted_message_counts_only_where_nothing_else_is_there_to_be_read(tmp
 
 def test_a_sentence_with_one_message_stays_a_line():
     text = b"On Monday\nit said `[TOTEM ] FAILED TO RECEIVE` and stopped.\n"
-    assert scanner().quotes.apart(text) == text
+    assert scanner().quotes.split_messages(text) == text
 
 
 def test_several_records_on_one_line_are_read():
