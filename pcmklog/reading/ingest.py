@@ -173,10 +173,13 @@ class _Reader:
 
     def _store_text(self, source: Source, kind: SourceKind, summary: Summary) -> None:
         limit = MAX_CONFIG_BYTES if kind in (SourceKind.CONFIG, SourceKind.SCHEDULER_INPUT) else MAX_TEXT_BYTES
+        is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
         for block in self.scanner.text(cast("IO[bytes]", source.stream), summary):
-            if summary.bytes <= limit:
+            if is_log or summary.bytes <= limit:
                 self.store.add_block(self.count, block)
-        if summary.bytes > limit and kind is not SourceKind.OTHER_PROGRAM_LOG:
+        if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
+            self._note_limit(source.path, limit, "were searched for lines of a cluster")
+        elif summary.bytes > limit and not is_log:
             self._note_limit(source.path, limit, "were read, the limit for a file that does not begin as a log")
 
     def _store_settings(self, result: ConfigResult) -> None:

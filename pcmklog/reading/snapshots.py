@@ -7,13 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby, islice
+from typing import TYPE_CHECKING
 
 from pcmklog.database.rawtext import unpacked
-from pcmklog.parsers import status
-from pcmklog.parsers.status import Moment, Snapshot
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.signs import Sign
 from pcmklog.store import Row, Store
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.status import Moment, Snapshot
 
 FORMAT = "status output"
 """How a source is called that has such output and no log lines."""
@@ -46,6 +48,8 @@ def read(store: Store) -> None:
 
 def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
     """Yield the status outputs of one source."""
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
     chunks = store.rows(CHUNKS, source.id)
     for run in _select_marked_runs(chunks) if source.large else [chunks]:
         text = plain(b"".join(unpacked(store.frames.read(chunk.place, chunk.size)) for chunk in run))

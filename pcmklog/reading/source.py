@@ -10,7 +10,7 @@ from functools import cached_property
 from pcmklog.bundle.files import SCHEDULER_INPUT, what
 from pcmklog.bundle.text import is_text
 from pcmklog.model import ConfigResult, Member
-from pcmklog.parsers import Layout, apply_layout, config, detect_layout, status
+from pcmklog.parsers import Layout, apply_layout, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.headers import may_have_records
 from pcmklog.parsers.transform import Context
@@ -94,11 +94,15 @@ class Source:
 
     @cached_property
     def begins_with_status(self) -> bool:
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
         return status.is_status(plain(self.head), by_hand=self.by_hand)
 
     @cached_property
     def has_status(self) -> bool:
         """Whether it has the output of a status command; only in a text sent by hand that may come far down."""
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
         longer = self.by_hand and len(self.head) == HEAD_BYTES
         return self.begins_with_status or (longer and status.begins_output(plain(self.stream.peek(MAX_TEXT_BYTES))))
 
@@ -153,6 +157,8 @@ class Source:
 
     def _is_command_output(self) -> bool:
         """Return whether commands printed the text; they share some messages with the daemons."""
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
         if not self.begins_with_status:
             return False
         text = plain(self.head)

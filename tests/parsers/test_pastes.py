@@ -241,7 +241,7 @@ def test_the_last_message_of_a_copy_may_lack_its_end(closing):
     ],
 )
 def test_a_message_is_completed_only_where_one_begins_so(shown, whole):
-    text = scanner().completer.message(shown)
+    text = scanner().completer.complete_message(shown)
     assert text.startswith(whole)
     assert bool(text) == bool(whole)
 

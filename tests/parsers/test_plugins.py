@@ -74,5 +74,5 @@ def test_the_package_has_no_dropped_in_module_of_its_own():
 def test_an_ordinary_log_loads_no_parser_of_pastes_exports_status_or_configuration(tmp_path):
     rows, modules = read_in_process(tmp_path, "\n".join(LOG * 20) + "\n")
     assert rows
-    heavy = ("exports.", "records", "pasted.prefixed", "pasted.wrapped", "status.crm_mon", "config.cib_xml")
+    heavy = ("exports.", "records", "pasted.prefixed", "pasted.wrapped", "status", "config.cib_xml")
     assert [name for name in modules if name.removeprefix("pcmklog.parsers.").startswith(heavy)] == []

@@ -137,6 +137,13 @@ def test_a_mail_beyond_the_limit_gets_a_note(tmp_path, monkeypatch):
     assert "first 1 MiB" in opened.notes[0].text
 
 
+def test_a_long_log_of_another_program_is_kept_to_its_end(tmp_path):
+    text = (PROSE.strip() * 20 + "\n") * 8000 + "the end\n"
+    store = read_store(bundle(tmp_path, {"sos_logs/x": "", "var/log/shop.log": text, "var/log/messages": LOG}))
+    row = store.one("select id, lines from source where path = 'var/log/shop.log'")
+    assert store.raw_lines(row.id, row.lines, row.lines) == ["the end"]
+
+
 def test_every_scheduler_input_keeps_its_text(tmp_path):
     inputs = {f"pe-input-{n}": f'<cib epoch="7" execution-date="{1793610901 + n}">\n</cib>\n' for n in range(205)}
     store = read_store(bundle(tmp_path, {"messages": LOG, **inputs}))

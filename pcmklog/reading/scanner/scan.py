@@ -20,7 +20,7 @@ import numpy as np
 import zstandard
 
 from pcmklog.model import Block, Columns
-from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout, status
+from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.sorting import Sorts, sort
 from pcmklog.parsers.transform import Context
@@ -297,6 +297,8 @@ def _find_pasted(lines: bytes) -> int:
     """Return the signs of status output and of configuration in lines that are no log records."""
     if not lines:
         return 0
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
     return int(Sign.STATUS) * status.begins_output(lines) | int(Sign.CONFIG) * config.begins_in(lines)
 
 
