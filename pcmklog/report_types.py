@@ -55,6 +55,7 @@ class IncidentRow(TypedDict):
     findings: list[str]
     services: list[Section]
     returned: list[Section]
+    diagnosis: Section | None
 
 
 class NodeRow(TypedDict):

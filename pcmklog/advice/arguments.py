@@ -7,6 +7,7 @@ could mean more than a name to a shell, is not used, and the placeholder stays v
 from __future__ import annotations
 
 import re
+import weakref
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from functools import cached_property
@@ -149,7 +150,7 @@ def is_valid(name: str, value: str) -> bool:
 
 @once
 def _local_times(store: Store) -> LocalTimes:
-    return LocalTimes(store)
+    return LocalTimes(weakref.proxy(store))  # the cache must not keep the store alive
 
 
 @once

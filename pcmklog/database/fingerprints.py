@@ -37,6 +37,7 @@ AFTERWARDS = JUDGING | frozenset(
         "database/saved.py",
         "database/upgrade.py",
         "database/views",
+        "diagnosis",
         "examined.py",
         "export",
         "fleet",

@@ -82,8 +82,12 @@ def verdict(
         first = roots[0]
         words = [f"{_when(first)}{full_stop(first.title)}"]
     step = next_step(urgent(by_id[found[0].headline], first) if found else first)
-    summary = " ".join([*words, *([f"Next: {' '.join(step.split())}"] if step else []), *_not_known(unknown)])
-    return Verdict(summary, tuple(root.id for root in roots), step, unknown, tuple(words))
+    return Verdict(summarize(words, step, unknown), tuple(root.id for root in roots), step, unknown, tuple(words))
+
+
+def summarize(sentences: Sequence[str], step: str, unknown: Sequence[str]) -> str:
+    """Return what happened, the next step and what is not known as one paragraph."""
+    return " ".join([*sentences, *([f"Next: {' '.join(step.split())}"] if step else []), *_not_known(unknown)])
 
 
 def urgent(headline: Finding, root: Finding) -> Finding:

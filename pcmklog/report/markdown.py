@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pcmklog.report import actions, commands, facts, key_moments, order, services, status_output, wording
+from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.excerpts import cut
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markup import block, code, plain, prose, short, table
@@ -74,7 +75,8 @@ def _incidents(report: Report) -> Iterator[str]:
 
 def _incident(row: Row) -> str:
     told = " ".join(str(sentence) for sentence in row.get("brief") or row.get("sentences") or ())
-    return f"**{short(row.get('title') or '')}** {short(told, 600)}".rstrip()
+    why = "".join(f"\n   - **{one.label}:** {short(one.text, 600)}" for one in list_rows(row))
+    return f"**{short(row.get('title') or '')}** {short(told, 600)}".rstrip() + why
 
 
 def _needed(report: Report) -> Iterator[str]:

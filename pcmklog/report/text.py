@@ -25,6 +25,9 @@ SENTENCE, STEP, CHAIN, NAME = 2, 6, 8, 24
 MOSTLY = 0.7
 """Lines for a sentence and for what to do next, findings of the first incident, letters of a node's name."""
 
+DIAGNOSIS_INDENT = " " * 12
+QUOTE_LINES = 8  # of a log line; only one of more than 500 characters is cut
+
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 STYLES = {
     "critical": "1;31", "error": "31", "warning": "33", "info": "36",
@@ -65,14 +68,17 @@ def _blocks(report: Report, width: int, lines: int) -> Iterator[Block]:
     yield Block(0, tuple(_head(report, width)))
     told = told_incidents(report, MOST)
     if told:
-        yield from _incidents(report, told, width, lines)
+        yield from _incidents(report, told, width)
     elif facts.rows(report, "open_lines"):
         yield from _open_lines(report)
     else:
         yield Block(1, ((), (Piece("What was checked", "head"),)))
         yield from (Block(1, ((Piece(f"- {sentence}"),),)) for sentence in facts.checked(report))
+    yield from _next(report, width)
+    if told:
+        yield from _chain(report, told, width, lines)
     yield from _remarks(report, width, lines)
-    yield from (*_next(report, width), *_send(report, width), *_notes(report, width, errors=bool(told)))
+    yield from (*_send(report, width), *_notes(report, width, errors=bool(told)))
 
 
 def _fitting(blocks: Sequence[Block]) -> list[Block]:
@@ -124,9 +130,8 @@ def _runs(node: Row) -> str:
     return runs.replace(facts.ESTIMATED, " (estimated)")
 
 
-def _incidents(report: Report, told: Sequence[Told], width: int, lines: int) -> Iterator[Block]:
-    """Each incident with what was down; the first with its findings, each beneath its cause."""
-    day = wording.only_day(report)
+def _incidents(report: Report, told: Sequence[Told], width: int) -> Iterator[Block]:
+    """Each incident with what was down and why."""
     known = has_incidents(report)
     yield Block(0, ((), (Piece(_counted(told) if known else "Findings", "head"),)))
     for at, incident in enumerate(told):
@@ -135,8 +140,32 @@ def _incidents(report: Report, told: Sequence[Told], width: int, lines: int) -> 
         for sentence in incident.impact:
             said = phrases(f"   {wording.one_line(sentence)}", width, SENTENCE + (at == 0))
             yield Block(1 if at == 0 else 4, tuple((Piece(line),) for line in said))
-        if at == 0:
-            yield from _chain(report, incident, day, width, lines)
+        yield from _diagnosis(incident, width, is_first=at == 0)
+
+
+def _diagnosis(incident: Told, width: int, *, is_first: bool) -> Iterator[Block]:
+    """Yield the statements on an incident, uncut; the fix of the first one follows as the next step."""
+    labels: set[str] = set()
+    for row in incident.diagnosis:
+        is_cause = row.label == "Cause" and row.evidence is not None and row.label not in labels
+        if is_first or is_cause or row.label == "Trigger":
+            lines = [*_labelled("" if row.label in labels else row.label, row.text, width)]
+            if is_cause and row.evidence:
+                lines.append(
+                    (Piece(f"{DIAGNOSIS_INDENT}{_place(row.evidence, width - len(DIAGNOSIS_INDENT))}", "quiet"),)
+                )
+            yield Block((1 if is_cause else 2) + (not is_first), tuple(lines))
+        labels.add(row.label)
+    if incident.fix and not is_first:
+        text, *rest = wording.tame(incident.fix).split("\n")
+        yield Block(4, (*_labelled("Fix", text, width), *_step_lines(rest, width, DIAGNOSIS_INDENT)))
+
+
+def _labelled(label: str, text: str, width: int) -> Iterator[Line]:
+    start = f"   {label}".ljust(len(DIAGNOSIS_INDENT))
+    first, *rest = phrases(f"{start}{wording.one_line(text)}", width, QUOTE_LINES, DIAGNOSIS_INDENT)
+    yield (Piece(start, "head"), Piece(first[len(start) :]))
+    yield from ((Piece(line),) for line in rest)
 
 
 def _remarks(report: Report, width: int, lines: int) -> Iterator[Block]:
@@ -177,8 +206,9 @@ def _title(incident: Told, width: int, lines: int) -> Iterator[Line]:
     yield from ((Piece(line),) for line in rest)
 
 
-def _chain(report: Report, incident: Told, day: str, width: int, lines: int) -> Iterator[Block]:
+def _chain(report: Report, told: Sequence[Told], width: int, lines: int) -> Iterator[Block]:
     """How the first incident developed: its findings by their numbers, and the line that proves the first."""
+    incident, day = told[0], wording.only_day(report)
     entries = [
         entry
         for story in order.stories(report)
@@ -191,7 +221,9 @@ def _chain(report: Report, incident: Told, day: str, width: int, lines: int) -> 
         title = tuple(_finding(finding, "   " + "  " * min(entry.depth, 3), day, width, lines))
         if at == 0 and finding.get("id") == incident.headline:  # whose title stands above
             title = ((Piece(f"   {finding.get('id')} {finding.get('code')}", "quiet"),),)
-        yield Block(3, title)
+        if at == 0:
+            title = ((), (Piece("Evidence" if len(told) == 1 else "Evidence of incident 1", "head"),), *title)
+        yield Block(3 - (at == 0), title)
         if at == 0 and (proof := facts.proof(finding)):
             text = wording.one_line(str(proof.get("text") or ""))
             said = phrases(f"      {text}", width, SENTENCE, "      ")
@@ -226,12 +258,16 @@ def _next(report: Report, width: int) -> Iterator[Block]:
     first, *rest = phrases(f"Next: {wording.one_line(text)}", width, STEP, "")
     lines: list[Line] = [(), (Piece("Next:", "head"), Piece(first.removeprefix("Next:")))]
     lines += [(Piece(line),) for line in rest]
-    for command in commands:
-        if COMMAND.fullmatch(command.strip()):
-            lines += [(Piece(line, "command"),) for line in pasted(command.strip().strip("`"), width)]
+    yield Block(0, (*lines, *_step_lines(commands, width, "")))
+
+
+def _step_lines(lines: Sequence[str], width: int, indent: str) -> Iterator[Line]:
+    """Yield the commands of a step, and the sentences between them."""
+    for line in lines:
+        if COMMAND.fullmatch(line.strip()):
+            yield from ((Piece(part, "command"),) for part in pasted(line.strip().strip("`"), width, f"{indent}    "))
         else:
-            lines += [(Piece(line),) for line in phrases(command, width, STEP, "")]
-    yield Block(0, tuple(lines))
+            yield from ((Piece(part),) for part in phrases(f"{indent}{line}", width, STEP, indent))
 
 
 def _send(report: Report, width: int) -> Iterator[Block]:
@@ -255,10 +291,11 @@ def _notes(report: Report, width: int, *, errors: bool) -> Iterator[Block]:
     lines = [*_nodes(report)]
     open_lines = facts.rows(report, "open_lines")
     if errors and open_lines:
-        number = sum(int(row.get("count") or 1) for row in open_lines)
-        place = _place(facts.inner(open_lines[0], "evidence"), width - 3)
-        text = f"{wording.count(number, 'more error')} in the logs not explained by these findings, first at {place}"
-        lines += [(Piece(line, "warning"),) for line in phrases(text, width, SENTENCE)]
+        first, number = open_lines[0], sum(int(row.get("count") or 1) for row in open_lines)
+        more = f" (and {number - 1:,} more)" if number > 1 else ""
+        text = f"Error not explained by these findings{more}: {first.get('daemon')}: {first.get('text')}"
+        lines += [(Piece(line, "warning"),) for line in phrases(wording.one_line(text), width, SENTENCE + 1)]
+        lines.append((Piece(f"   {_place(facts.inner(first, 'evidence'), width - 3)}", "quiet"),))
     if unread := facts.rows(report, "unread"):
         said = f"{wording.count(len(unread), 'item')} of the bundle not fully read, see the report"
         if len(unread) == 1:

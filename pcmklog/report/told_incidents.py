@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from pcmklog.model import SEVERITIES
 from pcmklog.report import facts, order, wording
+from pcmklog.report.diagnoses import DiagnosisRow, find_fix, list_rows
 from pcmklog.report.facts import Report, Row
 
 
@@ -22,6 +23,8 @@ class Told:
     impact: tuple[str, ...] = ()
     findings: frozenset[str] = frozenset()
     headline: str = ""  # the finding that the title is from
+    diagnosis: tuple[DiagnosisRow, ...] = ()
+    fix: str = ""
 
     @property
     def label(self) -> str:
@@ -91,6 +94,8 @@ def _told(report: Report, number: int, row: Row, by_id: dict[str, Row]) -> Told:
         tuple(map(str, row.get("brief") or row.get("sentences") or ())),
         frozenset(map(str, row.get("findings") or ())),
         str(row.get("headline")),
+        tuple(list_rows(row)),
+        find_fix(row),
     )
 
 

@@ -24,6 +24,7 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import configuration, hostname
 from pcmklog.database.rows import coalesce, record
+from pcmklog.diagnosis.diagnose import diagnose_incident
 from pcmklog.findings.evidence import shown
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import next_step, urgent
@@ -157,8 +158,10 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     fenced = (row for row in done.store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     left = [*unplanned(done.store)]
     left += [record(node=row.target, ts=coalesce(row.ended, row.wanted), back=row.returned) for row in fenced]
+    diagnoses = {one.id: diagnose_incident(done.store, one, by_id) for one in done.incidents}
+    rows = incidents(done.store, done.incidents, done.findings, diagnoses)
     found = []
-    for incident, row in zip(done.incidents, incidents(done.incidents, done.findings), strict=True):
+    for incident, row in zip(done.incidents, rows, strict=True):
         findings = [by_id[name] for name in incident.findings]
         away = _find_absent_nodes(incident, left)
         details = _describe_incident(done.store, incident, row, by_id) | {"away": sorted(away, key=natural)}
@@ -185,7 +188,8 @@ def _describe_incident(store: Store, incident: Incident, row: IncidentRow, by_id
         "title": headline.title,
         "sentences": row["sentences"],
         "brief": row["brief"],
-        "next": next_step(urgent(headline, root)),
+        "diagnosis": row["diagnosis"],
+        "next": (row["diagnosis"] or {}).get("fix") or next_step(urgent(headline, root)),
         "services": row["services"],
         "codes": list(dict.fromkeys(by_id[name].code for name in incident.findings)),
         "log": [{key: line[key] for key in ("node", "file", "text")} for line in lines],

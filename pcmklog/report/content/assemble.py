@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from pcmklog import __version__, dating
 from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
+from pcmklog.diagnosis.diagnose import diagnose_incidents
 from pcmklog.findings import evidence
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.dropped import report_dropped
@@ -21,7 +22,7 @@ from pcmklog.model import Bundle, Finding
 from pcmklog.reading.catalog import Catalog
 from pcmklog.report.content.changes import told_changes
 from pcmklog.report.content.chart import chart
-from pcmklog.report.content.clusters import side_by_side, verdict_rows
+from pcmklog.report.content.clusters import side_by_side, verdict_rows, with_fix
 from pcmklog.report.content.collecting import spell_requests
 from pcmklog.report.content.coverage import coverage, releases
 from pcmklog.report.content.event_log import events
@@ -64,8 +65,9 @@ def report(  # noqa: PLR0913 - all that was found
     missed = _not_checked(store, rules)
     unexplained = open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.told(store, findings, missed)
+    diagnoses = diagnose_incidents(store, told_as, findings, parts)
     if parts:
-        doings, several, judged = side_by_side(parts, told_as)
+        doings, several, judged = side_by_side(parts, told_as, diagnoses)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
         doings["settings"] = [row for part in parts for row in settings(part.store)]
         doings["services"] = [row for part in parts for row in services(part.store)]
@@ -73,6 +75,7 @@ def report(  # noqa: PLR0913 - all that was found
         nodes, several = _nodes(store), []
         doings = sections(store, findings)
         judged = verdict(findings, doings, told_as, unexplained, seen=bool(nodes), logs=_has_logs(store))
+        judged = with_fix(judged, told_as, diagnoses)
         doings["settings"] = settings(store)
         doings["services"] = services(store)
     lacking = lacks(store, findings, doings["questions"])
@@ -88,7 +91,7 @@ def report(  # noqa: PLR0913 - all that was found
         "clusters": several,
         "nodes": nodes,
         "sequences": _sequences(store),
-        "incidents": incidents(told_as, findings),
+        "incidents": incidents(store, told_as, findings, diagnoses),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
+from pcmklog.diagnosis.diagnose import Diagnosis
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
-from pcmklog.findings.verdict import Verdict, verdict
+from pcmklog.findings.verdict import Verdict, summarize, verdict
 from pcmklog.model import SEVERITIES
 from pcmklog.report.content.chart import memberships
 from pcmklog.report.content.sections import sections
@@ -27,14 +29,25 @@ def verdict_rows(judged: Verdict) -> Section:
     }
 
 
-def side_by_side(clusters: Sequence[Cluster], known: Sequence[Incident] = ()) -> tuple[Section, list[Section], Verdict]:
+def with_fix(judged: Verdict, incidents: Sequence[Incident], diagnoses: Mapping[str, Diagnosis]) -> Verdict:
+    """Return the verdict with the next step that follows from the diagnosis of its first incident."""
+    diagnosis = diagnoses.get(incidents[0].id) if incidents else None
+    if diagnosis is None or not diagnosis.fix:
+        return judged
+    return replace(judged, next_step=diagnosis.fix, summary=summarize(judged.sentences, diagnosis.fix, judged.unknown))
+
+
+def side_by_side(
+    clusters: Sequence[Cluster], known: Sequence[Incident], diagnoses: Mapping[str, Diagnosis]
+) -> tuple[Section, list[Section], Verdict]:
     """The sections of all clusters in one, the key `clusters`, and the verdict on all, in the order of incidents."""
     whole: Section = {"memberships": []}
     rows: list[tuple[tuple[int, int], Section, Verdict]] = []
     for cluster in clusters:
         doings = sections(cluster.store, cluster.findings)
         own = {one.id for one in cluster.findings}
-        judged = verdict(cluster.findings, doings, [incident for incident in known if incident.root in own])
+        incidents = [incident for incident in known if incident.root in own]
+        judged = with_fix(verdict(cluster.findings, doings, incidents), incidents, diagnoses)
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += memberships(cluster.store)

@@ -4,22 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from pcmklog.findings.evidence import time
+from pcmklog.diagnosis.diagnose import Diagnosis
+from pcmklog.findings.evidence import shown, time
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import account
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
-from pcmklog.report_types import IncidentRow
+from pcmklog.report_types import IncidentRow, Section
+from pcmklog.store import Store
 from pcmklog.words import natural
 
 
-def incidents(found: Sequence[Incident], findings: Sequence[Finding]) -> list[IncidentRow]:
+def incidents(
+    store: Store, found: Sequence[Incident], findings: Sequence[Finding], diagnoses: Mapping[str, Diagnosis]
+) -> list[IncidentRow]:
     """The key `incidents`, in the order of telling."""
     by_id = {finding.id: finding for finding in findings}
-    return [_incident(incident, by_id) for incident in found]
+    return [_incident(store, incident, by_id, diagnoses.get(incident.id)) for incident in found]
 
 
-def _incident(incident: Incident, by_id: Mapping[str, Finding]) -> IncidentRow:
+def _incident(
+    store: Store, incident: Incident, by_id: Mapping[str, Finding], diagnosis: Diagnosis | None
+) -> IncidentRow:
     title, *sentences = account(incident, by_id)
     _, *brief = account(incident, by_id, followed=False)
     return {
@@ -36,4 +42,27 @@ def _incident(incident: Incident, by_id: Mapping[str, Finding]) -> IncidentRow:
         "findings": list(incident.findings),
         "services": [outage(row) for row in incident.outages],
         "returned": [{"node": name, "at": time(at)} for name, at in sorted(incident.returned.items())],
+        "diagnosis": _describe_diagnosis(store, diagnosis) if diagnosis else None,
+    }
+
+
+def _describe_diagnosis(store: Store, diagnosis: Diagnosis) -> Section:
+    proofs = [one.proof for one in diagnosis.statements if one.proof is not None]
+    lines = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
+    return {
+        "statements": [
+            {
+                "role": one.role,
+                "basis": one.basis,
+                "at": time(one.at),
+                "node": one.node,
+                "text": one.text,
+                "evidence": [shown(line) for line in lines[one.proof]] if one.proof is not None else [],
+            }
+            for one in diagnosis.statements
+        ],
+        "reason": diagnosis.reason,
+        "searched": diagnosis.searched,
+        "ruled_out": [*diagnosis.ruled_out],
+        "fix": diagnosis.fix or None,
     }

@@ -1,0 +1,128 @@
+"""Put together what is known about why an incident happened."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
+from pcmklog.diagnosis.ranking import Telling, find_telling_lines
+from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
+from pcmklog.diagnosis.statement import Statement
+from pcmklog.diagnosis.subjects import Subject, describe_subject, find_stems
+from pcmklog.findings import causes
+from pcmklog.findings.clusters import Cluster
+from pcmklog.findings.incidents import Incident
+from pcmklog.findings.verdict import urgent
+from pcmklog.model import Finding
+from pcmklog.store import Store
+from pcmklog.surroundings.activities import Activity, read_activities
+
+MAX_INCIDENTS = 10
+"""So many incidents, the gravest first, are diagnosed: each one unpacks some megabytes of a large log."""
+EARLIER_S = 86400.0  # how long before a failure an activity that touched its cause is still named
+LOGIN_S = 10.0  # ... and any login or command, where nothing else explains the end of a process or node
+MAX_ACTIVITIES = 2
+ORDER = ("trigger", "cause", "before", "clue", "worse")
+
+
+@dataclass(frozen=True)
+class Diagnosis:
+    """Why an incident happened, as far as the bundle tells.
+
+    `reason` is the class of the cause.  `searched` is the node whose whole log had no line that stands out.
+    """
+
+    statements: tuple[Statement, ...] = ()
+    reason: str | None = None
+    searched: str | None = None
+    ruled_out: tuple[str, ...] = ()
+    fix: str = ""
+
+
+def diagnose_incidents(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], clusters: Sequence[Cluster] = ()
+) -> dict[str, Diagnosis]:
+    """Return the diagnoses of the gravest incidents by their ids; `clusters` are those of a bundle that has several."""
+    stores = {finding.id: cluster.store for cluster in clusters for finding in cluster.findings}
+    by_id = {finding.id: finding for finding in findings}
+    return {one.id: diagnose_incident(stores.get(one.root, store), one, by_id) for one in incidents[:MAX_INCIDENTS]}
+
+
+def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:
+    """Return the diagnosis of an incident; `by_id` has all findings."""
+    root, headline = by_id[incident.root], by_id[incident.headline]
+    subject, lines = _find_subject(store, incident, by_id)
+    cause = lines[0].line if lines and lines[0].is_cause else None
+    statements = [_quote(telling) for telling in lines]
+    if subject:
+        statements += _find_earlier_activities(store, subject, lines)
+    first = urgent(headline, root)
+    fix = advise_on_cause(store, subject, cause) if subject and cause and first in (root, subject.finding) else ""
+    unexplained = subject if subject and not cause and _needs_a_cause(subject) else None
+    reason = classify_reason(cause.message) if cause else None
+    return Diagnosis(
+        tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
+        reason.name if reason else None,
+        unexplained.finding.node if unexplained and not lines and has_system_log(store, unexplained) else None,
+        tuple(rule_out(store, unexplained)) if unexplained else (),
+        fix or advise_without_cause(store, first, describe_subject(store, first)),
+    )
+
+
+def _find_subject(
+    store: Store, incident: Incident, by_id: Mapping[str, Finding]
+) -> tuple[Subject | None, list[Telling]]:
+    """Return the finding whose cause is sought, with its lines: the root, or else a headline that it did not cause."""
+    root, headline = by_id[incident.root], by_id[incident.headline]
+    numbers = {proof for name in incident.findings for proof in by_id[name].evidence if isinstance(proof, int)}
+    told = {event.text for event in store.known(numbers).values() if event.text}
+    troubled = [one.at for one in by_id.values() if one.at is not None and one.severity != "info"]
+    apart = headline is not root and root not in causes.ancestors(headline, by_id)
+    subjects = [one for finding in (root, headline)[: 1 + apart] if (one := describe_subject(store, finding))]
+    for subject in subjects:
+        is_minor = subject.finding.severity == "warning" and not subject.is_operation
+        if not is_minor and (lines := find_telling_lines(store, subject, told, troubled)):
+            return subject, lines
+    return next(iter(subjects), None), []
+
+
+def _needs_a_cause(subject: Subject) -> bool:
+    """Return whether the finding is a symptom; a wrong setting or a full disk is a cause itself."""
+    return subject.is_operation or bool(subject.finding.daemon)
+
+
+def _quote(telling: Telling) -> Statement:
+    line = telling.line
+    text = f"{line.program}: {line.message}" if line.program else line.message
+    if telling.is_cause:
+        return Statement("cause", "inferred", line.ts, line.node, text, line.proof)
+    return Statement("clue", "same time", line.ts, line.node, text, line.proof)
+
+
+def _find_earlier_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[Statement]:
+    """Yield what somebody did to the paths or programs of the failure, else what was done on its node just before."""
+    finding = subject.finding
+    if not _needs_a_cause(subject) and not finding.resources:
+        return
+    at = finding.at or 0.0
+    paths = {found for one in lines if (found := extract_arguments(one.line.message).get("path"))}
+    paths |= {name for name in subject.names if name.startswith("/")}
+    activities = read_activities(store, at - EARLIER_S, at)
+    related = [one for one in activities if _touches(one, subject, paths)]
+    for one in related[-MAX_ACTIVITIES:]:
+        yield Statement("before", "inferred", one.ts, one.node, one.text, one.proof)
+    if not related and not lines:
+        for one in [one for one in activities if one.node == finding.node and one.ts >= at - LOGIN_S][-MAX_ACTIVITIES:]:
+            yield Statement("clue", "same time", one.ts, one.node, one.text, one.proof)
+
+
+def _touches(activity: Activity, subject: Subject, paths: set[str]) -> bool:
+    """Return whether an activity names one of the paths, a folder above or a file below, or a program on that node."""
+    named = [word.rstrip("/") for word in activity.subject.split()[1:] if word.count("/") > 1 and word[0] == "/"]
+    if any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named):
+        return True
+    programs = subject.programs - {stem for name in subject.finding.resources for stem in find_stems(name)}
+    programs |= find_stems(subject.finding.daemon)
+    return activity.node == subject.finding.node and bool(find_stems(activity.subject) & programs)

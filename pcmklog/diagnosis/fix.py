@@ -1,0 +1,118 @@
+"""Choose the next step from the cause and the last known state, and never ask for what the bundle has."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from functools import cache
+
+from pcmklog.advice.arguments import Arguments, Proofs
+from pcmklog.advice.environment import detect_environment
+from pcmklog.advice.next_step import first_safe_step
+from pcmklog.advice.render import PLACEHOLDER, render_advice
+from pcmklog.advice.table import load_commands
+from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.diagnosis.subjects import Subject, load_results
+from pcmklog.model import Finding
+from pcmklog.store import Store
+from pcmklog.surroundings.lines import LogLine
+from pcmklog.words import COMMAND, STEP
+
+SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
+KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
+FENCING = ("show-fencing-history",)
+BOOTS = ("list-boots",)
+"""Entries of the table of commands whose output the bundle may have already."""
+
+CORRECT = "Correct what <program> reports on <node>."
+OWN_LOG = "No line of <node> in the bundle says why. Read the service's own log there for that time."
+CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
+ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
+BLOCKING = ("start", "promote")
+"""Operations whose failure keeps the resource off the node until it is cleaned up."""
+
+
+def advise_on_cause(store: Store, subject: Subject, cause: LogLine) -> str:
+    """Return how to correct the cause of a failed operation or process; empty if the rule's advice is better."""
+    finding, reason = subject.finding, classify_reason(cause.message)
+    found = extract_arguments(cause.message)
+    fixes = reason.fixes if reason else {}
+    fix = next((fixes[name] for name in (*found, "") if name in fixes), "")
+    if not fix and not _only_runs(first_safe_step(finding.advice), SYSTEM_LOG):
+        return ""
+    steps = [fix or CORRECT, *_advise_recovery(store, subject)]
+    return _render(store, finding, "\n".join(steps), {"program": _name_program(cause, finding), **found})
+
+
+def advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> str:
+    """Return the first safe step of a finding's advice that asks for something which the bundle does not have."""
+    answered = [*_list_answered(store, subject)] if subject else []
+    steps = [first_safe_step(step) for step in re.split(rf"(?m)^(?={STEP.pattern})", finding.advice)]
+    steps = [step for step in steps if step]
+    if subject and subject.is_operation and steps and _only_runs(steps[0], answered):
+        return _render(store, finding, OWN_LOG, {})
+    return next((step for step in steps if not _only_runs(step, answered)), "")
+
+
+def _advise_recovery(store: Store, subject: Subject) -> Iterator[str]:
+    """Yield how to bring the service back, unless it has run on that node since."""
+    finding = subject.finding
+    if not subject.is_operation:
+        yield "Then start the cluster there, if it does not run:\n@start-cluster"
+        return
+    if finding.operation not in BLOCKING:
+        return
+    resource, failed = finding.resources[0].partition(":")[0], finding.until or finding.at or 0.0
+    later = [
+        row
+        for (name, _), rows in load_results(store).by_place.items()
+        for row in rows
+        if name == resource and row.task == finding.operation and row.ts > failed
+    ]
+    if not any(row.ok and row.node == finding.node for row in later):
+        yield ALLOW if any(row.ok for row in later) else CLEAN_UP
+
+
+def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
+    """Yield the commands whose output is in the bundle."""
+    node = subject.finding.node
+    if has_system_log(store, subject):
+        yield from SYSTEM_LOG
+        if any(
+            (event.ts or 0.0) > subject.began for event in store.events("system.booted", "kernel.booted", node=node)
+        ):
+            yield from BOOTS
+    if has_kernel_log(store, subject):
+        yield from KERNEL_LOG
+    if any(row.target == node and row.outcome != "no result" for row in store.table("fencing")):
+        yield from FENCING
+
+
+def _only_runs(step: str, names: Collection[str]) -> bool:
+    """Return whether a rendered step has commands, and all are spellings of these entries."""
+    commands = [line[1:-1] for line in step.split("\n") if COMMAND.fullmatch(line)]
+    return bool(commands) and all(any(_match_entry(name).fullmatch(line) for name in names) for line in commands)
+
+
+@cache
+def _match_entry(name: str) -> re.Pattern[str]:
+    entry = load_commands()[name]
+    lines = (line for spelling in (entry.default, *entry.variants) for line in spelling.run)
+    return re.compile("|".join(".+".join(map(re.escape, PLACEHOLDER.split(line)[::2])) for line in lines))
+
+
+def _name_program(cause: LogLine, finding: Finding) -> str:
+    """Return what to call the writer of a line: an agent logs under the name of its resource or operation."""
+    resource = finding.resources[0] if finding.resources else ""
+    if resource and resource in cause.program and cause.program != resource:
+        return f"the agent of {resource}"
+    return cause.program or "the service"
+
+
+def _render(store: Store, finding: Finding, step: str, values: Mapping[str, str]) -> str:
+    arguments = Arguments(Proofs(store, [finding]), finding)
+    environment = detect_environment(store, finding)
+    return first_safe_step(
+        render_advice(f"1. {step}", environment, lambda name: values.get(name) or arguments.get(name))
+    )

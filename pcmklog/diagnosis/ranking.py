@@ -1,0 +1,185 @@
+"""Find the lines that tell why something failed, without knowing the program that wrote them.
+
+A line that reports trouble gets points for being tied to the subject, for being specific and for coming first; it
+loses points if it only closes the failure, or if it is logged when all is well too.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from functools import cache
+from math import inf
+from typing import NamedTuple
+
+from pcmklog import daemons, packaged
+from pcmklog.diagnosis.reasons import classify_reason
+from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.store import Store
+from pcmklog.surroundings.lines import LogLine, read_lines
+
+# Points.
+SAME_PROGRAM, NAMES_IT, DURING_THE_RUN = 3, 2, 2
+KNOWN_REASON, TROUBLE_WORD, ERROR_LEVEL, SPECIFIC, FIRST_OF_ITS_PROGRAM = 3, 1, 1, 1, 1
+ONLY_A_WARNING, SUMMARY, ALREADY_TOLD = -2, -4, -2
+IN_A_GOOD_RUN, IN_QUIET_TIMES = -8, -4
+MIN_CAUSE, MIN_CLUE = 6, 5
+MAX_LINES = 3
+MAX_BEHIND = 3  # points by which a further line may lag the best
+QUIET_S = 900.0
+ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
+CLUSTER_FAMILIES = frozenset({"pacemaker", "corosync", "cman", "heartbeat", "sbd"})
+VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
+AGENT_PREFIX = re.compile(r"(?:ocf-exit-reason:|\d{4}-\d\d-\d\d[ T][\d:.,]+ (?:[A-Z]+: )?(?:\d+ +)?)")
+
+
+class Telling(NamedTuple):
+    """A line that stands out; `is_cause` if it is tied to a failed operation or process closely enough."""
+
+    line: LogLine
+    score: int
+    is_cause: bool
+
+
+def find_telling_lines(
+    store: Store, subject: Subject, told: Collection[str], troubled: Sequence[float]
+) -> list[Telling]:
+    """Return the best one to three lines, the best first; none if no line stands out.
+
+    `told` are the texts that findings quote already, `troubled` the times of all findings, which are not quiet.
+    """
+    candidates = [line for line in map(_unwrap, _read_candidates(store, subject)) if _is_candidate(line, subject)]
+    if not candidates:
+        return []
+    good, quiet = _read_usual_shapes(store, subject, troubled)
+    programs: set[str] = set()
+    ranked: dict[str, Telling] = {}
+    for line in candidates:
+        shape, is_told = _shape(line), any(text in line.message or line.message in text for text in told)
+        if is_told and not subject.is_operation:
+            continue
+        tie, during = _score_tie(line, subject), line.ts >= subject.began and _is_on_its_node(line, subject)
+        score = tie + DURING_THE_RUN * during + _score_content(line) + ALREADY_TOLD * is_told
+        score += IN_A_GOOD_RUN if shape in good else IN_QUIET_TIMES if shape in quiet else 0
+        if score >= MIN_CLUE - FIRST_OF_ITS_PROGRAM and line.program not in programs:
+            programs.add(line.program)
+            score += FIRST_OF_ITS_PROGRAM
+        has_reason = classify_reason(line.message) is not None
+        is_cause = score >= MIN_CAUSE and during and _can_be_cause(subject, tied=bool(tie), has_reason=has_reason)
+        is_clue = score >= MIN_CLUE and not is_told
+        if (is_cause or is_clue) and (shape not in ranked or ranked[shape].score < score):
+            ranked[shape] = Telling(line, score, is_cause)
+    return _choose_best(ranked.values())
+
+
+def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
+    """Return the best line, and those of the same program that add nearly as much."""
+    ordered = sorted(ranked, key=lambda one: (not one.is_cause, -one.score, one.line.ts))
+    if not ordered:
+        return []
+    best = ordered[0]
+    same = (one for one in ordered[1:] if one.is_cause and one.line.program == best.line.program)
+    return [best, *(one for one in same if one.score >= best.score - MAX_BEHIND)][:MAX_LINES]
+
+
+def _can_be_cause(subject: Subject, *, tied: bool, has_reason: bool) -> bool:
+    """Return whether a line of the run may be called the cause; in the seconds of a start, a plain reason is enough."""
+    if subject.is_operation:
+        return tied or (has_reason and subject.until - subject.began < 60)
+    return tied and has_reason and bool(subject.finding.daemon)
+
+
+def _read_candidates(store: Store, subject: Subject) -> list[LogLine]:
+    """Return the lines of the subject's time range; somebody chose every line of an excerpt, so there all count."""
+    if is_excerpt(store):
+        return [line for line in read_lines(store, None, -inf, inf) if line.ts <= subject.until]
+    everywhere = not subject.is_operation and not subject.finding.daemon  # a fence agent runs on another node
+    lines = read_lines(store, None if everywhere else subject.finding.node, subject.since, subject.until)
+    return [line for line in lines if _is_on_its_node(line, subject) or "fence_" in line.program + line.message]
+
+
+def _unwrap(line: LogLine) -> LogLine:
+    """Return what an agent printed as its own line, where a daemon of the cluster passes it on."""
+    relayed = _vocabulary("relayed").match(line.message) if _is_of_cluster(line) else None
+    if relayed is None:
+        return line
+    text = relayed["text"].strip()
+    level = "error" if text.startswith("ocf-exit-reason:") or " ERROR: " in text else ""
+    prefix = AGENT_PREFIX.match(text)
+    program = re.sub(r"[\[@].*", "", relayed["from"])
+    return line._replace(program=program, pid=None, level=level, message=text[prefix.end() :] if prefix else text)
+
+
+def _is_candidate(line: LogLine, subject: Subject) -> bool:
+    if _is_of_cluster(line) and not (line.program == subject.finding.daemon and line.level in ERROR_LEVELS):
+        return False  # the catalogue and the rules read these
+    return line.program != "sudo" and (line.level in ERROR_LEVELS or _has_trouble_word(line.message))
+
+
+def _is_of_cluster(line: LogLine) -> bool:
+    return daemons.family(line.program) in CLUSTER_FAMILIES and bool(daemons.role(line.program))
+
+
+def _is_on_its_node(line: LogLine, subject: Subject) -> bool:
+    finding = subject.finding
+    return line.node is None or line.node == finding.node or (finding.node is None and line.node in finding.nodes)
+
+
+def _has_trouble_word(message: str) -> bool:
+    plain = _vocabulary("harmless").sub("", message)
+    return _vocabulary("trouble").search(plain) is not None or classify_reason(plain) is not None
+
+
+def _score_tie(line: LogLine, subject: Subject) -> int:
+    finding = subject.finding
+    if not subject.is_operation:
+        if finding.daemon:
+            return SAME_PROGRAM * (line.program == finding.daemon or (line.pid is not None and line.pid == finding.pid))
+        return SAME_PROGRAM * line.program.startswith("fence_")
+    folders = line.file.rpartition("/log/")[2] if "/log/" in line.file else ""
+    stems = find_stems(f"{line.program} {folders}")
+    if _names_any(line.program, subject.names) or any(
+        ours.startswith(theirs) or theirs.startswith(ours) for ours in subject.programs for theirs in stems
+    ):
+        return SAME_PROGRAM
+    return NAMES_IT * (_names_any(line.message, subject.names) or bool(find_stems(line.message) & subject.programs))
+
+
+def _names_any(text: str, names: Iterable[str]) -> bool:
+    """Return whether a text has one of the names as a whole word, or as the resource of an operation."""
+    words = "|".join(re.escape(name) for name in names if name in text)
+    return bool(words) and re.search(rf"(?:(?<![\w.-])|(?=:))(?:{words})(?:(?![\w-])|_[a-z_]+_\d)", text) is not None
+
+
+def _score_content(line: LogLine) -> int:
+    message = line.message
+    return (
+        KNOWN_REASON * (classify_reason(message) is not None)
+        + TROUBLE_WORD * _has_trouble_word(message)
+        + ERROR_LEVEL * (line.level in ERROR_LEVELS)
+        + SPECIFIC * bool(_vocabulary("specific").search(message))
+        + SUMMARY * bool(_vocabulary("summary").search(message))
+        + ONLY_A_WARNING * (line.level == "warning" or "warning:" in message[:40].lower())
+    )
+
+
+def _read_usual_shapes(store: Store, subject: Subject, troubled: Sequence[float]) -> tuple[set[str], set[str]]:
+    """Return the shapes of the lines of good runs, and of the node's quiet time before."""
+    if is_excerpt(store):
+        return set(), set()
+    good = {_shape(_unwrap(line)) for run in subject.good_runs for line in read_lines(store, *run)}
+    since = subject.since - QUIET_S
+    if any(since <= at < subject.since for at in troubled):  # the fault may have been there already
+        return good, set()
+    return good, {_shape(line) for line in read_lines(store, subject.finding.node, since, subject.since)}
+
+
+def _shape(line: LogLine) -> str:
+    return VARIABLE.sub("0", line.message)
+
+
+@cache
+def _vocabulary(key: str) -> re.Pattern[str]:
+    patterns = packaged.table("pcmklog.diagnosis", "vocabulary.toml")[key]
+    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns), re.IGNORECASE)

@@ -1,0 +1,60 @@
+"""Look up in the bundle what one would check first, and say what is not there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.diagnosis.subjects import Subject
+from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.store import Query, Row, Store
+from pcmklog.words import listing
+
+KERNEL_TROUBLE = {
+    "OOM kill": ("kernel.oom_invoked", "kernel.oom_killed"),
+    "segfault": ("kernel.segfault",),
+    "I/O error": ("kernel.io_error", "kernel.filesystem_failed", "kernel.read_only"),
+    "hung task": ("kernel.hung_task",),
+}
+"""What the kernel would have logged, with the kinds of its events."""
+SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
+SLACK_S = 120.0  # a quiet log may have no line for so long
+KERNEL_SOURCES = Query(
+    requires="kernel.*",
+    sql="""
+select distinct s.node, s.first_ts, s.last_ts from source s join raw_event r on r.source = s.id
+where r.daemon = 'kernel' and s.first_ts is not null
+""",
+)
+
+
+def has_system_log(store: Store, subject: Subject) -> bool:
+    """Return whether the bundle has the whole syslog or journal of the subject's node for its time."""
+    return not is_excerpt(store) and any(
+        row.node == subject.finding.node and (row.format or "").startswith(SYSTEM_LOGS) and _covers(row, subject)
+        for row in store.table("source")
+    )
+
+
+def has_kernel_log(store: Store, subject: Subject) -> bool:
+    """Return whether a log of that node and time has lines of the kernel; many bundles hold only the cluster's."""
+    sources = () if is_excerpt(store) else store.rows(KERNEL_SOURCES)
+    return any(row.node == subject.finding.node and _covers(row, subject) for row in sources)
+
+
+def rule_out(store: Store, subject: Subject) -> Iterator[str]:
+    """Yield a sentence for what the kernel of the node would have logged around the failure, and did not."""
+    if not has_kernel_log(store, subject):
+        return
+    node = subject.finding.node
+    absent = [
+        what
+        for what, kinds in KERNEL_TROUBLE.items()
+        if not any(subject.since <= (event.ts or 0.0) <= subject.until for event in store.events(*kinds, node=node))
+    ]
+    if absent:
+        yield f"no {listing(absent).replace(' and ', ' or ')} in the kernel log of {node}"
+
+
+def _covers(source: Row, subject: Subject) -> bool:
+    first, last = source.first_ts, source.last_ts
+    return first is not None and last is not None and bool(first <= subject.began <= last + SLACK_S)

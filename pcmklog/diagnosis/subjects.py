@@ -1,0 +1,137 @@
+"""Describe what failed: when it ran, and the names by which a line of any program can be tied to it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from pcmklog.model import Finding
+from pcmklog.state.transitions import Results
+from pcmklog.store import Query, Store, once
+
+LOOK_BACK_S = 120.0  # how long before a failure lines are ranked, unless a line says when its operation began
+JUST_BEFORE_S = 30.0  # what counts as its run where no line says when it began
+AFTER_S = 3.0  # the result may be logged before the last output
+LONGEST_RUN_S = 3600.0
+GOOD_RUNS = 2
+MIN_STEM = 4
+BEGINNINGS = Query(
+    requires="resource.execution_requested | resource.action_sent | executor.operation",
+    sql="""
+select ts, coalesce(fields->>'node', node) as node,
+  coalesce(fields->>'op_key', (fields->>'rsc') || '_' || coalesce(fields->>'task', fields->>'action') || '_') as key
+from event where ts is not null and (kind in ('resource.execution_requested', 'resource.action_sent')
+  or kind = 'executor.operation' and starts_with(text, 'executing'))
+order by ts, id
+""",
+)
+PRIMITIVE = re.compile(r"<primitive\s([^>]*?)(?:/>|>(.*?)</primitive>)", re.DOTALL)
+ATTRIBUTE = re.compile(r'([\w-]+)="([^"]*)"')
+PLACE = re.compile(r'value="(/[\w.+-]+(?:/[\w.+-]+)+|\d{1,3}(?:\.\d{1,3}){3})/?"|name="\w*port" value="(\d{2,5})"')
+"""Parameters that a service's own lines may repeat: paths, addresses and ports."""
+MAX_CIB_LINES = 1 << 20
+
+
+@dataclass(frozen=True)
+class Subject:
+    """A finding with the time range in which its cause is sought.
+
+    `began` is when the operation started, or shortly before the failure.  `programs` are stems of the names of its
+    programs; `names` are its resources and the paths, addresses and ports among their parameters.  `good_runs` are
+    node, begin and end of runs of the same operation that succeeded.
+    """
+
+    finding: Finding
+    since: float
+    began: float
+    until: float
+    programs: frozenset[str] = frozenset()
+    names: frozenset[str] = frozenset()
+    good_runs: tuple[tuple[str, float, float], ...] = ()
+
+    @property
+    def is_operation(self) -> bool:
+        return is_operation(self.finding)
+
+
+def is_operation(finding: Finding) -> bool:
+    """Return whether a finding is about a failed operation of a resource on a known node."""
+    return bool(finding.resources and finding.operation and finding.node)
+
+
+def describe_subject(store: Store, finding: Finding) -> Subject | None:
+    """Return the subject for a finding; None if it has no time."""
+    at = finding.at
+    if at is None:
+        return None
+    if not is_operation(finding):
+        until = min(finding.until or at, at + LOOK_BACK_S) if not finding.daemon else at
+        return Subject(finding, at - LOOK_BACK_S, at - JUST_BEFORE_S, until + AFTER_S)
+    resource, task = finding.resources[0].partition(":")[0], finding.operation
+    recurring = task == "monitor"  # only its first run is logged
+    began = None if recurring else _find_beginning(store, resource, task, finding.node, at)
+    since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)
+    agent, places = _read_primitives(store).get(resource, ("", frozenset()))
+    return Subject(
+        finding,
+        since,
+        began,
+        at + AFTER_S,
+        frozenset(stem for name in (agent, resource) for stem in find_stems(name)),
+        frozenset({resource, *places}),
+        tuple(_find_good_runs(store, resource, "start" if recurring else task, at)),
+    )
+
+
+def find_stems(name: str) -> set[str]:
+    """Return the words of a name as other programs of the same software begin.
+
+    >>> sorted(find_stems("apache2.service")), sorted(find_stems("redis-server@6379"))
+    (['apache'], ['redis'])
+    """
+    words = re.findall(r"[a-z]+", name.lower())
+    return {word for word in words if len(word) >= MIN_STEM} - {"service", "server", "system", "clone", "group"}
+
+
+def _find_beginning(store: Store, resource: str, task: str, node: str | None, ended: float) -> float | None:
+    prefix = f"{resource}_{'monitor' if task == 'probe' else task}_"
+    runs = (ts for ts, key in _index_beginnings(store).get(node, ()) if key.startswith(prefix))
+    return max((ts for ts in runs if ended - LONGEST_RUN_S <= ts <= ended), default=None)
+
+
+def _find_good_runs(store: Store, resource: str, task: str, at: float) -> Iterator[tuple[str, float, float]]:
+    """Yield the successful runs that are nearest in time, on any node."""
+    places = (rows for (name, _), rows in load_results(store).by_place.items() if name == resource)
+    good = sorted((row for rows in places for row in rows if row.ok and row.task == task), key=lambda r: abs(r.ts - at))
+    for row in good[:GOOD_RUNS]:
+        began = _find_beginning(store, resource, task, row.node, row.ts)
+        if began is not None:  # a guessed range could reach into the failure before it
+            yield row.node, began, row.ts + 1
+
+
+@once
+def load_results(store: Store) -> Results:
+    """Return the results of all operations but monitors."""
+    return Results(store)
+
+
+@once
+def _index_beginnings(store: Store) -> Mapping[str | None, list[tuple[float, str]]]:
+    by_node: dict[str | None, list[tuple[float, str]]] = {}
+    for row in store.rows(BEGINNINGS):
+        if row.key:
+            by_node.setdefault(row.node, []).append((row.ts, row.key))
+    return by_node
+
+
+@once
+def _read_primitives(store: Store) -> Mapping[str, tuple[str, frozenset[str]]]:
+    """Return the agent or unit of each resource with the places among its parameters, which the settings leave out."""
+    source = max((row.source for row in store.settings("cib.xml", "cib.epoch")), default=None)
+    found = {}
+    for match in PRIMITIVE.finditer("\n".join(store.raw_lines(source, 1, MAX_CIB_LINES)) if source is not None else ""):
+        attributes = dict(ATTRIBUTE.findall(match[1]))
+        places = frozenset(path or f":{port}" for path, port in PLACE.findall(match[2] or ""))
+        found[attributes.get("id", "")] = (attributes.get("type", ""), places)
+    return found

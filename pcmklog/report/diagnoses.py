@@ -1,0 +1,47 @@
+"""The diagnosis of an incident as labelled rows, the same in every view."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from pcmklog.report import facts, wording
+from pcmklog.words import NOBODY
+
+LABELS = {"trigger": "Trigger", "cause": "Cause", "before": "Earlier", "clue": "Clue", "worse": "Worse"}
+BASES = {"same time": " (around the same time)"}
+"""What is added to a statement whose link to the incident is not logged and does not follow from names."""
+
+
+class DiagnosisRow(NamedTuple):
+    """A label, what is said under it, and the line that proves it."""
+
+    label: str
+    text: str
+    evidence: Mapping[str, Any] | None = None
+
+
+def list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
+    """Return the statements of an incident, then what was searched and ruled out."""
+    diagnosis = incident.get("diagnosis") or {}
+    rows = [_describe(statement, incident.get("began")) for statement in diagnosis.get("statements") or ()]
+    if node := diagnosis.get("searched"):
+        rows.append(DiagnosisRow("Cause", f"not in these logs: no line of {node} stands out around that time"))
+    if ruled_out := diagnosis.get("ruled_out"):
+        rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
+    return rows
+
+
+def find_fix(incident: Mapping[str, Any]) -> str:
+    """Return the fix of an incident whose cause was found."""
+    diagnosis = incident.get("diagnosis") or {}
+    has_cause = any(statement["role"] == "cause" for statement in diagnosis.get("statements") or ())
+    return str(diagnosis.get("fix") or "") if has_cause else ""
+
+
+def _describe(statement: Mapping[str, Any], began: str | None) -> DiagnosisRow:
+    when = wording.stamp(statement["at"], began).split(".")[0] if statement["at"] else ""
+    where = " ".join(filter(None, (when, statement["node"] != NOBODY and statement["node"])))
+    text = f"{where}{': ' * bool(where)}{statement['text']}{BASES.get(statement['basis'], '')}"
+    label = LABELS.get(statement["role"]) or facts.capital(statement["role"])
+    return DiagnosisRow(label, text, next(iter(statement["evidence"]), None))

@@ -1,0 +1,138 @@
+"""The cause of a failure is found in lines that no template knows, and the next step follows from it."""
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.diagnosis.reasons import classify_reason
+from pcmklog.report import html, markdown, text
+
+CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/><resources>
+<primitive id="shop" class="systemd" type="widgetd"><instance_attributes id="a">
+<nvpair id="b" name="home" value="/srv/shop/data"/></instance_attributes></primitive></resources></configuration></cib>
+"""
+BOUND = "widgetd[700]: listener 3: Address already in use for 0.0.0.0:8443"
+
+
+def line(second, said, node="n2"):
+    return f"2026-11-02T10:{second // 60:02}:{second % 60:02}+00:00 {node} {said}\n"
+
+
+def start(second, result, *said, node="n2"):
+    """A start of `shop` that takes five seconds."""
+    controller = "pacemaker-controld[117]:  notice: "
+    return [
+        line(second, f"{controller}Requesting local execution of start operation for shop on {node}", node),
+        *(line(second + 2, each, node) for each in said),
+        line(second + 5, f"{controller}Result of start operation for shop on {node}: {result}", node),
+    ]
+
+
+def report_of(tmp_path, *lines):
+    """The report on a whole log: it has too many lines for an excerpt."""
+    filler = [line(second, f"cron[{second}]: job ran", node) for second in range(0, 3000, 60) for node in ("n1", "n2")]
+    for node in ("n1", "n2"):
+        (tmp_path / node).mkdir()
+        (tmp_path / node / "messages").write_text(
+            "".join(sorted((x for x in (*filler, *lines) if f" {node} " in x[:30]), key=lambda x: x[:19]))
+        )
+    (tmp_path / "n1" / "cib.xml").write_text(CIB)
+    return analyze([tmp_path])
+
+
+def said(report, role):
+    return [one["text"] for one in report["incidents"][0]["diagnosis"]["statements"] if one["role"] == role]
+
+
+def test_the_line_of_an_unknown_program_is_the_cause_and_not_the_summary_below_it(tmp_path):
+    closing = ("widgetd[700]: startup failed, exiting", "systemd[1]: widgetd.service: Failed with result 'exit-code'.")
+    report = report_of(tmp_path, *start(2000, "error", BOUND, *closing))
+    assert said(report, "cause") == ["widgetd: listener 3: Address already in use for 0.0.0.0:8443"]
+    (statement,) = report["incidents"][0]["diagnosis"]["statements"]
+    assert (statement["basis"], statement["evidence"][0]["text"][-len(BOUND) :]) == ("inferred", BOUND)
+    assert report["verdict"]["next"].split("\n")[1::2] == [
+        "`ss -ltunp 'sport = :8443'`",
+        "`crm_resource --cleanup -r shop`",
+    ]
+
+
+def test_what_a_good_run_logs_too_is_not_the_cause(tmp_path):
+    usual = "widgetd[700]: cannot open /etc/widgetd/extra.conf: No such file or directory"
+    new = "widgetd[700]: ERROR: licence is invalid"
+    report = report_of(tmp_path, *start(100, "ok", usual, node="n1"), *start(2000, "error", usual, new))
+    assert said(report, "cause") == ["widgetd: licence is invalid"]
+    assert report["verdict"]["next"].startswith("Correct what widgetd reports on n2.")
+
+
+def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
+    noise = "backup[9]: cannot open /mnt/tape: Permission denied"
+    report = report_of(tmp_path, line(1500, noise), line(1800, noise), *start(2000, "error", noise))
+    assert report["incidents"][0]["diagnosis"]["statements"] == []
+
+
+def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
+    report = report_of(tmp_path, *start(2000, "error"))
+    assert "no line of n2 stands out" in " ".join(text.render(report).split())
+    assert "journalctl" not in report["verdict"]["next"]
+
+
+def test_an_error_of_another_program_in_those_seconds_is_no_cause(tmp_path):
+    report = report_of(tmp_path, *start(2000, "error", "mailer[9]: ERROR: bad address in /etc/aliases"))
+    assert said(report, "cause") == []
+    assert "mailer: bad address in /etc/aliases (around the same time)" in " ".join(text.render(report).split())
+
+
+def test_a_command_that_touched_the_path_of_the_cause_is_named(tmp_path):
+    sudo = "sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/"
+    denied = "widgetd[700]: open /srv/shop/data/a.db: Permission denied"
+    commands = line(500, f"{sudo}chown -R root /srv/shop/data", "n1"), line(600, f"{sudo}chown -R root /srv/other")
+    report = report_of(tmp_path, *commands, *start(2000, "error", denied))
+    assert said(report, "before") == ["ops ran: chown -R root /srv/shop/data"]
+    assert "`namei -l /srv/shop/data/a.db`" in report["verdict"]["next"]
+
+
+@pytest.mark.parametrize(
+    ("later", "cleanup"),
+    [(start(2100, "ok", node="n1"), ["`crm_resource --cleanup -r shop -N n2`"]), (start(2100, "ok"), [])],
+    ids=["runs-elsewhere", "runs-there-again"],
+)
+def test_the_way_back_depends_on_the_last_state(tmp_path, later, cleanup):
+    step = report_of(tmp_path, *start(2000, "error", BOUND), *later)["verdict"]["next"]
+    assert [part for part in step.split("\n") if "--cleanup" in part] == cleanup
+
+
+def test_the_kernel_log_rules_out_only_where_it_is_there(tmp_path):
+    kernel = line(10, "kernel: [    0.000000] Linux version 6.1.0-13-amd64 (builder@example.org) #1 SMP")
+    (with_kernel := tmp_path / "a").mkdir()
+    (without := tmp_path / "b").mkdir()
+    (sentence,) = report_of(with_kernel, kernel, *start(2000, "error"))["incidents"][0]["diagnosis"]["ruled_out"]
+    assert sentence.startswith("no OOM kill")
+    assert report_of(without, *start(2000, "error"))["incidents"][0]["diagnosis"]["ruled_out"] == []
+
+
+def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
+    hostile = "widgetd[700]: open /srv/$(reboot)/<script>x</script> password=Winter25: Permission denied"
+    report = report_of(tmp_path, *start(2000, "error", hostile))
+    assert "Winter25" not in str(report)
+    assert "reboot" not in report["verdict"]["next"]
+    page = html.render(report)
+    assert "<script>x" not in page
+    assert 'class="cause"' in page
+    assert "**Cause:**" in markdown.render(report)
+
+
+@pytest.mark.parametrize(
+    ("message", "reason"),
+    [
+        ("write failed: No space left on device", "no space"),
+        ('Errcode: 13 "Permission denied"', "permission"),
+        ("Permission denied (publickey,password)", "login refused"),
+        ("getaddrinfo: Name or service not known", "name lookup"),
+        ('unknown directive "lisen" in /etc/a.conf:3', "syntax"),
+        ("accept: Too many open files", "limits"),
+        ("connect: Connection timed out", "timeout"),
+        ("licence expired", None),
+    ],
+)
+def test_a_reason_has_a_class_whatever_the_program(message, reason):
+    found = classify_reason(message)
+    assert (found and found.name) == reason
