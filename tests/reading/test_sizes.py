@@ -144,6 +144,24 @@ def test_a_long_log_of_another_program_is_kept_to_its_end(tmp_path):
     assert store.raw_lines(row.id, row.lines, row.lines) == ["the end"]
 
 
+RECORD = "__CURSOR=s=1\n__REALTIME_TIMESTAMP=1793610901123456\nSYSLOG_IDENTIFIER=corosync\nMESSAGE=started\n"
+
+
+@pytest.mark.parametrize(
+    ("limit", "text"),
+    [
+        ("chain.MAX_DOCUMENT_BYTES", "<html><body>" + syslog(2 * MIB).replace("\n", "<br>" * 20 + "\n")),
+        ("documents.rich_text.MAX_DOCUMENT_BYTES", "{\\rtf1 " + syslog(2 * MIB).replace("\n", "\\par\n")),
+        ("journal.export.MAX_RECORD_BYTES", f"{RECORD}\n{RECORD}" + f"FIELD={'x' * 1000}\n" * 2200),
+    ],
+    ids=["page", "rtf", "journal record"],
+)
+@pytest.mark.slow
+def test_a_document_or_record_beyond_the_limit_gets_a_note(tmp_path, monkeypatch, limit, text):
+    monkeypatch.setattr(f"pcmklog.parsers.{limit}", MIB)
+    assert "MiB" in notes(read_file(tmp_path, text))
+
+
 def test_every_scheduler_input_keeps_its_text(tmp_path):
     inputs = {f"pe-input-{n}": f'<cib epoch="7" execution-date="{1793610901 + n}">\n</cib>\n' for n in range(205)}
     store = read_store(bundle(tmp_path, {"messages": LOG, **inputs}))

@@ -1,4 +1,4 @@
-"""The markers of reboots that `journalctl` puts between two lines get the stamp and host of the line behind them.
+"""Give the reboot markers of `journalctl` the timestamp and host of the line that follows.
 
 -- Reboot --
 -- Boot 0123456789abcdef0123456789abcdef --

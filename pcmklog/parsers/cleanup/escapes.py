@@ -1,4 +1,4 @@
-"""What syslog daemons do to a text: escaped control characters, and texts that are not repeated but counted.
+"""Undo what syslog daemons do to messages: escaped control characters and counted repetitions.
 
     notice: LogActions: Start vip#011(alpha)                       rsyslog writes a tab as its octal number,
     error: Cannot run:#012the disk is full                         and a newline; what follows is detail

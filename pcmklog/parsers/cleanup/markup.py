@@ -1,4 +1,4 @@
-r"""Tags of forums and wikis at the ends of a paste, and colours whose escape character became text, are taken out.
+r"""Remove the tags of forums and wikis, and colour codes whose escape character became text.
 
 [CODE]Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] Members[1]: 1[/CODE]
 {noformat}Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] Members[1]: 1{noformat}

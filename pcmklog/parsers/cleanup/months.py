@@ -1,4 +1,4 @@
-"""Stamps with the month in another language become English ones; the names stand in `months.toml`.
+"""Translate foreign month names in timestamps to English; the names are in `timestamps/months.toml`.
 
 Mär 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
 févr. 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.

@@ -1,4 +1,4 @@
-"""Runs of NUL, which a node leaves that goes down while the file is open, are taken out of the lines."""
+"""Remove runs of NUL, which a node leaves when it goes down while the file is open."""
 
 import re
 

@@ -1,4 +1,4 @@
-r"""What word processors, chats and wikis make of plain characters is turned back.
+r"""Undo what word processors, chats and wikis do to plain characters.
 
 notice: State transition S_IDLE \u2192 S_STOPPING      `->` became an arrow
 Operation \u2018reboot\u2019 targeting node2              quotation marks became typographic ones

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from typing import NoReturn
+from typing import NoReturn, Protocol
 from xml.parsers import expat
 
-from pcmklog.model import ConfigError
+from pcmklog.model import ConfigError, ConfigResult, Setting
 
 # CIB and cluster.conf nest a dozen deep; beyond that the paths of settings would only grow.
 DEEPEST = 64
@@ -22,6 +22,22 @@ PROLOGUE = ((b"<?", b"?>"), (b"<!--", b"-->"), (b"<!", b">"))
 
 class _RefusedError(Exception):
     pass
+
+
+class SettingsReader(Protocol):
+    """Collects settings from the elements that it is shown."""
+
+    found: list[Setting]
+
+    def opened(self, tag: str, attributes: dict[str, str], line: int, /) -> None: ...
+
+    def closed(self, tag: str, /) -> None: ...
+
+
+def collect_settings(data: bytes, reader: SettingsReader) -> ConfigResult:
+    """Parse a document with a reader; return its settings, up to the error that stopped the parser."""
+    errors = read(data, reader.opened, reader.closed)
+    return ConfigResult(tuple(reader.found), errors)
 
 
 def root(head: bytes) -> str:

@@ -41,9 +41,7 @@ def wants(path: str, head: bytes) -> bool:
 
 def settings(data: bytes) -> ConfigResult:
     """All attributes as settings, up to the error that stopped the reading."""
-    reader = _Reader()
-    errors = _xml.read(data, reader.opened, reader.closed)
-    return ConfigResult(tuple(reader.found), errors)
+    return _xml.collect_settings(data, _Reader())
 
 
 class _Reader:

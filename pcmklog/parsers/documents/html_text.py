@@ -1,4 +1,4 @@
-"""Log lines in HTML: a saved page, a mail, or a paste with `<br>` and entities; the text of each line is read.
+"""Extract log lines from HTML: a saved page, a mail, or a paste with `<br>` and entities.
 
 <p>Nov 02 10:15:01 alpha corosync[2112]:&nbsp; [TOTEM ] A processor failed, forming new configuration.<br>
 <tr><td>12</td><td>Nov 02 10:15:02 alpha crmd[2306]:  notice: State transition S_IDLE -&gt; S_STOPPING</td></tr>

@@ -1,4 +1,4 @@
-"""Log lines in quoted-printable, as mail programs save them: long lines are cut, `=3D` is an equals sign.
+"""Decode quoted-printable mail text, in which long lines are broken and `=3D` is an equals sign.
 
 Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, formin=
 g new configuration.

@@ -1,4 +1,4 @@
-r"""Log lines in RTF, as WordPad, TextEdit and Word save them.
+r"""Extract log lines from RTF, as WordPad, TextEdit and Word save it.
 
 {\rtf1\ansi\deff0{\fonttbl{\f0 Courier New;}}
 \f0\fs20 Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.\par

@@ -1,4 +1,4 @@
-"""XML that holds a log: documents of word processors, tables of spreadsheets, exports of log stores and of tickets.
+"""Extract log lines from XML: word processor documents, spreadsheets, exports of log stores and tickets.
 
 <w:p><w:r><w:t>Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] Members[1]: 1</w:t></w:r></w:p>      a line each
 <Row><Cell><Data ss:Type="String">alpha</Data></Cell><Cell>...</Cell></Row>                        its cells, by tabs

@@ -1,4 +1,4 @@
-"""Log lines that a spreadsheet, `awk` or `column -t` cut into cells at their blanks become lines again.
+"""Rejoin log lines that a spreadsheet, `awk` or `column -t` split into cells at their blanks.
 
 Nov;22;10:15:01;alpha;corosync[2112]:;[TOTEM;];A;processor;failed,;forming;new;configuration.
 Nov  22  10:15:01  alpha  corosync[2112]:  [TOTEM  ]  A          processor  failed,  forming  new  configuration.

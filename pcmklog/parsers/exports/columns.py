@@ -1,4 +1,4 @@
-"""Records of log stores as log lines: which column holds the message, the time, the host, the program.
+"""Detect which column of an export holds the message, time, host and program, and format rows as log lines.
 
 Columns are found by what is in them; their names decide between several that fit.
 """

@@ -1,4 +1,4 @@
-"""Records that log stores answer or export as JSON: an object a line, or one document over any lines.
+"""Convert the JSON of log stores: one object a line, or one document over many lines.
 
 {"preview": false, "result": {"_raw": "Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] Members[1]: 1", "host": "a"}}
 

@@ -1,4 +1,4 @@
-r"""Records with a column on each line, as databases, PowerShell and cloud tools print them.
+r"""Convert records with one column on each line, as databases, PowerShell and cloud tools print them.
 
 *************************** 1. row ***************************     `\G` of mysql; `\x` of psql has a bar for the colon
 ReceivedAt: 2026-11-02 10:15:01

@@ -1,4 +1,4 @@
-r"""Objects of JSON as the columns of a table, also those that stand in a cell of one.
+r"""Flatten JSON objects into columns, also objects that stand in a cell of a table.
 
 {"host": {"name": "alpha"}, "labels": "{\"job\": \"journal\"}"}         host.name, labels.job
 {host="alpha", unit="corosync.service"}                               the labels of a stream, as Loki writes them

@@ -1,4 +1,4 @@
-r"""Tables with several messages in one cell: each gets a row of its own, with the other cells of the row.
+r"""Split table cells that hold several messages: each gets a row, with the other cells repeated.
 
 | 10:15:01 | alpha | [KNET  ] link: host: 2 link: 0 is down<br>[TOTEM ] A processor failed, forming new configuration. |
 

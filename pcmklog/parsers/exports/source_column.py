@@ -1,4 +1,4 @@
-"""Rows of Kibana in which all fields of a record stand in one column, as its older releases show them.
+"""Convert rows of older Kibana releases, which show all fields of a record in one column.
 
 November 2nd 2026, 10:15:01.000	message:[QUORUM] Members[1]: 1 host:alpha program:corosync @timestamp:... _index:logs
 """

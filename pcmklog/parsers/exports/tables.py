@@ -1,4 +1,4 @@
-"""Tables of records that log stores and spreadsheets export, with commas, semicolons, tabs or bars between the columns.
+"""Convert tables of log records, with commas, semicolons, tabs or bars between the columns.
 
 "timestamp","source","message"
 "2026-11-02T09:15:01.000Z","alpha","alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration."

@@ -1,4 +1,4 @@
-"""Records of the journal as lines: what its formats export, json and verbose have in common."""
+"""Format journal records as log lines; shared by the export, JSON and verbose formats."""
 
 from __future__ import annotations
 

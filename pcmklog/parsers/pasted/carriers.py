@@ -1,4 +1,4 @@
-"""Status output and configuration without what a page, a mail, a list or a terminal put around their lines.
+"""Remove what a page, a mail, a list or a terminal put around the lines of status output and configuration.
 
 The lines keep their numbers.
 

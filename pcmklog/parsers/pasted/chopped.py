@@ -1,4 +1,4 @@
-"""Lines that a pager or `systemctl status` cut at the width of the window, and marked.
+"""Mark lines that a pager or `systemctl status` cut at the width of the window.
 
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT prov>
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT pr...

@@ -1,4 +1,4 @@
-"""Configuration that stands between other text: below a title or a prompt, in a ticket, beside log lines.
+"""Find configuration between other text: below a title or a prompt, in a ticket, beside log lines.
 
     [root@node1 ~]# cat /etc/corosync/corosync.conf
     totem {

@@ -1,4 +1,4 @@
-"""Messages that somebody counted: `sort | uniq -c` writes how often each line stands in the log.
+"""Convert messages that were counted with `sort | uniq -c`.
 
    1234 [TOTEM ] Retransmit List: 12 13
       2 corosync[2112]: [TOTEM ] A processor failed, forming new configuration.

@@ -1,4 +1,4 @@
-"""Status output that lost its line feeds, as a ticket, a search engine or a page without `<pre>` shows it.
+"""Restore status output that lost its line feeds in a ticket, a search result or a page without `<pre>`.
 
 Cluster name: shop Stack: corosync Current DC: db1 (version 2.1.9) - partition with quorum Online: [ db1 ] OFFLINE: ...
 

@@ -1,4 +1,4 @@
-"""The host of a log whose lines name none, by what stands above them.
+"""Find the host of a log whose lines name none, in the text above them.
 
 Common labels: {"host":"alpha","job":"systemd-journal"}          an export of Grafana's Explore
 [root@alpha ~]# journalctl --no-hostname -u corosync             the prompt of a terminal

@@ -1,4 +1,4 @@
-"""Panes that a terminal showed side by side, one below the other.
+"""Separate the panes that a terminal showed side by side.
 
 Nov 12 21:34:51 node1 corosync[1388]:   [TOTEM ] A proc│Nov 12 21:34:51 node2 corosync[1401]:   [TOTEM ] A processor
 Nov 12 21:34:53 node1 corosync[1388]:   [QUORUM] Member│Online: [ node2 ]

@@ -1,4 +1,4 @@
-"""What people, programs and pages put around the lines of a log is taken off; most lines have it in common.
+"""Remove the prefix and suffix that people, programs and pages put around most lines of a log.
 
 > Nov 02 10:15:01 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
 corosync.log:Nov 02 10:15:01 corosync [TOTEM ] A processor failed, forming new configuration.

@@ -1,4 +1,4 @@
-"""Headers with parts missing or in another spelling become usual ones.
+"""Rewrite headers that lack parts or are spelled differently into a known format.
 
 Nov 8 21:34:51 alpha corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.
 Nov 08 21:34:51 corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.

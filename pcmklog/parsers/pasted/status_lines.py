@@ -1,4 +1,4 @@
-"""Lines of status output that were wrapped, or quoted in a sentence, as lines of their own; all keep their numbers.
+"""Restore lines of status output that were wrapped or quoted in a sentence; line numbers are kept.
 
 Error: Agent 'ocf:heartbeat:web' is not installed or does not provide val
 id metadata

@@ -1,4 +1,4 @@
-"""Records that were broken into several lines, by a web page, a mail program or the width of a terminal.
+"""Join records that a web page, a mail program or a terminal broke into several lines.
 
 Nov  2 10:15:01 alpha corosync[2112]:
    [TOTEM ] A processor failed, forming new configuration.

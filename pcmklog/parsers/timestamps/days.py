@@ -1,4 +1,4 @@
-"""In which order the numbers of dates stand that can mean two days: 08/11/2026, 11/08 or 26/11/08."""
+"""Decide the order of the numbers in ambiguous dates: 08/11/2026, 11/08 or 26/11/08."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The expressions by which `times.py` finds and reads a time: dates, clocks and zones as they are spelled."""
+"""The regular expressions for dates, times of day and zones that `times.py` parses."""
 
 from __future__ import annotations
 

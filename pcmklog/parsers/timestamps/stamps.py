@@ -1,6 +1,6 @@
-"""Clock faces: how the stamp of a line becomes numbers.
+"""Parse the timestamps of log headers; `FACES` has a parser for each kind.
 
-A face turns the bytes of a stamp into `(year, month, day, seconds of the day, offset, digits)`: `year` is 0 when the
+A parser turns the bytes of a stamp into `(year, month, day, seconds of the day, offset, digits)`: `year` is 0 when the
 stamp has none, `offset` is the zone in seconds east of Greenwich or None when the stamp is local, `digits` is how
 many decimals the seconds have.  It raises ValueError for what no clock shows, such as 25:61:61.
 """

@@ -1,4 +1,4 @@
-"""Times as people, spreadsheets and log stores write them, and the same time as the headers of logs have it.
+"""Parse times as people, spreadsheets and log stores write them, and format them as log headers do.
 
 2026-11-08T21:34:51.123+01:00    2026/11/08 21:34:51    20261108 21:34:51    20261108T213451Z    1794173691.123
 Nov 8 21:34:51    Nov  8 2026 21:34:51    2026 Nov  8 21:34:51    Nov 8, 2026 @ 21:34:51.000    Sun Nov  8 21:34:51 2026

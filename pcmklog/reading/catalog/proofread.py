@@ -1,4 +1,4 @@
-"""Proofreads a catalogue: entries that no line can ever reach, or whose own sample they do not recognise.
+"""Check a catalogue for entries that no line can reach, or that do not recognise their own sample.
 
 The user's entries are proofread when they are loaded, for a mistake in them must be told; those of the package by
 its tests, for it would cost every run a second to find nothing.

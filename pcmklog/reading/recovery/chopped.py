@@ -1,4 +1,4 @@
-"""Completes messages that were cut at the width of a window, by the catalogue.
+"""Complete messages that were cut at the width of a window, from the catalogue.
 
 Of `... component and will NOT prov` the rest is known.  Of `... token timed out (4950ms), waiting 59` the number is
 not, and the shorter wording of the same message is taken, if it has one.  A reason at the end may be missing.  Where

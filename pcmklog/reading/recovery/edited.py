@@ -1,4 +1,4 @@
-"""Messages that people shortened, masked or typed again, told by the words of their templates.
+"""Recognise messages that people shortened, masked or retyped, by the words of their templates.
 
     Forcing db away from node2 after 3 failures                  the end is left out
     Operation 'reboot' targeting node2 by node1: OK              a detail in the middle

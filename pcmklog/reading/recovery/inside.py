@@ -1,4 +1,4 @@
-"""Messages in the middle of a sentence, without quotation marks, told by the words of their templates alone.
+"""Find messages in the middle of a sentence, without quotation marks, by their templates alone.
 
 Since the update we see Corosync main process was not scheduled for 4987.3 ms on node 2.
 """

@@ -1,4 +1,4 @@
-"""Lines that speak of a failure in plain words, from programs whose lines say no level.
+"""Recognise failures that programs without log levels report in plain words.
 
     Nov 02 10:15:01 node1 multipathd[812]: mpatha: failed to load the map
     Nov 02 10:15:01 node1 podman(web)[813]: INFO: monitor cmd failed (rc=255), output: no such container

@@ -1,4 +1,4 @@
-"""Messages that people copied without the header of their line, or quote in a sentence, told by the catalogue.
+"""Recognise messages that were copied without their header, or quoted in a sentence.
 
 The log only says "We were allegedly just fenced by node2 for node1!" and then Pacemaker stops.
 Quorum lost

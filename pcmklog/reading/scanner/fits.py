@@ -1,4 +1,4 @@
-"""Which templates are tried where a literal was found, and what a text says that fits one."""
+"""Choose the templates to try where a literal was found, and hold the result of a match."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where the text of a block is cut: whoever wants one of its lines later unpacks a frame of it and not a megabyte."""
+"""Cut a block into compression frames, so that looking up one line does not unpack a megabyte."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stands before the message of a line: its stamp, and host, daemon, pid, level, subsystem.
+"""Parse what precedes the message of a line: timestamp, host, daemon, pid, level and subsystem.
 
 A log repeats itself: between stamp and message stand the same few thousand spellings in a file of any size.  So each
 spelling is parsed once, by the expressions of the formats and of `lead.py`, and looked up from then on.

@@ -1,4 +1,4 @@
-"""The rows of a block: what its lines say, gathered line by line and given away as columns, and when they were written.
+"""Collect the rows of a block, give them their timestamps, and turn them into columns.
 
 Years turn and lines without a stamp take that of the line before, so moments are seen in the order of the lines; all
 else is made for all rows at once.
