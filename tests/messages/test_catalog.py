@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.reading.catalog import HOLE, Catalog, is_plain
-from pcmklog.reading.proofread import mistakes, proofread
+from pcmklog.reading.catalog.proofread import find_mistakes, proofread
 
 CATALOG = Catalog.load()
 SHOWN = [template for template in CATALOG.templates if template.sample]
@@ -65,7 +65,7 @@ def test_text_with_single_blanks_is_read_as_any_other():
 
 def test_every_wording_of_ours_is_reached_by_what_it_says():
     """No entry is shadowed by another, none is there twice, and releases are in order."""
-    assert list(mistakes(list(CATALOG.templates), CATALOG.templates)) == []
+    assert list(find_mistakes(list(CATALOG.templates), CATALOG.templates)) == []
 
 
 def test_every_kind_has_a_sample():

@@ -146,7 +146,7 @@ class _Document:
         self.room -= len(text) * repeats
         if self.room < 0:
             raise TextTooLongError(
-                f"Its cells repeat text to more than {MAX_TEXT_FROM_BYTES >> 20} MiB and {MAX_TEXT_FACTOR} times "
+                f"Its rows repeat text to more than {MAX_TEXT_FROM_BYTES >> 20} MiB and {MAX_TEXT_FACTOR} times "
                 "its XML, the limit for spreadsheets, and were not read: save it as CSV."
             )
 
