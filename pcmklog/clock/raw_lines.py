@@ -171,7 +171,11 @@ def having(store: Store, sign: Sign, parts: Parts) -> Iterator[Lines]:
 
     `parts` says from where to where the lines of a chunk are wanted: times are read of these only.
     """
-    chunks = [chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & sign]
+    return read_parts(store, (chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & sign), parts)
+
+
+def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Lines]:
+    """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
         text = unpacked(store.frames.read(chunk.place, chunk.size))
         wanted = [*parts(text)]

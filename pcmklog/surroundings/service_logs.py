@@ -106,6 +106,11 @@ def find_service_logs(store: Store) -> list[ServiceLog]:
     return [ServiceLog(row, kept_lines[row.id]) for row in distinct.values()]
 
 
+def select_service_logs(store: Store, path: re.Pattern[str]) -> list[ServiceLog]:
+    """Return the logs in whose path a pattern is found."""
+    return [log for log in find_service_logs(store) if path.search(log.source.path)]
+
+
 def _line(chunk: Row) -> int:
     return int(chunk.first_line)
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import numpy as np
 
 from pcmklog.clock.raw_lines import Lines, find_chunks, unpack_chunk
+from pcmklog.identity.nodes import EMPTY_HOSTS
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
 from pcmklog.store import Row, Store, once
@@ -22,7 +23,7 @@ from pcmklog.surroundings.timestamps import find_timestamp
 
 CACHED_CHUNKS = 12  # of about a megabyte, and their lines as far as they were split
 MAX_CONTINUED = 200  # lines above the first one of a range in which its record is sought
-UNNAMED_NODE = "localhost"  # of a log in which no line of the cluster names its host
+
 NO_RECORD = Record("", None, "", "")
 
 
@@ -46,7 +47,7 @@ class SplitChunk:
             lines, chunk = self._lines, self._lines.chunk
             owner = -1 if lines.owners is None else lines.owners[index]
             node = chunk.node if owner < 0 else lines.nodes[owner]
-            if node == UNNAMED_NODE:
+            if node in EMPTY_HOSTS:  # no line of the cluster names the host
                 node = find_host(self._get_text(index)) or node
             proof = Line(chunk.source, chunk.first_line + index)
             record = self._split_header(index) or self._find_record_above(index).continue_with(self._decode(index))

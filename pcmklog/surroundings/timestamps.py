@@ -17,7 +17,7 @@ ZONE = r"(?:(?P<utc>Z| UTC| GMT)\b| ?(?P<offset>[+-][01]\d(?::?[0-5]\d)?)\b| (?:
 SHAPES = tuple(
     re.compile(rf"(?<![\w.]){shape}")
     for shape in (
-        rf"(?P<year>\d{{4}})[-/](?P<month>\d\d)[-/](?P<day>\d\d)(?:[T_]| {{1,2}}){TIME}{ZONE}",
+        rf"(?P<year>\d{{4}})[-/](?P<month>\d\d)[-/](?P<day>\d\d)(?:[T_]| {{1,2}}){TIME}{HALF_DAY}{ZONE}",
         rf"{WEEKDAY}(?P<day>\d\d?)[ /-]{MONTH}[ /-](?P<year>\d{{4}})[ :]{TIME}{ZONE}",
         rf"{WEEKDAY}{MONTH} +(?P<day>\d\d?),? (?P<year>\d{{4}}) {TIME}{HALF_DAY}{ZONE}",
         rf"{WEEKDAY}{MONTH} +(?P<day>\d\d?) {TIME}{ZONE}(?: (?P<year>(?:19|20)\d\d)\b)?",

@@ -1,0 +1,22 @@
+"""The record of something that was done on a node."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pcmklog.model import Line
+
+
+class Activity(NamedTuple):
+    """Something that was done: `kind` is command, login, package, denial, boot, power or cloud.
+
+    `text` says it in a clause (`ops ran: systemctl start apache2`).  `subject` is the command, user or package alone;
+    of a denial, the program and the path.
+    """
+
+    ts: float
+    node: str | None
+    kind: str
+    text: str
+    subject: str
+    proof: Line
