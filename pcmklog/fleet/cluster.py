@@ -29,9 +29,10 @@ RESUME = "the results so far are saved, and the same command continues from ther
 def connect(scheduler: str | None, jobs: int | None, timeout: float) -> Iterator[Client]:
     """Connect to the scheduler at an address, or start a cluster on this machine that only this machine can reach."""
     with ExitStack() as stack:
-        logger = logging.getLogger("distributed")  # it logs tracebacks for what we report in a sentence
-        stack.callback(logger.setLevel, logger.level)
-        logger.setLevel(logging.CRITICAL)
+        # They log tracebacks for what we report in a sentence; Dask gives the client's logger a level of its own.
+        for logger in map(logging.getLogger, ("distributed", "distributed.client")):
+            stack.callback(logger.setLevel, logger.level)
+            logger.setLevel(logging.CRITICAL)
         if scheduler:
             try:
                 client = Client(scheduler, timeout=min(timeout, CONNECT_TIMEOUT_S))

@@ -91,11 +91,12 @@ def test_a_scheduler_without_workers_is_one_sentence(run, tmp_path):
     assert f"{address} has had no workers for 1 s" in done.stderr
 
 
-def test_a_lost_scheduler_is_one_sentence_and_costs_no_result(tmp_path):
+def test_a_lost_scheduler_is_one_sentence_and_costs_no_result(tmp_path, caplog):
     archive, found = Archive.made(tmp_path / "fleet"), sources([str(STORED / "cases")])[0]
     with local_cluster(1) as cluster, pytest.raises(PcmklogError, match=r"connection to the Dask scheduler .* lost"):
         add(archive, found, AddOptions(scheduler=cluster.scheduler_address, timeout=1), lambda *_: cluster.close())
     assert ("FEN601.tar.gz",) in ask(archive.folder, "select name from bundles")
+    assert [record.message for record in caplog.records if record.name == "distributed.client"] == []
 
 
 def test_our_own_cluster_listens_on_loopback_only(tmp_path):
