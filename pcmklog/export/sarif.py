@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from pcmklog.export import Case, Files
-from pcmklog.report.upstream import documentation
+from pcmklog.report.upstream import Documentation, documentation, find_pacemaker_release
 from pcmklog.report.wording import tame, tame_json
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
@@ -24,20 +24,24 @@ def files(case: Case) -> Files:
 def _log(report: Mapping[str, Any]) -> dict[str, Any]:
     found = {finding["code"]: finding for finding in report["findings"]}
     codes = sorted(found)
+    stack, release = report["cluster"]["stack"], find_pacemaker_release(report["nodes"])
+    links = {code: documentation(code, stack, release) for code in codes}
     driver = {
         "name": report["generator"]["name"],
         "version": report["generator"]["version"],
-        "rules": [_rule(code, report["rules"].get(code), found[code], report["cluster"]["stack"]) for code in codes],
+        "rules": [_rule(code, report["rules"].get(code), found[code], links[code]) for code in codes],
     }
     results = [_result(finding, codes.index(finding["code"])) for finding in report["findings"]]
     run = {"tool": {"driver": driver}, "columnKind": "unicodeCodePoints", "results": results}
     return {"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}
 
 
-def _rule(code: str, page: Mapping[str, str] | None, finding: Mapping[str, Any], stack: str | None) -> dict[str, Any]:
+def _rule(
+    code: str, page: Mapping[str, str] | None, finding: Mapping[str, Any], upstream: Documentation | None
+) -> dict[str, Any]:
     told: dict[str, Any] = {"id": code, "name": finding["name"]}
     told["defaultConfiguration"] = {"level": LEVELS[finding["severity"]]}
-    if upstream := documentation(code, stack):
+    if upstream:
         told["helpUri"] = upstream.url
     if page:
         told["fullDescription"] = _message(page["what"])

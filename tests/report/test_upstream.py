@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.report.upstream import documentation, find_pacemaker_release
+from tests.support.paths import ROOT
 
 DOCS = "https://clusterlabs.org/projects/pacemaker/doc/"
 
@@ -36,3 +37,11 @@ def test_a_link_goes_to_the_books_of_the_release(code, release, page):
 )
 def test_the_oldest_release_among_the_nodes_counts(known, release):
     assert find_pacemaker_release({"releases": {"pacemaker": one}} for one in known) == release
+
+
+def test_sarif_links_to_the_books_of_the_bundle(run, tmp_path):
+    bundle = ROOT / "sample_logs/bundles/plugin-v0-child-killed.tar.bz2"  # Pacemaker 1.1.7
+    run("export", bundle, "--to", "sarif", "--output", tmp_path / "case.sarif")
+    text = (tmp_path / "case.sarif").read_text("utf-8")
+    assert f"{DOCS}deprecated/en-US/Pacemaker/1.1/" in text
+    assert f"{DOCS}2.1/" not in text
