@@ -29,8 +29,8 @@ from pcmklog.privacy.known import mark
 from pcmklog.privacy.shown import Shown
 from pcmklog.reading import snapshots
 from pcmklog.reading.catalog import Catalog
+from pcmklog.reading.catalog.proofread import proofread
 from pcmklog.reading.ingest import Progress, read
-from pcmklog.reading.proofread import proofread
 from pcmklog.report.content import assemble
 from pcmklog.report_types import Report
 from pcmklog.rule import Rule, chosen, rules

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pcmklog.bundle import open_bundle
-from pcmklog.database.whole import temporary_folder
+from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.findings.origins import function
 from pcmklog.model import PcmklogError
 from pcmklog.reading.catalog import Catalog, Template
@@ -42,7 +42,7 @@ def explain(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[Mean
 
 def _logged(text: str, catalog: Catalog) -> list[Row]:
     """The lines that are recognised as those of a log."""
-    folder = Path(temporary_folder())
+    folder = Path(make_temporary_folder())
     try:
         (folder / "pasted.log").write_text(f"{text}\n", "utf-8", "replace")
         store = Store()

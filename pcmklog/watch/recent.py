@@ -14,9 +14,9 @@ from enum import IntEnum
 import numpy as np
 
 from pcmklog import daemons
-from pcmklog.parsers import chosen, readable
+from pcmklog.parsers import detect_layout, unwrap_blocks
 from pcmklog.reading.blocks import plain
-from pcmklog.reading.lines import SEVERE_LEVELS, Reader
+from pcmklog.reading.scanner.lines import SEVERE_LEVELS, Reader
 
 HEAD = 1 << 16
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.
@@ -91,5 +91,5 @@ class RecentLines:
     def _shown(self, text: bytes) -> bytes:
         """The text without colours, each record on a line with a header."""
         if self._rewritten is None:
-            self._rewritten = bool(chosen(text[:HEAD], plain)[0])
-        return b"".join(shown for _, shown, _ in readable([text], plain)) if self._rewritten else plain(text)
+            self._rewritten = bool(detect_layout(text[:HEAD], plain).steps)
+        return b"".join(shown for _, shown in unwrap_blocks([text], plain)) if self._rewritten else plain(text)
