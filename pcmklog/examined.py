@@ -7,9 +7,12 @@ from dataclasses import replace
 from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.diagnosis.diagnose import diagnose_incidents
+from pcmklog.diagnosis.table import has_diagnoses, write_diagnoses
 from pcmklog.findings import baseline, tables
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
+from pcmklog.findings.kept import kept
 from pcmklog.findings.window import Window, narrowed
 from pcmklog.model import Bundle, Finding
 from pcmklog.rule import Rule
@@ -36,9 +39,12 @@ class Examined(NamedTuple):
     accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
 
     def write_tables(self) -> None:
-        """Put the findings, incidents and changes into the store, for SQL and for saved databases."""
+        """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases."""
         with shown_in(self.store.zone):
+            is_saved = has_diagnoses(self.store) and kept(self.store) == self.findings
             tables.note(self.store, self.findings, self.incidents, [part.name for part in self.parts])
+            if not is_saved:
+                write_diagnoses(self.store, diagnose_incidents(self.store, self.incidents, self.findings, self.parts))
 
     def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
         """Move the findings that a baseline accepts to `accepted`."""

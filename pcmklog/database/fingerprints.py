@@ -19,6 +19,7 @@ JUDGING = frozenset(
     [
         "advice",
         "detectors",
+        "diagnosis",
         "findings",
         "rule.py",
         "rules",
@@ -37,7 +38,6 @@ AFTERWARDS = JUDGING | frozenset(
         "database/saved.py",
         "database/upgrade.py",
         "database/views",
-        "diagnosis",
         "examined.py",
         "export",
         "fleet",

@@ -7,4 +7,5 @@ reasons.py     the class of a cause (no space, permission ...), from reasons.tom
 ruled_out.py   what was looked for and is not there
 fix.py         the next step, from the cause and the last known state
 diagnose.py    all of these for an incident
+    table.py       the same as a table
 """

@@ -9,7 +9,7 @@ from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
-from pcmklog.diagnosis.statement import Statement
+from pcmklog.diagnosis.statement import Basis, Statement
 from pcmklog.diagnosis.subjects import Subject, describe_subject, find_stems
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
@@ -96,9 +96,8 @@ def _needs_a_cause(subject: Subject) -> bool:
 def _quote(telling: Telling) -> Statement:
     line = telling.line
     text = f"{line.program}: {line.message}" if line.program else line.message
-    if telling.is_cause:
-        return Statement("cause", "inferred", line.ts, line.node, text, line.proof)
-    return Statement("clue", "same time", line.ts, line.node, text, line.proof)
+    basis: Basis = "inferred" if telling.is_cause or telling.is_tied else "same time"
+    return Statement("cause" if telling.is_cause else "clue", basis, line.ts, line.node, text, line.proof)
 
 
 def _find_earlier_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[Statement]:

@@ -40,6 +40,7 @@ class Telling(NamedTuple):
     line: LogLine
     score: int
     is_cause: bool
+    is_tied: bool
 
 
 def find_telling_lines(
@@ -67,9 +68,9 @@ def find_telling_lines(
             score += FIRST_OF_ITS_PROGRAM
         has_reason = classify_reason(line.message) is not None
         is_cause = score >= MIN_CAUSE and during and _can_be_cause(subject, tied=bool(tie), has_reason=has_reason)
-        is_clue = score >= MIN_CLUE and not is_told
+        is_clue = score >= MIN_CLUE and not is_told and (tie or line.ts >= subject.since)
         if (is_cause or is_clue) and (shape not in ranked or ranked[shape].score < score):
-            ranked[shape] = Telling(line, score, is_cause)
+            ranked[shape] = Telling(line, score, is_cause, bool(tie))
     return _choose_best(ranked.values())
 
 

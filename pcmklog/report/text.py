@@ -173,7 +173,7 @@ def _remarks(report: Report, width: int, lines: int) -> Iterator[Block]:
     day, noted = wording.only_day(report), remarks(report) if has_incidents(report) else []
     if noted:
         yield Block(5, ((), (Piece(f"Also noted: {wording.count(len(noted), 'finding')}", "head"),)))
-    yield from (Block(6, tuple(_finding(finding, "", day, width, lines))) for finding in noted)
+    yield from (Block(5, tuple(_finding(finding, "", day, width, lines))) for finding in noted)
 
 
 def _finding(finding: Row, indent: str, day: str, width: int, lines: int) -> Iterator[Line]:
@@ -288,22 +288,24 @@ def _send(report: Report, width: int) -> Iterator[Block]:
 
 def _notes(report: Report, width: int, *, errors: bool) -> Iterator[Block]:
     """Nodes that need a word, errors that no finding has, and files that were not read."""
-    lines = [*_nodes(report)]
+    notes: list[tuple[Line, ...]] = [(line,) for line in _nodes(report)]
     open_lines = facts.rows(report, "open_lines")
     if errors and open_lines:
         first, number = open_lines[0], sum(int(row.get("count") or 1) for row in open_lines)
         more = f" (and {number - 1:,} more)" if number > 1 else ""
         text = f"Error not explained by these findings{more}: {first.get('daemon')}: {first.get('text')}"
-        lines += [(Piece(line, "warning"),) for line in phrases(wording.one_line(text), width, SENTENCE + 1)]
-        lines.append((Piece(f"   {_place(facts.inner(first, 'evidence'), width - 3)}", "quiet"),))
+        place = (Piece(f"   {_place(facts.inner(first, 'evidence'), width - 3)}", "quiet"),)
+        notes.append((*_warning_lines(text, width, SENTENCE + 1), place))
     if unread := facts.rows(report, "unread"):
         said = f"{wording.count(len(unread), 'item')} of the bundle not fully read, see the report"
         if len(unread) == 1:
             said = f"{unread[0].get('path')}: {unread[0].get('text')}"
-        lines += [(Piece(line, "warning"),) for line in phrases(wording.one_line(said), width, SENTENCE)]
-    if lines:
-        yield Block(3, ((), lines[0]))
-        yield from (Block(4, (line,)) for line in lines[1:])
+        notes.append(_warning_lines(said, width, SENTENCE))
+    yield from (Block(4, note) if at else Block(3, ((), *note)) for at, note in enumerate(notes))
+
+
+def _warning_lines(text: str, width: int, lines: int) -> tuple[Line, ...]:
+    return tuple((Piece(line, "warning"),) for line in phrases(wording.one_line(text), width, lines))
 
 
 def _nodes(report: Report) -> Iterator[Line]:

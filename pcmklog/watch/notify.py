@@ -13,6 +13,7 @@ from time import monotonic
 from typing import IO, Any
 
 from pcmklog.model import PcmklogError
+from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.wording import moment, one_line, shown, tame_json
 from pcmklog.watch.analysis import Details, DetectedIncident
 from pcmklog.watch.history import REPEATED, RESOLVED, UPDATE, Event
@@ -41,6 +42,7 @@ def format_text(event: Event, *, colour: bool = False) -> str:
     lines += [INDENT + one_line(sentence) for sentence in details["brief"]]
     lines += [f"{INDENT}Not back yet: {one_line(listing(details['away']))}."] if details["away"] else []
     if event.what != RESOLVED:
+        lines += [f"{INDENT}{row.label}: {one_line(row.text)}" for row in list_rows(details)]
         lines += [f"{INDENT}{one_line(line['file'])}: {one_line(line['text'])}" for line in details["log"][:1]]
         lines += [f"{INDENT}Next: {one_line(details['next'])}"] if details["next"] else []
     return "".join(f"{line}\n" for line in lines)

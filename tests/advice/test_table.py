@@ -1,7 +1,6 @@
 """Every command that advice names is in the table, and what is safe follows from it."""
 
 import re
-import shutil
 import subprocess
 from itertools import product
 
@@ -64,7 +63,7 @@ def test_a_line_is_one_command():
     assert offenders(lambda one: any(re.search(r";|&&|\|\|", re.sub("'[^']*'", "", line)) for line in one.run)) == []
 
 
-@pytest.mark.skipif(not shutil.which("bash"), reason="needs bash")
+@pytest.mark.needs("bash")
 def test_a_shell_can_parse_every_command():
     script = "\n".join(re.sub(r"<[a-z][^<>\"]*>", "x", line) for _, one in SPELLINGS for line in one.run)
     done = subprocess.run(["bash", "-n"], input=script, text=True, capture_output=True, check=False)

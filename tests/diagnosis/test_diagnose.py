@@ -136,3 +136,12 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
 def test_a_reason_has_a_class_whatever_the_program(message, reason):
     found = classify_reason(message)
     assert (found and found.name) == reason
+
+
+def test_the_cause_is_a_row_in_sql_also_of_a_saved_database(tmp_path, run):
+    (logs := tmp_path / "logs").mkdir()
+    report_of(logs, *start(2000, "error", BOUND))
+    run("analyze", logs, "--quiet", "--database", tmp_path / "case.db", "--output", tmp_path / "out")
+    for bundle in (logs, tmp_path / "case.db"):
+        done = run("sql", bundle, "select role, reason from causes", "--format", "csv")
+        assert done.stdout.splitlines() == ["role,reason", "cause,address in use", "fix,"], done.stderr

@@ -11,7 +11,7 @@ from importlib.resources import files
 import duckdb
 
 SCHEMA = "pcmklog"
-ORDER = ("incidents", "findings", "changes", "events", "log", "nodes", "resources")
+ORDER = ("incidents", "causes", "findings", "changes", "events", "log", "nodes", "resources")
 """What people ask for first; the others follow by name."""
 LOG = "log"
 """The view whose rows are in no table: they are unpacked when it is asked for."""
