@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from pcmklog.diagnosis.aggravations import find_aggravations
 from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.statement import Basis, Statement
 from pcmklog.diagnosis.subjects import Subject, describe_subject, find_stems
+from pcmklog.diagnosis.triggers import find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
@@ -58,6 +60,7 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     statements = [_quote(telling) for telling in lines]
     if subject:
         statements += _find_earlier_activities(store, subject, lines)
+    statements = _add_chain(store, incident, by_id, statements)
     first = urgent(headline, root)
     fix = advise_on_cause(store, subject, cause) if subject and cause and first in (root, subject.finding) else ""
     unexplained = subject if subject and not cause and _needs_a_cause(subject) else None
@@ -69,6 +72,16 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
         tuple(rule_out(store, unexplained)) if unexplained else (),
         fix or advise_without_cause(store, first, describe_subject(store, first)),
     )
+
+
+def _add_chain(
+    store: Store, incident: Incident, by_id: Mapping[str, Finding], statements: Sequence[Statement]
+) -> list[Statement]:
+    """Return the statements with the trigger and what made it worse; the line of the trigger is quoted only once."""
+    subject = describe_subject(store, by_id[incident.root])
+    if trigger := find_trigger(store, subject) if subject else None:
+        statements = [trigger, *(one for one in statements if one.proof != trigger.proof)]
+    return [*statements, *find_aggravations(store, incident, [by_id[name] for name in incident.findings])]
 
 
 def _find_subject(

@@ -70,7 +70,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         return Subject(finding, at - LOOK_BACK_S, at - JUST_BEFORE_S, until + AFTER_S)
     resource, task = finding.resources[0].partition(":")[0], finding.operation
     recurring = task == "monitor"  # only its first run is logged
-    began = None if recurring else _find_beginning(store, resource, task, finding.node, at)
+    began = None if recurring else find_beginning(store, resource, task, finding.node, at)
     since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)
     agent, places = _read_primitives(store).get(resource, ("", frozenset()))
     return Subject(
@@ -94,7 +94,8 @@ def find_stems(name: str) -> set[str]:
     return {word for word in words if len(word) >= MIN_STEM} - {"service", "server", "system", "clone", "group"}
 
 
-def _find_beginning(store: Store, resource: str, task: str, node: str | None, ended: float) -> float | None:
+def find_beginning(store: Store, resource: str, task: str, node: str | None, ended: float) -> float | None:
+    """Return when the operation that ended at this time was requested, if a line says so."""
     prefix = f"{resource}_{'monitor' if task == 'probe' else task}_"
     runs = (ts for ts, key in _index_beginnings(store).get(node, ()) if key.startswith(prefix))
     return max((ts for ts in runs if ended - LONGEST_RUN_S <= ts <= ended), default=None)
@@ -105,7 +106,7 @@ def _find_good_runs(store: Store, resource: str, task: str, at: float) -> Iterat
     places = (rows for (name, _), rows in load_results(store).by_place.items() if name == resource)
     good = sorted((row for rows in places for row in rows if row.ok and row.task == task), key=lambda r: abs(r.ts - at))
     for row in good[:GOOD_RUNS]:
-        began = _find_beginning(store, resource, task, row.node, row.ts)
+        began = find_beginning(store, resource, task, row.node, row.ts)
         if began is not None:  # a guessed range could reach into the failure before it
             yield row.node, began, row.ts + 1
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.store import Row, Store
@@ -15,7 +16,7 @@ where kind in (
     'resource.start_planned', 'resource.stop_planned', 'resource.move_planned', 'resource.recover_planned',
     'resource.restart_planned', 'resource.promote_planned', 'resource.demote_planned', 'node.shutdown_scheduled',
     'fencing.planned', 'fencing.scheduled', 'transition.calculated'
-  ) and ts is not null and node is not null
+  ) and ts between ? and ? and node is not null
 order by scheduler, ts, id
 """
 RESULTS = r"""
@@ -63,11 +64,11 @@ class Transition:
         return node in self.stops or node in self.fences or any(move.source == node for move in self.moves)
 
 
-def transitions(store: Store) -> list[Transition]:
-    """All transitions in order of time; the plans of one are what its scheduler said before it gave the number."""
+def transitions(store: Store, since: float = -inf, until: float = inf) -> list[Transition]:
+    """The transitions in order of time; the plans of one are what its scheduler said before it gave the number."""
     found: list[Transition] = []
     current: dict[str, Transition] = {}
-    for row in store.rows(PLANNED):
+    for row in store.rows(PLANNED, since, until):
         now = current.setdefault(row.scheduler, Transition(row.scheduler))
         if row.kind == "transition.calculated":
             now.number, now.ts, now.event = row.number, row.ts, row.id

@@ -1,0 +1,253 @@
+"""Find what set an incident off, by following the chain that Pacemaker logs.
+
+    failed action -> the transitions that planned it -> what aborted the one before -> change, shutdown, join or failure
+
+A fault that is no action of the cluster has a trigger only if a command names its process, or is of a kind that the
+graph of causes lists for it.  Nearness in time alone never makes a trigger.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from pcmklog.changes import Change, changes
+from pcmklog.diagnosis.statement import Basis, Statement
+from pcmklog.diagnosis.subjects import Subject, find_beginning, find_stems
+from pcmklog.model import Finding
+from pcmklog.state.failures import failures
+from pcmklog.state.transitions import Transition, transitions
+from pcmklog.store import Query, Row, Store
+from pcmklog.surroundings.activities import Activity, read_activities
+from pcmklog.words import listing
+
+LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure
+REACTION_S = 30.0  # from a command to the scheduler's plan, or to the end of a process
+JOIN_S = 120.0  # from the start of a controller to the first plan for its node
+UPGRADE_S = 600.0  # from the change of a package to the failure of its program
+SLACK_S = 1.0  # timestamps of whole seconds
+MAX_EDITS = 2
+LEAVING = ("stop", "demote", "migrate_to")  # operations on the node that a resource leaves
+STEPS = Query(
+    requires="transition.aborted | transition.ended",
+    sql="""
+select id, ts, kind, text, fields->>'reason' as reason, fields->>'transition' as number,
+  fields->>'result' as result, fields->>'incomplete' as incomplete
+from event where kind in ('transition.aborted', 'transition.ended') and node = ? and ts between ? and ?
+order by ts, id
+""",
+)
+CONFIGURATION = ("Configuration change", "Non-status change")
+CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation removal", "LRM Refresh")
+"""Reasons for which the controller aborts a transition, in the words of its releases."""
+VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
+WORD = re.compile(r"[\w.-]+")
+CLUSTER_TOOL = re.compile(r"(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|failcount))\s")
+READS_ONLY = re.compile(r"\s(?:status|show|config|list|get[_-]property|--query|-Q|-G|--locate|-W)(?:\s|$)")
+STOPS_CLUSTER = re.compile(
+    r"^(?:reboot|shutdown|poweroff|halt)\b|^systemctl\b.*\b(?:reboot|poweroff|halt)\b|\bcluster (?:stop|restart)\b"
+    r"|^(?:systemctl|service)\b(?=.*\b(?:stop|restart)\b).*\b(?:pacemaker|corosync|cman|openais)\b"
+)
+ENDS_PROCESS = re.compile(r"^(?:p?kill|killall)\b(?!.* -0\b)|^(?:systemctl|service)\b.*\b(?:stop|restart|kill)\b")
+
+
+class Plan(NamedTuple):
+    """The first transition that planned an action, with the aborts since the transition before it."""
+
+    transition: Transition
+    since: float
+    aborts: tuple[Row, ...]
+    finding: Finding
+
+    @property
+    def resource(self) -> str:
+        """The resource of the action, without the number of its instance."""
+        return self.finding.resources[0].partition(":")[0]
+
+    @property
+    def nodes(self) -> set[str]:
+        """The nodes that the resource was to leave or go to."""
+        moves = (move for move in self.transition.moves if move.resource.partition(":")[0] == self.resource)
+        return {node for move in moves for node in (move.source, move.target) if node}
+
+
+def find_trigger(store: Store, subject: Subject) -> Statement | None:
+    """Return what set off the fault of a subject; None if nothing links anything to it."""
+    finding = subject.finding
+    if subject.is_operation and (plan := _find_plan(store, subject)):
+        explanations = (_find_change, _find_shutdown, _find_failure, _find_cluster_command, _find_join)
+        if found := next((one for explain in explanations for one in explain(store, plan)), None):
+            return found
+    if finding.at is None or finding.severity == "info":
+        return None
+    activities = read_activities(store, finding.at - UPGRADE_S, finding.at + SLACK_S)
+    found_activity = next((one for one in reversed(activities) if _brings_about(one, subject)), None)
+    return _quote(found_activity, "inferred") if found_activity else None
+
+
+def _find_plan(store: Store, subject: Subject) -> Plan | None:
+    """Return where the cluster decided on an operation.  A plan that was interrupted is continued by the next one."""
+    finding = subject.finding
+    if finding.operation in ("monitor", "probe") or finding.at is None:
+        return None
+    resource = finding.resources[0].partition(":")[0]
+    sent = find_beginning(store, resource, finding.operation, finding.node, finding.at) or finding.at
+    known = transitions(store, sent - LONGEST_CHAIN_S, min(sent + SLACK_S, finding.at + _slack(finding.at)))
+    place = max((n for n, one in enumerate(known) if _plans(one, resource, finding)), default=None)
+    if place is None:
+        return None
+    scheduler = known[place].scheduler
+    steps = store.rows(STEPS, scheduler, sent - LONGEST_CHAIN_S, sent + SLACK_S)
+    if _was_carried_out(known[place], steps, sent - 2 * SLACK_S) or known[-1].ts - known[place].ts > REACTION_S:
+        return None  # the plan for this operation is not in the log
+    while place and (before := known[place - 1]).scheduler == scheduler and _plans(before, resource, finding):
+        if _was_carried_out(before, steps, known[place].ts + SLACK_S):
+            break
+        place -= 1
+    first = known[place]
+    since = max(known[place - 1].ts if place else 0.0, first.ts - REACTION_S)
+    aborts = [row for row in steps if row.reason and since <= row.ts <= first.ts + _slack(first.ts)]
+    return Plan(first, since, tuple(row for row in aborts if row.number is None or row.number != first.number), finding)
+
+
+def _slack(ts: float) -> float:
+    """Return how much later a line may be stamped than one that followed it."""
+    return SLACK_S if ts.is_integer() else 0.01
+
+
+def _plans(transition: Transition, resource: str, finding: Finding) -> bool:
+    """Return whether a transition has the operation of a finding on its node."""
+    leaves = finding.operation in LEAVING
+    moves = (move for move in transition.moves if move.resource.partition(":")[0] == resource)
+    return any(finding.node == (move.source if leaves else move.target) for move in moves)
+
+
+def _was_carried_out(transition: Transition, steps: Iterable[Row], until: float) -> bool:
+    """Return whether a transition ran to its end without a failure, before a time."""
+    own = [row for row in steps if row.number == transition.number and transition.ts - SLACK_S <= row.ts <= until]
+    is_complete = any(row.result == "Complete" and row.incomplete == "0" for row in own)
+    return is_complete and not any(row.reason == "Event failed" for row in own)
+
+
+def _find_change(store: Store, plan: Plan) -> Iterator[Statement]:
+    """Yield the change of the configuration that the controller names, or else one made since the previous plan."""
+    aborts = [row for row in plan.aborts if row.reason in CONFIGURATION]
+    if plan.aborts and not aborts:
+        return
+    versions = {found[1] for row in aborts if (found := VERSION.search(row.text))}
+    until = plan.transition.ts + SLACK_S
+    recent = [one for one in changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
+    for change in reversed(recent):
+        if change.version.rpartition(".")[0] in versions:
+            yield _describe_change(store, change, "logged")
+        elif not versions and change.ts > plan.since and _names_plan(" ".join(change.edits), plan):
+            yield _describe_change(store, change, "inferred")
+
+
+def _describe_change(store: Store, change: Change, basis: Basis) -> Statement:
+    """Return the command behind a change, with its user if a log has it; or else the change itself."""
+    edits = "; ".join(change.edits[:MAX_EDITS]) + (" ..." if len(change.edits) > MAX_EDITS else "")
+    commands = _read_commands(store, change.ts - REACTION_S, change.ts + SLACK_S, {change.node})
+    for one in commands:
+        names = set(WORD.findall(one.subject)[1:]) & set(WORD.findall(edits)) - {"node", "resource", "group"}
+        if _changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
+            return _quote(one, basis)
+    who = change.user or "somebody"
+    if change.command and not READS_ONLY.search(change.command):
+        return Statement("trigger", basis, change.ts, change.node, f"{who} ran: {change.command}", change.proof)
+    text = f"{who} changed the configuration with {change.tool}: {edits}"
+    return Statement("trigger", basis, change.ts, change.node, text, change.proof)
+
+
+def _find_shutdown(store: Store, plan: Plan) -> Iterator[Statement]:
+    """Yield the shutdown of a node that the resource had to leave, as the command for it where there is one."""
+    transition = plan.transition
+    for node in sorted(transition.stops & plan.nodes):
+        commands = _read_commands(store, transition.ts - JOIN_S, transition.ts + SLACK_S, {node})
+        yield from (_quote(one, "inferred") for one in commands if STOPS_CLUSTER.search(one.subject))
+        text = f"Pacemaker was asked to shut down on {node}"
+        yield Statement("trigger", "logged", transition.ts, node, text, transition.event)
+
+
+def _find_failure(store: Store, plan: Plan) -> Iterator[Statement]:
+    """Yield the failed operation or the lost node from which the cluster was recovering."""
+    transition = plan.transition
+    for node in sorted(transition.fences & plan.nodes):
+        text = f"{plan.resource} had to leave {node}, which was to be fenced"
+        yield Statement("trigger", "logged", transition.ts, None, text, transition.event)
+    for failure in failures(store):
+        is_recent = failure.ts is not None and plan.since <= failure.ts <= transition.ts
+        if is_recent and failure.events[0] not in plan.finding.evidence:
+            key = re.compile(rf"[\s=]{re.escape(failure.rsc)}(?::\d+)?_(?:{failure.task}_\d|last_failure)")
+            if any(key.search(row.text) for row in plan.aborts):
+                text = f"the cluster was recovering from a failed {failure.task} of {failure.rsc}"
+                yield Statement("trigger", "logged", failure.ts, failure.node, text, failure.events[0])
+
+
+def _find_cluster_command(store: Store, plan: Plan) -> Iterator[Statement]:
+    """Yield a command since the previous plan that names a resource or node of this one: a log may lack the change."""
+    cleanups = [row for row in plan.aborts if row.reason in CLEANUP and plan.resource in WORD.findall(row.text)]
+    if not plan.aborts or any(row.reason in (*CONFIGURATION, *CLEANUP) for row in plan.aborts):
+        for one in _read_commands(store, plan.since, plan.transition.ts + _slack(plan.transition.ts), None):
+            if _changes_cluster(one.subject) and _names_plan(one.subject, plan):
+                yield _quote(one, "inferred")
+    for row in cleanups:
+        yield Statement("trigger", "logged", row.ts, None, f"the history of {plan.resource} was cleaned up", row.id)
+    for row in plan.aborts:
+        if row.reason in CONFIGURATION and _names_plan(row.text, plan):
+            yield Statement("trigger", "logged", row.ts, None, "the configuration was changed", row.id)
+
+
+def _find_join(store: Store, plan: Plan) -> Iterator[Statement]:
+    """Yield the start of Pacemaker on a node of the plan, if this was the first plan since."""
+    began = plan.transition.ts - JOIN_S
+    before = (one.ts for one in transitions(store, began, plan.since) if one.ts < plan.transition.ts)
+    earlier = max(before, default=began)
+    lives = [
+        life
+        for life in store.table("life")
+        if life.role == "controller" and life.node in plan.nodes and earlier < (life.began or 0.0) <= plan.transition.ts
+    ]
+    if lives:
+        text = f"Pacemaker started on {listing(life.node for life in lives)}"
+        yield Statement("trigger", "inferred", lives[-1].began, lives[-1].node, text, lives[-1].began_event)
+
+
+def _brings_about(activity: Activity, subject: Subject) -> bool:
+    """Return whether an activity on a node of the fault ended its process, or replaced its program."""
+    finding = subject.finding
+    if activity.node not in ((finding.node,) if finding.node else finding.nodes):
+        return False
+    programs = subject.programs | find_stems(finding.daemon)
+    if activity.kind == "package":
+        return bool(find_stems(activity.subject) & programs)
+    if activity.kind != "command" or activity.ts < (finding.at or 0.0) - REACTION_S:
+        return False
+    return bool(ENDS_PROCESS.search(activity.subject)) and _names_process(activity.subject, finding, subject.programs)
+
+
+def _names_process(command: str, finding: Finding, programs: Iterable[str]) -> bool:
+    words = {word.removesuffix(".service") for word in WORD.findall(command)[1:]}
+    names = {finding.daemon, *(str(pid) for pid in (finding.pid, *finding.other_pids) if pid)}
+    return bool(words & names or find_stems(" ".join(words)).intersection(programs))
+
+
+def _names_plan(text: str, plan: Plan) -> bool:
+    return not {*plan.nodes, *(move.resource.partition(":")[0] for move in plan.transition.moves)}.isdisjoint(
+        WORD.findall(text)
+    )
+
+
+def _changes_cluster(command: str) -> bool:
+    return bool(CLUSTER_TOOL.match(command)) and not READS_ONLY.search(command)
+
+
+def _read_commands(store: Store, since: float, until: float, nodes: set[str | None] | None) -> list[Activity]:
+    """Return the commands that were run on these nodes, or on any, the latest first."""
+    activities = reversed(read_activities(store, since, until))
+    return [one for one in activities if one.kind == "command" and (nodes is None or one.node in nodes)]
+
+
+def _quote(activity: Activity, basis: Basis) -> Statement:
+    return Statement("trigger", basis, activity.ts, activity.node, activity.text, activity.proof)
