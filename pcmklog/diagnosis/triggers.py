@@ -9,7 +9,7 @@ graph of causes lists for it.  Nearness in time alone never makes a trigger.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.changes import Change, changes
@@ -20,6 +20,7 @@ from pcmklog.state.failures import failures
 from pcmklog.state.transitions import Transition, transitions
 from pcmklog.store import Query, Row, Store
 from pcmklog.surroundings.activities import Activity, read_activities
+from pcmklog.surroundings.commands import changes_cluster
 from pcmklog.words import listing
 
 LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure
@@ -43,8 +44,6 @@ CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation 
 """Reasons for which the controller aborts a transition, in the words of its releases."""
 VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
 WORD = re.compile(r"[\w.-]+")
-CLUSTER_TOOL = re.compile(r"(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|failcount))\s")
-READS_ONLY = re.compile(r"\s(?:status|show|config|list|get[_-]property|--query|-Q|-G|--locate|-W)(?:\s|$)")
 STOPS_CLUSTER = re.compile(
     r"^(?:reboot|shutdown|poweroff|halt)\b|^systemctl\b.*\b(?:reboot|poweroff|halt)\b|\bcluster (?:stop|restart)\b"
     r"|^(?:systemctl|service)\b(?=.*\b(?:stop|restart)\b).*\b(?:pacemaker|corosync|cman|openais)\b"
@@ -106,9 +105,19 @@ def _find_plan(store: Store, subject: Subject) -> Plan | None:
             break
         place -= 1
     first = known[place]
-    since = max(known[place - 1].ts if place else 0.0, first.ts - REACTION_S)
+    since = _find_last_quiet(known[place - 1] if place else None, first, steps)
     aborts = [row for row in steps if row.reason and since <= row.ts <= first.ts + _slack(first.ts)]
     return Plan(first, since, tuple(row for row in aborts if row.number is None or row.number != first.number), finding)
+
+
+def _find_last_quiet(before: Transition | None, first: Transition, steps: Sequence[Row]) -> float:
+    """Return since when something can have led to a transition: the scheduler had answered all that came earlier."""
+    if before is None:
+        return first.ts - REACTION_S
+    if _was_carried_out(before, steps, first.ts - SLACK_S - _slack(first.ts)):
+        return max(before.ts + _slack(before.ts), first.ts - REACTION_S)
+    is_interrupted = any(row.number == before.number and row.result and row.ts >= first.ts - SLACK_S for row in steps)
+    return before.ts if is_interrupted else max(before.ts, first.ts - REACTION_S)
 
 
 def _slack(ts: float) -> float:
@@ -151,10 +160,10 @@ def _describe_change(store: Store, change: Change, basis: Basis) -> Statement:
     commands = _read_commands(store, change.ts - REACTION_S, change.ts + SLACK_S, {change.node})
     for one in commands:
         names = set(WORD.findall(one.subject)[1:]) & set(WORD.findall(edits)) - {"node", "resource", "group"}
-        if _changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
+        if changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
             return _quote(one, basis)
     who = change.user or "somebody"
-    if change.command and not READS_ONLY.search(change.command):
+    if change.command:
         return Statement("trigger", basis, change.ts, change.node, f"{who} ran: {change.command}", change.proof)
     text = f"{who} changed the configuration with {change.tool}: {edits}"
     return Statement("trigger", basis, change.ts, change.node, text, change.proof)
@@ -190,7 +199,7 @@ def _find_cluster_command(store: Store, plan: Plan) -> Iterator[Statement]:
     cleanups = [row for row in plan.aborts if row.reason in CLEANUP and plan.resource in WORD.findall(row.text)]
     if not plan.aborts or any(row.reason in (*CONFIGURATION, *CLEANUP) for row in plan.aborts):
         for one in _read_commands(store, plan.since, plan.transition.ts + _slack(plan.transition.ts), None):
-            if _changes_cluster(one.subject) and _names_plan(one.subject, plan):
+            if changes_cluster(one.subject) and _names_plan(one.subject, plan):
                 yield _quote(one, "inferred")
     for row in cleanups:
         yield Statement("trigger", "logged", row.ts, None, f"the history of {plan.resource} was cleaned up", row.id)
@@ -237,10 +246,6 @@ def _names_plan(text: str, plan: Plan) -> bool:
     return not {*plan.nodes, *(move.resource.partition(":")[0] for move in plan.transition.moves)}.isdisjoint(
         WORD.findall(text)
     )
-
-
-def _changes_cluster(command: str) -> bool:
-    return bool(CLUSTER_TOOL.match(command)) and not READS_ONLY.search(command)
 
 
 def _read_commands(store: Store, since: float, until: float, nodes: set[str | None] | None) -> list[Activity]:
