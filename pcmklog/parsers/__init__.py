@@ -10,21 +10,9 @@ status output (`status`) or as configuration (`config`). A format module may als
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-
-from pcmklog.parsers.chain import Clean, Layout, apply_layout, clean_block, detect_layout, unwrap_blocks
+from pcmklog.parsers.chain import Layout, apply_layout, clean_block, detect_layout, unwrap_blocks
 from pcmklog.parsers.headers import Format, formats
 
 __all__ = ["Format", "Layout", "apply_layout", "clean_block", "detect_layout", "formats", "unwrap_blocks"]
 
 tidy = clean_block  # its name for format modules
-
-
-def readable(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -> Iterator[tuple[bytes, bytes, None]]:
-    """Use `unwrap_blocks`."""
-    return ((raw, text, None) for raw, text in unwrap_blocks(blocks, clean, when))
-
-
-def chosen(head: bytes, clean: Clean) -> tuple[object]:
-    """Use `detect_layout`."""
-    return (detect_layout(head, clean).steps,)

@@ -6,7 +6,7 @@ import re
 
 from pcmklog.reading.glance import has_daemon_header
 
-SYSTEM_LOG_FOLDER = re.compile(r"(?:^|[/!])var/log/(?P<path>.+)")
+SYSTEM_LOG_FOLDER = re.compile(r"(?:^|[/!])var/log/(?!README)(?P<path>.+)")  # systemd leaves a README there
 CLUSTER_LOG = re.compile(
     r"(?:^|/)(?:cluster|corosync|openais|pacemaker|heartbeat|ha-log|ha-debug|sbd|dlm|booth|drbd)(?![a-z])"
     r"|^(?:messages|syslog|warn|daemon\.log|kern\.log|journal)(?![a-z])"

@@ -12,7 +12,7 @@ from pathlib import Path
 from time import monotonic
 from typing import IO, cast
 
-from pcmklog.parsers._journal import Boots, Fields, line, marker, of_json
+from pcmklog.parsers.journal.fields import Boots, Fields, format_boot_marker, format_record, parse_json_record
 from pcmklog.reading.journal import FIELDS
 
 PIPE = 1 << 16  # bytes that a pipe holds
@@ -130,13 +130,13 @@ class Journal:
     def _lines(self, text: bytes) -> Iterator[bytes]:
         """A line for each record, and one where the machine was booted; what we said ourselves is nothing new."""
         for record in text.splitlines():
-            fields = of_json(record)
+            fields = parse_json_record(record)
             if not fields:
                 continue
             self._cursor = fields.get(b"__CURSOR", b"").decode() or self._cursor
             if self._boots.turned(fields.get(b"_BOOT_ID", b"")):
-                yield marker(fields) + b"\n"
-            if not _own(fields) and (said := line(fields)):
+                yield format_boot_marker(fields) + b"\n"
+            if not _own(fields) and (said := format_record(fields)):
                 yield said + b"\n"
 
 

@@ -28,7 +28,11 @@ def report(tmp_path_factory):
         for name, line in (OTHERS | OF_THE_CLUSTER).items()
     }
     files = {f"var/log/{name}": text for name, text in logs.items()}
-    files |= {"sos_logs/version.txt": "sosreport: 4.12.0\n", "var/log/syslog": LOG}
+    files |= {
+        "sos_logs/version.txt": "sosreport: 4.12.0\n",
+        "var/log/syslog": LOG,
+        "var/log/README": "See the journal.\n",
+    }
     return analyze([bundle(tmp_path_factory.mktemp("sosreport-node1-2026-11-02"), files)])
 
 
@@ -46,3 +50,7 @@ def test_the_log_of_another_program_is_listed_as_not_read_and_is_no_finding(repo
 @pytest.mark.parametrize("name", OF_THE_CLUSTER)
 def test_a_cluster_log_in_an_unknown_format_is_a_finding(report, name):
     assert f"var/log/{name}" in warned_of(report)
+
+
+def test_the_readme_of_systemd_is_no_log(report):
+    assert [source["format"] for source in report["sources"] if source["path"] == "var/log/README"] == [None]

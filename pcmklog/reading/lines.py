@@ -1,3 +1,0 @@
-"""Temporary alias."""
-
-from pcmklog.reading.scanner.lines import *  # noqa: F403

@@ -1,3 +1,0 @@
-"""Temporary alias."""
-
-from pcmklog.reading.catalog.proofread import *  # noqa: F403
