@@ -2,30 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from pcmklog.diagnosis.aggravations import find_aggravations
+from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
 from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
-from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.statement import Basis, Statement
-from pcmklog.diagnosis.subjects import Subject, describe_subject, find_stems
+from pcmklog.diagnosis.subjects import Subject, describe_subject
 from pcmklog.diagnosis.triggers import find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import urgent
 from pcmklog.model import Finding
+from pcmklog.state.lost import unplanned
 from pcmklog.store import Store
-from pcmklog.surroundings.activities import Activity, read_activities
 
 MAX_INCIDENTS = 10
 """So many incidents, the gravest first, are diagnosed: each one unpacks some megabytes of a large log."""
-EARLIER_S = 86400.0  # how long before a failure an activity that touched its cause is still named
-LOGIN_S = 10.0  # ... and any login or command, where nothing else explains the end of a process or node
-MAX_ACTIVITIES = 2
+LOST_WITHIN_S = 120.0  # after a node's last line, within which its peers notice the loss
 ORDER = ("trigger", "cause", "before", "clue", "worse")
 
 
@@ -58,12 +57,13 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     subject, lines = _find_subject(store, incident, by_id)
     cause = lines[0].line if lines and lines[0].is_cause else None
     statements = [_quote(telling) for telling in lines]
-    if subject:
-        statements += _find_earlier_activities(store, subject, lines)
+    symptom = subject if subject and _is_symptom(store, subject) else None
+    unexplained = None if cause else symptom
+    statements += find_activities(store, symptom, lines) if symptom else ()
+    statements += find_abnormal_values(store, unexplained) if unexplained else ()
     statements = _add_chain(store, incident, by_id, statements)
     first = urgent(headline, root)
     fix = advise_on_cause(store, subject, cause) if subject and cause and first in (root, subject.finding) else ""
-    unexplained = subject if subject and not cause and _needs_a_cause(subject) else None
     reason = classify_reason(cause.message) if cause else None
     return Diagnosis(
         tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
@@ -101,9 +101,13 @@ def _find_subject(
     return next(iter(subjects), None), []
 
 
-def _needs_a_cause(subject: Subject) -> bool:
-    """Return whether the finding is a symptom; a wrong setting or a full disk is a cause itself."""
-    return subject.is_operation or bool(subject.finding.daemon)
+def _is_symptom(store: Store, subject: Subject) -> bool:
+    """Return whether an operation, a process or a node failed; a wrong setting or a full disk is a cause itself."""
+    finding = subject.finding
+    if subject.is_operation or finding.daemon:
+        return True
+    lost = (row.ts for row in unplanned(store) if row.node == finding.node)
+    return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
 
 
 def _quote(telling: Telling) -> Statement:
@@ -111,30 +115,3 @@ def _quote(telling: Telling) -> Statement:
     text = f"{line.program}: {line.message}" if line.program else line.message
     basis: Basis = "inferred" if telling.is_cause or telling.is_tied else "same time"
     return Statement("cause" if telling.is_cause else "clue", basis, line.ts, line.node, text, line.proof)
-
-
-def _find_earlier_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[Statement]:
-    """Yield what somebody did to the paths or programs of the failure, else what was done on its node just before."""
-    finding = subject.finding
-    if not _needs_a_cause(subject) and not finding.resources:
-        return
-    at = finding.at or 0.0
-    paths = {found for one in lines if (found := extract_arguments(one.line.message).get("path"))}
-    paths |= {name for name in subject.names if name.startswith("/")}
-    activities = read_activities(store, at - EARLIER_S, at)
-    related = [one for one in activities if _touches(one, subject, paths)]
-    for one in related[-MAX_ACTIVITIES:]:
-        yield Statement("before", "inferred", one.ts, one.node, one.text, one.proof)
-    if not related and not lines:
-        for one in [one for one in activities if one.node == finding.node and one.ts >= at - LOGIN_S][-MAX_ACTIVITIES:]:
-            yield Statement("clue", "same time", one.ts, one.node, one.text, one.proof)
-
-
-def _touches(activity: Activity, subject: Subject, paths: set[str]) -> bool:
-    """Return whether an activity names one of the paths, a folder above or a file below, or a program on that node."""
-    named = [word.rstrip("/") for word in activity.subject.split()[1:] if word.count("/") > 1 and word[0] == "/"]
-    if any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named):
-        return True
-    programs = subject.programs - {stem for name in subject.finding.resources for stem in find_stems(name)}
-    programs |= find_stems(subject.finding.daemon)
-    return activity.node == subject.finding.node and bool(find_stems(activity.subject) & programs)

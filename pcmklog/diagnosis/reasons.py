@@ -22,6 +22,7 @@ class Reason(NamedTuple):
     name: str
     pattern: re.Pattern[str]
     fixes: Mapping[str, str]
+    brought_about_by: re.Pattern[str] | None
 
 
 def classify_reason(message: str) -> Reason | None:
@@ -46,6 +47,7 @@ def _load_reasons() -> list[Reason]:
             entry["name"],
             re.compile(entry["pattern"], re.IGNORECASE),
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
+            re.compile(entry["brought_about_by"]) if "brought_about_by" in entry else None,
         )
         for entry in packaged.table("pcmklog.diagnosis", "reasons.toml")["reason"]
     ]

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pcmklog.diagnosis.subjects import Subject
 from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.store import Query, Row, Store
+from pcmklog.surroundings.measurements import read_measurements
 from pcmklog.words import listing
 
 KERNEL_TROUBLE = {
@@ -42,10 +43,12 @@ def has_kernel_log(store: Store, subject: Subject) -> bool:
 
 
 def rule_out(store: Store, subject: Subject) -> Iterator[str]:
-    """Yield a sentence for what the kernel of the node would have logged around the failure, and did not."""
+    """Yield a clause for what the node measured as normal, and for what its kernel would have logged and did not."""
+    node = subject.finding.node
+    measured = read_measurements(store, node, subject.since, subject.until)
+    yield from (one.text for one in measured if not one.is_abnormal)
     if not has_kernel_log(store, subject):
         return
-    node = subject.finding.node
     absent = [
         what
         for what, kinds in KERNEL_TROUBLE.items()
