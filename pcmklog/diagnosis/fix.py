@@ -99,7 +99,7 @@ def _only_runs(step: str, names: Collection[str]) -> bool:
 def _match_entry(name: str) -> re.Pattern[str]:
     entry = load_commands()[name]
     lines = (line for spelling in (entry.default, *entry.variants) for line in spelling.run)
-    return re.compile("|".join(".+".join(map(re.escape, PLACEHOLDER.split(line)[::2])) for line in lines))
+    return re.compile("|".join("[^']+".join(map(re.escape, PLACEHOLDER.split(line)[::2])) for line in lines))
 
 
 def _name_program(cause: LogLine, finding: Finding) -> str:

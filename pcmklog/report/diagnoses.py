@@ -26,7 +26,7 @@ def list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
     diagnosis = incident.get("diagnosis") or {}
     rows = [_describe(statement, incident.get("began")) for statement in diagnosis.get("statements") or ()]
     if node := diagnosis.get("searched"):
-        rows.append(DiagnosisRow("Cause", f"not in these logs: no line of {node} stands out around that time"))
+        rows.append(DiagnosisRow("Cause", f"not found: no line of {node} stands out around that time"))
     if ruled_out := diagnosis.get("ruled_out"):
         rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
     return rows

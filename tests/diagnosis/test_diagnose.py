@@ -145,3 +145,10 @@ def test_the_cause_is_a_row_in_sql_also_of_a_saved_database(tmp_path, run):
     for bundle in (logs, tmp_path / "case.db"):
         done = run("sql", bundle, "select role, reason from causes", "--format", "csv")
         assert done.stdout.splitlines() == ["role,reason", "cause,address in use", "fix,"], done.stderr
+
+
+@pytest.mark.parametrize(("has_kernel_log", "asked"), [(False, "-t kernel"), (True, "coredumpctl")])
+def test_the_kernel_log_is_asked_for_only_where_the_bundle_lacks_it(tmp_path, has_kernel_log, asked):
+    kernel = [line(10, "kernel: [    0.000000] Linux version 6.1.0-13-amd64 (builder@example.org) #1 SMP")]
+    killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
+    assert asked in report_of(tmp_path, *kernel * has_kernel_log, killed)["verdict"]["next"]
