@@ -1,6 +1,6 @@
 """The trigger follows the chain that Pacemaker logs, and what made an outage worse is told apart from its cause."""
 
-from tests.diagnosis.test_diagnose import line, report_of, said, start
+from tests.support.diagnosis import line, report_of, said, start
 
 CONTROLLER, SCHEDULER = "pacemaker-controld[117]:  notice: ", "pacemaker-schedulerd[116]:  notice: "
 INPUT = "/var/lib/pacemaker/pengine/pe-input-2.bz2"
