@@ -30,7 +30,8 @@ TOOLS = re.compile(
     r"(?:^|[/\s])(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|node|failcount|master|shadow)|stonith_admin)\s"
 )
 READING = re.compile(
-    r"\s(?:status|show|config|list|history|verify|report|cluster cib|describe|help|--query|-Q|-q|--version|-V|-l)\b"
+    r"\s(?:status|show|config|list|history|verify|report|cluster cib|describe|help|get[_-]property"
+    r"|--query|-Q|-q|--version|-V|-l)\b"
 )
 ENTERING = re.compile(r"crm \w+")  # a command of crmsh that only changes its level, or leaves it
 CONFIGURE = "crm configure# "

@@ -80,12 +80,12 @@ def _parse_sentence(hit: Hit) -> Activity | None:
 def _parse_denial(hit: Hit) -> Activity | None:
     """Return a denial of SELinux or AppArmor; in permissive mode it is logged, but nothing was denied."""
     found = DENIAL.search(hit.text)
-    fields = dict(AUDIT_FIELD.findall(hit.text)) if found else {}
-    if found is None or fields.get("permissive") == "1":
+    values = dict(AUDIT_FIELD.findall(hit.text)) if found else {}
+    if found is None or values.get("permissive") == "1":
         return None
-    program = decode_audit_value(fields.get("comm", "a process"))
-    port = fields.get("src") or fields.get("dest")
-    target = f"port {port}" if port else decode_audit_value(fields.get("path") or fields.get("name", ""))
+    program = decode_audit_value(values.get("comm", "a process"))
+    port = values.get("src") or values.get("dest")
+    target = f"port {port}" if port else decode_audit_value(values.get("path") or values.get("name", ""))
     module, access = ("SELinux", found["access"]) if found["access"] else ("AppArmor", found["operation"])
-    text = f"{module} denied {program}: {access} {target or fields.get('tclass', '')}".rstrip()
+    text = f"{module} denied {program}: {access} {target or values.get('tclass', '')}".rstrip()
     return Activity(hit.ts, hit.node, "denial", text, f"{program} {target}".rstrip(), hit.proof)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog import daemons
 from pcmklog.model import Line
-from pcmklog.parsers import formats, lead
+from pcmklog.parsers import Format, formats, lead
 from pcmklog.surroundings.timestamps import Timestamp
 
 LEVELS = {
@@ -74,12 +74,17 @@ class Record(NamedTuple):
         return Record(self.program, self.pid, self.level, text.strip(), continues=True)
 
 
-def split_known_header(line: bytes) -> Record | None:
-    """Return the record of a line in one of the formats of cluster and system logs."""
-    for form in formats():
+def split_known_header(line: bytes, likely: str | None = None) -> Record | None:
+    """Return the record of a line in one of the formats of cluster and system logs; the `likely` one is tried first."""
+    for form in _order_formats(likely):
         if header := form.HEADER.match(line):
             return _split_message(line, header, getattr(form, "PROG", ""))
     return None
+
+
+@lru_cache(maxsize=64)
+def _order_formats(first: str | None) -> list[Format]:
+    return sorted(formats(), key=lambda form: first != form.NAME)
 
 
 def find_host(line: bytes) -> str:
@@ -95,15 +100,15 @@ def split_cut_header(line: bytes) -> Record | None:
 
 
 def _split_message(line: bytes, header: re.Match[bytes], default_program: str) -> Record:
-    fields = header.groupdict()
-    program = (fields.get("prog") or b"").decode(errors="replace") or default_program
-    pid = fields.get("pid") or b""
-    level = lead.LEVELS.get(fields.get("sev") or b"", "")
+    groups = header.groupdict()
+    program = (groups.get("prog") or b"").decode(errors="replace") or default_program
+    pid = groups.get("pid") or b""
+    level = lead.LEVELS.get(groups.get("sev") or b"", "")
     message, detail = line[header.end() :].decode(errors="replace"), ""
     if stated := LEVEL_AFTER_HEADER.match(message):
         level, message = _name_level(stated) or level, message[stated.end() :]
     if _is_pacemaker(program):
-        if not fields.get("func") and (function := FUNCTION.match(message)):
+        if not groups.get("func") and (function := FUNCTION.match(message)):
             message = message[function.end() :]
         if DETAIL in message and not message.rstrip().endswith("]"):  # else it is inside of an agent's output
             message, _, detail = message.rpartition(DETAIL)

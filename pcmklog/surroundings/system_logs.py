@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import cached_property
 
 import numpy as np
 
@@ -10,6 +11,7 @@ from pcmklog.clock.raw_lines import Lines, find_chunks, unpack_chunk
 from pcmklog.identity.nodes import EMPTY_HOSTS
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
+from pcmklog.reading.signs import places
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.records import (
     LogLine,
@@ -21,9 +23,18 @@ from pcmklog.surroundings.records import (
 )
 from pcmklog.surroundings.timestamps import find_timestamp
 
-CACHED_CHUNKS = 12  # of about a megabyte, and their lines as far as they were split
+CACHED_CHUNKS = 16  # of about a megabyte, and their lines as far as they were split
 MAX_CONTINUED = 200  # lines above the first one of a range in which its record is sought
 
+MAX_CHUNKS, MAX_DETAIL_CHUNKS = 16, 2  # that are read of a file, from the end of the time range
+BUSY_LINES = 1000  # in a chunk of a detail log, from which on its routine lines are left out
+ROUTINE = {
+    "pacemaker2": (b"\tinfo: ", b"\tdebug: ", b"\ttrace: "),
+    "pacemaker11": (b"  info: ", b" debug: ", b" trace: "),
+    "corosync2": (b" debug   [", b" trace   ["),
+}
+"""The formats of detail logs, and what marks their routine lines."""
+AGENT_OUTPUT = (b" output [", b":stdout [", b":stderr [")
 NO_RECORD = Record("", None, "", "")
 
 
@@ -39,7 +50,19 @@ class SplitChunk:
         """Return the indices of the lines of a node in a time range."""
         lines = self._lines
         inside = (lines.ts >= since) & (lines.ts <= until) & (lines.of([node]) if node else True)
+        if lines.chunk.format in ROUTINE and np.count_nonzero(inside) > BUSY_LINES:
+            inside &= ~self._routine
         return [*np.flatnonzero(inside).tolist()]
+
+    @cached_property
+    def _routine(self) -> np.ndarray:
+        return self._find_marked(ROUTINE[self._lines.chunk.format]) & ~self._find_marked(AGENT_OUTPUT)
+
+    def _find_marked(self, marks: Sequence[bytes]) -> np.ndarray:
+        """Return for each line whether it has one of the marks."""
+        marked = np.zeros(len(self._ends), bool)
+        marked[np.searchsorted(self._ends, [at for mark in marks for at in places(self._lines.readable, mark)])] = True
+        return marked
 
     def get_line(self, index: int) -> LogLine:
         """Return the line with this index; its message may be empty."""
@@ -62,7 +85,11 @@ class SplitChunk:
 
     def _split_header(self, index: int) -> Record | None:
         text = self._get_text(index)
-        if record := split_known_header(text) or split_known_header(tidy(text + b"\n")[:-1]) or split_cut_header(text):
+        if (
+            record := split_known_header(text, self._lines.chunk.format)
+            or split_known_header(tidy(text + b"\n")[:-1])
+            or split_cut_header(text)
+        ):
             return record
         stamp = find_timestamp(line := self._decode(index), self._lines.chunk.until)
         return split_after_timestamp(line, stamp, "") if stamp else None
@@ -83,7 +110,10 @@ def read_system_logs(store: Store, node: str | None, since: float, until: float,
         chunks.setdefault(chunk.source, []).append(chunk)
     for source in sorted(chunks):
         lines: list[LogLine] = []
-        for chunk in sorted(chunks[source], key=lambda chunk: -chunk.first_line):
+        newest_first = sorted(chunks[source], key=lambda chunk: -chunk.first_line)
+        if len(newest_first) > MAX_DETAIL_CHUNKS:  # the margins of a dense log would use up the limit
+            newest_first = [chunk for chunk in newest_first if (chunk.first_ts or since) <= until] or newest_first
+        for chunk in newest_first[: MAX_DETAIL_CHUNKS if newest_first[0].format in ROUTINE else MAX_CHUNKS]:
             if len(lines) < limit:
                 split = _load_chunk(store, chunk)
                 lines[:0] = map(split.get_line, split.select(node, since, until)[len(lines) - limit :])

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.surroundings.activities import read_activities
 from tests.support.logs import loaded
-from tests.surroundings.test_lines import NODES, NOON
+from tests.support.surroundings import NODES, NOON
 
 SUDO = "2026-12-25T13:00:{:02}+01:00 n1 sudo:      ops : {}PWD=/ ; USER=root ; COMMAND=/usr/sbin/{}\n"
 AVC = (

@@ -1,6 +1,6 @@
 """The lines of any program, on their node and on the cluster's clock."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from math import inf
 
 import pytest
@@ -12,13 +12,7 @@ from pcmklog.surroundings.lines import read_lines
 from pcmklog.surroundings.records import split_after_timestamp
 from pcmklog.surroundings.timestamps import find_timestamp
 from tests.support.logs import bundle, loaded
-
-NOON = datetime(2026, 12, 25, 12, tzinfo=UTC).timestamp()
-SYSLOG = (
-    "2026-12-25T13:00:00.000000+01:00 {0} corosync[40]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up\n"
-    "2026-12-25T13:00:09.000000+01:00 {0} haproxy[443]: [ALERT]    (443) : cannot bind socket\n"
-)
-NODES = {f"{node}/var/log/syslog": SYSLOG.format(node) for node in ("n1", "n2")}
+from tests.support.surroundings import NODES, NOON
 
 
 @pytest.mark.parametrize(
@@ -104,3 +98,10 @@ def test_pasted_lines_have_program_and_message(tmp_path):
     )
     last = read_lines(loaded(tmp_path, {"paste.txt": paste}), None, -inf, inf)[-1]
     assert (last.program, last.pid, last.message) == ("rpc.idmapd", 62, "main: open(/x): No such file or directory")
+
+
+def test_a_busy_detail_log_gives_its_errors_and_the_output_of_agents(tmp_path):
+    line = "Dec 25 12:00:01.000 n1 pacemaker-execd [23] (log_op_output) \t{}\n"
+    texts = ["error: it failed", "info: db_start_0[7] output [ no space ]", *(f"info: step {n}" for n in range(1200))]
+    lines = read_lines(loaded(tmp_path, {"pacemaker.log": "".join(map(line.format, texts))}), "n1", -inf, inf)
+    assert [line.message for line in lines] == ["it failed", "db_start_0[7] output [ no space ]"]

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.surroundings.measurements import read_measurements
 from tests.support.logs import loaded
-from tests.surroundings.test_lines import NODES, NOON
+from tests.support.surroundings import NODES, NOON
 
 SAR = """\
 Linux 6.1.0 (n1) \t12/25/26 \t_x86_64_\t(2 CPU)
