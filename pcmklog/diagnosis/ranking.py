@@ -166,14 +166,20 @@ def _score_content(line: LogLine) -> int:
 
 
 def _read_usual_shapes(store: Store, subject: Subject, troubled: Sequence[float]) -> tuple[set[str], set[str]]:
-    """Return the shapes of the lines of good runs, and of the node's quiet time before."""
+    """Return the shapes of the lines of good runs, and of those of the quiet time before or of the peers."""
     if is_excerpt(store):
         return set(), set()
+    node, since = subject.finding.node, subject.since - QUIET_S
     good = {_shape(_unwrap(line)) for run in subject.good_runs for line in read_lines(store, *run)}
-    since = subject.since - QUIET_S
-    if any(since <= at < subject.since for at in troubled):  # the fault may have been there already
-        return good, set()
-    return good, {_shape(line) for line in read_lines(store, subject.finding.node, since, subject.since)}
+    usual: list[LogLine] = []
+    if not any(since <= at < subject.since for at in troubled):  # else the fault may have been there already
+        usual += read_lines(store, node, since, subject.since)
+    if node and not subject.is_operation:  # an operation may fail on the peers for the same reason
+        peers = (
+            line for line in read_lines(store, None, subject.since, subject.until) if line.node not in (node, None)
+        )
+        usual += (line for line in peers if not _score_tie(line, subject))
+    return good, {_shape(line) for line in usual}
 
 
 def _shape(line: LogLine) -> str:

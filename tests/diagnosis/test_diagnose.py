@@ -116,3 +116,10 @@ def test_the_kernel_log_is_asked_for_only_where_the_bundle_lacks_it(tmp_path, ha
     kernel = [line(10, "kernel: [    0.000000] Linux version 6.1.0-13-amd64 (builder@example.org) #1 SMP")]
     killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
     assert asked in report_of(tmp_path, *kernel * has_kernel_log, killed)["verdict"]["next"]
+
+
+@pytest.mark.parametrize(("nodes", "clues"), [(["n2"], 1), (["n1", "n2"], 0)])
+def test_what_the_peers_log_too_is_no_clue(tmp_path, nodes, clues):
+    noise = [line(1995, "busd[5]: Failed to set fd limit: Operation not permitted", node) for node in nodes]
+    killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
+    assert len(said(report_of(tmp_path, *noise, killed), "clue")) == clues
