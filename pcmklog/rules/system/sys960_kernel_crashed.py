@@ -4,9 +4,8 @@
 Kernel panics, after which the machine stands still until something resets it, and errors in the kernel after which it
 went on without the process that met them (an oops): `BUG: unable to handle`, `kernel BUG at`, `general protection
 fault`. A call trace after which the machine started again without a shutdown is reported with lower confidence, and so
-are hardware errors (machine checks) and other call traces in an excerpt.
-A crash dump is dated by the name of its folder: one from before the logs is
-only a remark, and one without a date is not taken for the cause of anything.
+are hardware errors (machine checks) and other call traces in an excerpt. A crash dump is dated by the name of its
+folder: one from before the logs is only a remark, and one without a date is not taken for the cause of anything.
 
 ## Why it matters
 After a panic the node is gone for the cluster: the others wait for the token and fence it. After an oops locks of the
