@@ -15,6 +15,7 @@ from pcmklog.state.complaints import ended_well
 from pcmklog.store import Store
 
 DEFAULT_WINDOW_S = 60.0  # between a line and the one that explains it
+SAME_GROUP = "same"  # a named group of an entry's `text`, and no hole of the catalogue
 
 
 class Excuse(NamedTuple):
@@ -31,7 +32,7 @@ class Excuse(NamedTuple):
         fields = self.pattern.match(event)
         if fields is None or (self.below_error and event.level in ERROR_LEVELS):
             return False
-        same = fields.get("same") or fields.get("node") or fields.get("target") or event.node or ""
+        same = fields.get(SAME_GROUP) or fields.get("node") or fields.get("target") or event.node or ""
         if self.unless_near.surrounds(store, event, same=same):
             return False
         return not self.needs_any or any(context.surrounds(store, event, same=same) for context in self.needs_any)

@@ -13,7 +13,7 @@ data, and the node's last log lines may be missing.
 1. Find out why <node> had to be fenced: read its findings of the minute before, such as a lost token
    (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
 2. See which reason the scheduler gave:
-   @search-detail-log pattern='will be fenced|Scheduling [Nn]ode' on='the node that was the DC'
+   @search-detail-log pattern='will be fenced|Scheduling [Nn]ode .* for (STONITH|fencing)' on='the node that was the DC'
 3. Check that the node is back and runs its resources:
    @show-status
 """

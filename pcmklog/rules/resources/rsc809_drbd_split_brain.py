@@ -15,8 +15,8 @@ lost when it is started again.
 3. If the node with the data to keep is `StandAlone`, connect it:
    @connect-drbd on='that node'
 4. Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with its handlers: `fence-peer`
-   (crm-fence-peer.9.sh) and `unfence-peer` (crm-unfence-peer.9.sh); DRBD 8 has the scripts without `.9`, and
-   `after-resync-target` for the second. Without the handlers, I/O stays frozen after the loss of a link.
+   (crm-fence-peer.9.sh) and `unfence-peer` (crm-unfence-peer.9.sh); DRBD 8 has the scripts without `.9`; before 8.4.7
+   the handler for the second is `after-resync-target`. Without the handlers, I/O stays frozen after the loss of a link.
 """
 
 from __future__ import annotations
