@@ -19,6 +19,7 @@ from pcmklog.privacy.known import SECRET_PATH
 from pcmklog.reading.snapshots import FORMAT as STATUS_OUTPUT
 from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
 from pcmklog.store import Row, Store
+from pcmklog.surroundings.files import find_current_logs, find_named_outputs
 
 AUTHKEY = re.compile(r"(?:^|/)authkey$")
 PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")
@@ -58,7 +59,8 @@ class Selection(NamedTuple):
 def select_files(store: Store) -> Selection:
     """Sort the files of an analysed bundle into those to copy and those to leave out."""
     sources = store.rows("select * from source order by id")
-    reasons = {source.id: reason for source in sources if (reason := _find_reason(source))}
+    around = find_current_logs(store) | find_named_outputs(store)
+    reasons = {source.id: reason for source in sources if (reason := _find_reason(source, around))}
     placeholders = _keep_bundle_layout(sources, reasons) | _keep_unread_logs(store) | _keep_key_differences(sources)
     omitted = {s.path: Omission(reasons[s.id], placeholders.get(s.id)) for s in sources if s.id in reasons}
     copied = frozenset(source.path for source in sources if source.id not in reasons)
@@ -69,12 +71,12 @@ def select_files(store: Store) -> Selection:
     return Selection(copied, omitted, _make_filler(sum(lost), "padding") if is_small else b"")
 
 
-def _find_reason(source: Row) -> Reason | None:
-    """Return why a file is left out, or None if it is copied."""
+def _find_reason(source: Row, around: set[int]) -> Reason | None:
+    """Return why a file is left out, or None if it is copied; `around` are the files that are read near incidents."""
     # First, because a parser may accept a secret: lrm/secrets/RSC/hostname looks like a host name.
     if SECRET_PATH.search(source.path) and not source.classified:
         return Reason.SECRET
-    if source.role in RECOGNISED_ROLES or SCHEDULER_INPUT.search(source.path):
+    if source.role in RECOGNISED_ROLES or source.id in around or SCHEDULER_INPUT.search(source.path):
         return None
     if source.role == "binary":
         return Reason.BINARY

@@ -10,9 +10,10 @@ from pcmklog.model import Line
 from pcmklog.store import Store, once
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.measurement import Measurement
-from pcmklog.surroundings.search import find_outputs
+from pcmklog.surroundings.search import Output, read_outputs
 
-PATH = re.compile(r"tracking[^/!]*$")
+TRACKING = Output(re.compile(r"tracking[^/!]*$"), b" of NTP time")
+TRACKING_LOG = Output(TRACKING.path, b"(UTC) Time")
 REFERENCE_TIME = re.compile(r"Ref time \(UTC\) *: (.+)")
 SYSTEM_TIME = re.compile(r"System time *: (\d{1,12}\.\d+) seconds (?:fast|slow) of NTP time")
 NUMBER = r"-?\d\.\d+e[+-]\d\d"
@@ -38,7 +39,7 @@ def measure_clock(store: Store, node: str, since: float, until: float) -> Iterat
 def _read_errors(store: Store) -> dict[str | None, list[tuple[float, float, Line]]]:
     """Return the size, the time and the line of each measurement, by node."""
     found: dict[str | None, list[tuple[float, float, Line]]] = {}
-    for source, lines in (*find_outputs(store, PATH, b" of NTP time"), *find_outputs(store, PATH, b"(UTC) Time")):
+    for source, lines in (*read_outputs(store, TRACKING), *read_outputs(store, TRACKING_LOG)):
         clock, reference = get_clock(store, source.node), ""
         for number, line in enumerate(lines if clock.zone is not None else (), 1):
             if stated := REFERENCE_TIME.match(line):

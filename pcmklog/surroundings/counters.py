@@ -15,15 +15,15 @@ from pcmklog.store import Row, Store
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.surroundings.measurement import Measurement
-from pcmklog.surroundings.search import find_outputs
+from pcmklog.surroundings.search import Output, read_outputs
 
-STATS_PATH = re.compile(r"cmapctl.*stats")
-STATISTIC = re.compile(r"stats\.(\S+) \(\w+\) = (\d{1,20}(?:\.\d+)?)$")
+STATISTICS = Output(re.compile(r"cmapctl.*stats"), b"stats.srp.")
+STATISTIC = re.compile(r"stats\.(\S+) \(\w+\) = (\d{1,13}(?:\.\d+)?)$")
 PAUSE = re.compile(r"(schedmiss\.\d+)\.timestamp")
 LINK = re.compile(r"(knet\.node(\d+)\.link(\d+))\.down_count")
 MAX_PAUSES = 10  # that Corosync keeps
 COUNTS_PAUSES = (3, 0, 4)  # the first release that does
-BOND_PATH = re.compile(r"(?:^|[/!])proc/net/bonding/")
+BONDING = Output(re.compile(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
 BOND_FIELD = re.compile(r"(Slave Interface|MII Status|Link Failure Count): (\S{1,18})$")
 FLAPPING = 10  # fewer failures of a link come with reboots and maintenance
 SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
@@ -36,7 +36,7 @@ def measure_corosync(store: Store, node: str, since: float, until: float) -> Ite
     lives = [life for life in store.table("life") if life.node == node and life.role == "messaging"]
     life = max(lives, key=lambda one: one.last or 0.0, default=None)
     ran = life is not None and life.ended is None and (life.began or since) <= since and _logs_reach(store, node, until)
-    for source, lines in find_outputs(store, STATS_PATH, b"stats.srp."):
+    for source, lines in read_outputs(store, STATISTICS):
         if source.node == node:
             entries = ((STATISTIC.match(line), Line(source.id, number)) for number, line in enumerate(lines, 1))
             statistics = {found[1]: (float(found[2]), proof) for found, proof in entries if found}
@@ -83,7 +83,7 @@ def measure_bonds(store: Store, node: str, since: float, until: float) -> Iterat
     """Yield the link failures of bonded interfaces."""
     members: list[tuple[int, str, Line]] = []
     all_up = True
-    for source, lines in find_outputs(store, BOND_PATH, b"Link Failure Count: "):
+    for source, lines in read_outputs(store, BONDING):
         name = ""
         for number, line in enumerate(lines if source.node == node else (), 1):
             match found.groups() if (found := BOND_FIELD.match(line)) else ():

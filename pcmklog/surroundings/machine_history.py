@@ -9,14 +9,14 @@ from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.activity import Activity
 from pcmklog.surroundings.clocks import get_clock
-from pcmklog.surroundings.search import find_outputs
+from pcmklog.surroundings.search import Output, read_outputs
 
-LAST_PATH = re.compile(r"(?:^|[/!])last[^/!]*$")
+LAST = Output(re.compile(r"(?:^|[/!])last[^/!]*$"), b" system boot ")
 LAST_ENTRY = re.compile(
     r"(?P<user>\S+) +(?P<terminal>system boot|system down|pts/\d+|tty\w+|console) +(?:(?P<origin>\S+) +)?"
     r"(?P<time>[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}) +(?:- )?(?P<end>crash|still running)?"
 )
-EVENT_LOG_PATH = re.compile(r"sel[_ -]e?list")
+EVENT_LOG = Output(re.compile(r"sel[_ -]e?list"), b" | Asserted")
 EVENT_LOG_ENTRY = re.compile(
     r" *[0-9a-f]{1,4} \| (?P<month>\d\d)/(?P<day>\d\d)/(?P<year>(?:\d\d){1,2}) \| (?P<time>\d\d:\d\d:\d\d[^|]*?) \| "
     r"(?P<sensor>[^|]+?) \| (?P<event>[^|]+?) \| Asserted"
@@ -27,9 +27,9 @@ EVENT_LOG_ENTRY = re.compile(
 def read_machine_history(store: Store) -> list[Activity]:
     """Return the boots, shutdowns and logins that `last` lists, and the events in the log of the BMC."""
     found: list[Activity] = []
-    for source, lines in find_outputs(store, LAST_PATH, b" system boot "):
+    for source, lines in read_outputs(store, LAST):
         found += _parse_last(store, source, lines)
-    for source, lines in find_outputs(store, EVENT_LOG_PATH, b" | Asserted"):
+    for source, lines in read_outputs(store, EVENT_LOG):
         found += _parse_event_log(store, source, lines)
     return found
 

@@ -12,10 +12,10 @@ from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.measurement import Measurement
-from pcmklog.surroundings.search import find_outputs
+from pcmklog.surroundings.search import Output, read_outputs
 from pcmklog.surroundings.timestamps import DAY_S
 
-PATH = re.compile(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$")
+REPORT = Output(re.compile(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")
 TITLE = re.compile(r"Linux \S+ \(\S+\)\s+(?:(?P<iso>\d{4}-\d\d-\d\d)|(\d\d)/(\d\d)/(?:20)?(\d\d))\s")
 ROW = re.compile(r"(\d\d):(\d\d):(\d\d)(?: ([AP])M)? +(.*)")
 NUMBER = re.compile(r"\d{1,12}[.,]\d+")
@@ -74,7 +74,7 @@ def _covers(samples: Sequence[Sample], since: float, until: float) -> bool:
 @once
 def _read_samples(store: Store) -> dict[tuple[str | None, str], list[Sample]]:
     found: dict[tuple[str | None, str], list[Sample]] = {}
-    for source, lines in find_outputs(store, PATH, b"%iowait"):
+    for source, lines in read_outputs(store, REPORT):
         for topic, sample in _parse_report(store, source, lines):
             found.setdefault((source.node, topic), []).append(sample)
     return {key: sorted(samples) for key, samples in found.items()}
@@ -122,6 +122,6 @@ def _parse_date(title: re.Match[str], path: str) -> str:
     if title["iso"]:
         return title["iso"]
     _, month, day, year = title.groups()
-    if int(month) > 12 or ((named := PATH.search(path)) and named["day"] == month):
+    if int(month) > 12 or ((named := REPORT.path.search(path)) and named["day"] == month):
         month, day = day, month
     return f"20{year}-{month}-{day}"

@@ -28,6 +28,13 @@ class Hit(NamedTuple):
     proof: Line
 
 
+class Output(NamedTuple):
+    """How the output of a command is told: by a pattern of its path, and by a mark in its first megabyte."""
+
+    path: re.Pattern[str]
+    mark: bytes
+
+
 def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
     """Yield the lines that have one of the marks, from chunks as `find_chunks` returns them."""
     for lines in read_parts(store, chunks, partial(_find_lines, marks)):
@@ -48,17 +55,16 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
                 yield Hit(ts, source.node, line, Line(source.id, number))
 
 
-def find_outputs(store: Store, path: re.Pattern[str], mark: bytes) -> Iterator[tuple[Row, list[str]]]:
-    """Yield the files that are no logs and have a mark near their start, with their lines.
-
-    In a small bundle the files may have any name; in a large one, `path` has to be found in theirs.
-    """
+def find_outputs(store: Store, output: Output) -> Iterator[Row]:
+    """Yield the files that hold such an output; in a small bundle they may have any name."""
     files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
-    for row in files:
-        if (len(files) <= MAX_UNNAMED or path.search(row.path)) and mark in _unpack(
-            store, get_chunks(store, row.id)[0]
-        ):
-            yield row, store.raw_lines(row.id, 1, row.lines)
+    candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
+    return (row for row in candidates if output.mark in _unpack(store, get_chunks(store, row.id)[0]))
+
+
+def read_outputs(store: Store, output: Output) -> Iterator[tuple[Row, list[str]]]:
+    """Yield the files that hold such an output, each with its lines."""
+    return ((row, store.raw_lines(row.id, 1, row.lines)) for row in find_outputs(store, output))
 
 
 def get_chunks(store: Store, source: int) -> Sequence[Row]:

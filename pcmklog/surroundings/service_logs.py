@@ -20,7 +20,8 @@ PAGE_LINES = 128
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
 LOG_PATH = re.compile(r"(?i)(?:^|[/!])(?:logs?|pg_log|trace)/|(?:log|\.trc|\.err)(?![a-z])[^/]*$")
-COLLECTORS_LOG = re.compile(r"(?:^|[/!])(?:sos_logs/|(?:crm_)?report\.(?:log|out)$)")
+# The logs of the collectors, and chrony's tables of numbers.
+NO_SERVICE_LOG = re.compile(r"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)")
 GENERIC_NAME = re.compile(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
 
 
@@ -39,7 +40,7 @@ class ServiceLog:
         for page in self.find_pages(store, since, until):
             earliest, latest = self._spans.get(page, (-inf, inf))
             if earliest <= until and latest >= since:
-                lines = self._read_page(store, page)
+                lines = self.read_page(store, page)
                 times = [line.ts for line in lines]
                 self._spans[page] = min(times, default=inf), max(times, default=-inf)
                 yield from (line for line in lines if since <= line.ts <= until)
@@ -50,14 +51,15 @@ class ServiceLog:
         stop = bisect_right(self.pages, until, first, key=lambda page: self._read_first_time(store, page))
         return self.pages[max(first - 2, 0) : stop + 1]
 
-    def _read_text(self, store: Store, page: int) -> list[str]:
+    def read_text(self, store: Store, page: int) -> list[str]:
+        """Return the lines of a page as they stand in the file."""
         return store.raw_lines(self.source.id, page * PAGE_LINES + 1, (page + 1) * PAGE_LINES)
 
     def _read_first_time(self, store: Store, page: int) -> float:
         """Return the first time on a page; if it has none, that of the last page before it that has one."""
         clock, passed = get_clock(store, self.source.node), []
         while page >= 0 and page not in self._first_times:
-            times = (ts for ts in map(clock.read_time, self._read_text(store, page)) if ts is not None)
+            times = (ts for ts in map(clock.read_time, self.read_text(store, page)) if ts is not None)
             if (first := next(times, None)) is not None:
                 self._first_times[page] = first
             else:
@@ -67,11 +69,12 @@ class ServiceLog:
         self._first_times.update(dict.fromkeys(passed, found))
         return found
 
-    def _read_page(self, store: Store, page: int) -> list[LogLine]:
+    def read_page(self, store: Store, page: int) -> list[LogLine]:
+        """Return the lines of a page, without empty ones and those above the first record."""
         source, lines = self.source, []
         last: tuple[float, Record] | None = None
-        for index, text in enumerate(self._read_text(store, page)):
-            if stamped := self._split(store, text):
+        for index, text in enumerate(self.read_text(store, page)):
+            if stamped := self.split(store, text):
                 ts, record = last = stamped
             elif text.strip() and (last := last or self._find_record_above(store, page)):
                 ts, record = last[0], last[1].continue_with(text)
@@ -84,10 +87,11 @@ class ServiceLog:
         """Return the record that goes on at the top of a page; of a longer one than a page only its rough time."""
         if page == 0 or (earlier := self._read_first_time(store, page - 1)) == -inf:
             return None
-        records = (self._split(store, text) for text in reversed(self._read_text(store, page - 1)))
+        records = (self.split(store, text) for text in reversed(self.read_text(store, page - 1)))
         return next(filter(None, records), (earlier, Record(self.program, None, "", "")))
 
-    def _split(self, store: Store, text: str) -> tuple[float, Record] | None:
+    def split(self, store: Store, text: str) -> tuple[float, Record] | None:
+        """Return the time and the record of a line; None if it has no timestamp."""
         clock = get_clock(store, self.source.node)
         if stamp := clock.find_timestamp(text):
             return clock.convert(stamp.face, stamp.utc_offset), split_after_timestamp(text, stamp, self.program)
@@ -117,7 +121,7 @@ def _line(chunk: Row) -> int:
 
 def _is_log(store: Store, source: Row) -> bool:
     """Return whether most of the first lines have a timestamp; in a file that is named like a log, any of them."""
-    if source.format == STATUS_FORMAT or COLLECTORS_LOG.search(source.path):
+    if source.format == STATUS_FORMAT or NO_SERVICE_LOG.search(source.path):
         return False
     clock = get_clock(store, source.node)
     if LOG_PATH.search(source.path):

@@ -56,7 +56,7 @@ class SplitChunk:
 
     @cached_property
     def _routine(self) -> np.ndarray:
-        return self._find_marked(ROUTINE[self._lines.chunk.format]) & ~self._find_marked(AGENT_OUTPUT)
+        return np.asarray(self._find_marked(ROUTINE[self._lines.chunk.format]) & ~self._find_marked(AGENT_OUTPUT))
 
     def _find_marked(self, marks: Sequence[bytes]) -> np.ndarray:
         """Return for each line whether it has one of the marks."""

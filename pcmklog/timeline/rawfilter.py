@@ -17,6 +17,7 @@ from pcmklog.clock.raw_lines import RawLine
 from pcmklog.parsers import formats
 from pcmklog.reading.scanner.headers import UNSTAMPED, Head, Heads
 from pcmklog.store import Store
+from pcmklog.surroundings.service_logs import find_service_logs
 from pcmklog.timeline import fields
 from pcmklog.timeline.entries import Wanted, conditions
 
@@ -59,20 +60,23 @@ def fitting(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterat
     before: dict[str, tuple[Head, int | None]] = {}
     while some := list(islice(rest, SOME)):
         store.execute(TABLE)
-        store.insert("asked_line", _columns(some, heads, before))
+        store.insert("asked_line", _columns(store, some, heads, before))
         found = store.connection.sql(FIELDS).filter(asked).project("n").order("n").fetchall()
         yield from (some[n] for (n,) in found)
 
 
 def _columns(
-    lines: Sequence[RawLine], heads: Heads, before: dict[str, tuple[Head, int | None]]
+    store: Store, lines: Sequence[RawLine], heads: Heads, before: dict[str, tuple[Head, int | None]]
 ) -> dict[str, Sequence[object]]:
     """The lines with what stands before their messages; `before` has the last such of each file."""
     said = []
+    services = {log.source.path: log for log in find_service_logs(store)}
     for line in lines:
         text = line.text.encode("utf-8", "replace")
-        parts = heads.parts(text, 0, len(text))
-        if parts.header:
+        if log := services.get(line.file):
+            if stamped := log.split(store, line.text):
+                before[line.file] = Head(daemon=log.program, level=stamped[1].level), stamped[1].pid
+        elif (parts := heads.parts(text, 0, len(text))).header:
             before[line.file] = heads.head(text, parts, (0, 0), UNSTAMPED)
         said.append(before.get(line.file) or (Head(), None))
     return {

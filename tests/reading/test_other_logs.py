@@ -1,4 +1,4 @@
-"""A collector copies all of /var/log: logs of other programs are listed as not read, and are no fault."""
+"""A collector copies all of /var/log: logs of other programs are listed as such, and are no fault."""
 
 import pytest
 
@@ -41,9 +41,9 @@ def warned_of(report):
 
 
 @pytest.mark.parametrize("name", OTHERS)
-def test_the_log_of_another_program_is_listed_as_not_read_and_is_no_finding(report, name):
+def test_the_log_of_another_program_is_listed_as_such_and_is_no_finding(report, name):
     [source] = (source for source in report["sources"] if source["path"] == f"var/log/{name}")
-    assert (source["role"], source["note"]) == ("text", "not read")
+    assert (source["role"], source["note"]) == ("text", "not read" if name == "ups/ups.dat" else "read near incidents")
     assert name not in warned_of(report)
 
 

@@ -7,7 +7,10 @@ from datetime import UTC, datetime
 from typing import Any
 
 from pcmklog.store import Row, Store
+from pcmklog.surroundings.files import find_named_outputs
+from pcmklog.surroundings.service_logs import find_service_logs
 
+NEAR_INCIDENTS = "read near incidents"
 SOURCES = """
 select s.path, s.node, s.role, s.format, s.lines, s.parsed, s.continued, s.unknown, s.classified,
   coalesce(u.unexplained, 0) as unexplained, s.note,
@@ -52,7 +55,8 @@ order by p.part
 def sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]:
     """The files in the order of the bundle, then the links in it that lead to one of them."""
     parts = {row.part: row.path for row in (store.rows(PARTS) if store.one(AGAIN) else ()) if _same_lines(store, row)}
-    found = [_listed(row, parts.get(row.id)) for row in store.rows(SOURCES)]
+    around = {log.source.id for log in find_service_logs(store)} | find_named_outputs(store)
+    found = [_listed(_note_reading(row, around), parts.get(row.id)) for row in store.rows(SOURCES)]
     known = {row["path"] for row in found}
     blank: dict[str, Any] = dict.fromkeys(found[0]) if found else {}
     found.extend(
@@ -61,6 +65,13 @@ def sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]:
         if path not in known
     )
     return found
+
+
+def _note_reading(row: Row, around: set[int]) -> Row:
+    """Return the row of a text with the note that it is read near incidents, if it is one of `around`."""
+    if row.id not in around or row.role != "text":
+        return row
+    return row._replace(note=NEAR_INCIDENTS if row.note in (None, "not read") else f"{row.note}; {NEAR_INCIDENTS}")
 
 
 def _listed(row: Row, whole: str | None) -> dict[str, Any]:
