@@ -159,6 +159,11 @@ def _undated_sources(store: Store) -> frozenset[int]:
     return frozenset(row.id for row in store.table("source") if not row.first_year and row.id not in proved)
 
 
+@once
+def _has_unequal_votes(store: Store) -> bool:
+    return bool(store.rows(UNEQUAL))
+
+
 def _find_node(known: Arguments) -> Iterable[str | None]:
     return [known.finding.node] if known.finding.node != NOBODY else []
 
@@ -215,7 +220,7 @@ def _find_peer_address(known: Arguments) -> Iterator[str]:
 
 def _find_votes(known: Arguments) -> Iterable[str]:
     counts = known.fields("count")
-    return counts if counts and not known.store.rows(UNEQUAL) else []
+    return counts if counts and not _has_unequal_votes(known.store) else []
 
 
 def _find_script(known: Arguments) -> Iterator[str]:

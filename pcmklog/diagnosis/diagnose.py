@@ -12,7 +12,7 @@ from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.statement import Basis, Statement
-from pcmklog.diagnosis.subjects import Subject, describe_subject
+from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject
 from pcmklog.diagnosis.triggers import find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
@@ -89,7 +89,9 @@ def _find_subject(
 ) -> tuple[Subject | None, list[Telling]]:
     """Return the finding whose cause is sought, with its lines: the root, or else a headline that it did not cause."""
     root, headline = by_id[incident.root], by_id[incident.headline]
-    numbers = {proof for name in incident.findings for proof in by_id[name].evidence if isinstance(proof, int)}
+    near = (one for one in by_id.values() if one.at is not None and abs(one.at - (root.at or 0.0)) <= LOOK_BACK_S)
+    proofs = (proof for one in (*map(by_id.__getitem__, incident.findings), *near) for proof in one.evidence)
+    numbers = {proof for proof in proofs if isinstance(proof, int)}
     told = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at for one in by_id.values() if one.at is not None and one.severity != "info"]
     apart = headline is not root and root not in causes.ancestors(headline, by_id)

@@ -27,6 +27,7 @@ BOOTS = ("list-boots",)
 
 CORRECT = "Correct what <program> reports on <node>."
 OWN_LOG = "No line of <node> in the bundle says why. Read the service's own log there for that time."
+READ_BUNDLE = "The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
 BLOCKING = ("start", "promote")
@@ -46,13 +47,18 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine) -> str:
 
 
 def advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> str:
-    """Return the first safe step of a finding's advice that asks for something which the bundle does not have."""
+    """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not."""
     answered = [*_list_answered(store, subject)] if subject else []
     steps = [first_safe_step(step) for step in re.split(rf"(?m)^(?={STEP.pattern})", finding.advice)]
     steps = [step for step in steps if step]
-    if subject and subject.is_operation and steps and _only_runs(steps[0], answered):
+    if not subject or not steps or not _only_runs(steps[0], answered):
+        return next(iter(steps), "")
+    if subject.is_operation:
         return _render(store, finding, OWN_LOG, {})
-    return next((step for step in steps if not _only_runs(step, answered)), "")
+    # Later steps that change something, or have no command, presuppose what the first one would have shown.
+    reading = [name for name, entry in load_commands().items() if entry.default.effect == "reads"]
+    unanswered = (step for step in steps if not _only_runs(step, answered) and _only_runs(step, reading))
+    return next(unanswered, "") or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
 
 
 def _advise_recovery(store: Store, subject: Subject) -> Iterator[str]:
