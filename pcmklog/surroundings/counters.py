@@ -1,6 +1,6 @@
 """Read the counters of Corosync (`corosync-cmapctl -m stats`) and of bonded interfaces (/proc/net/bonding).
 
-They are read when the bundle is collected and begin anew with the process or the machine.  So they tell of a time
+They are read when the bundle is collected and begin at zero with the process or the machine.  So they tell of a time
 range only if the logs show that it has been running since then.
 """
 

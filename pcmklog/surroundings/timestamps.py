@@ -56,9 +56,13 @@ def find_timestamp(line: str, latest: float) -> Timestamp | None:
             best = found
             if found.start() <= 1:
                 break
-    if best is None or best.start() > MAX_PREFIX or len(line[: best.start()].strip("[( ").split()) > MAX_PREFIX_WORDS:
-        return None
-    return _convert(best, latest)
+    return _convert(best, latest) if best and _is_header(line[: best.start()]) else None
+
+
+def _is_header(prefix: str) -> bool:
+    """Return whether the text in front of a timestamp is that of a log, and not the columns of a listing."""
+    words = prefix.strip("[( ")
+    return len(prefix) <= MAX_PREFIX and len(words.split()) <= MAX_PREFIX_WORDS and "   " not in words
 
 
 def _convert(found: re.Match[str], latest: float) -> Timestamp | None:

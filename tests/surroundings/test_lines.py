@@ -47,7 +47,14 @@ def test_a_first_word_that_could_be_a_level_stays_in_the_message():
 
 
 @pytest.mark.parametrize(
-    "line", ["2026-02-30 12:00:01 x", "0000-01-01 12:00:01 x", "-rw-r--r-- 1 root root 12 2026-12-25 12:00:01 file", ""]
+    "line",
+    [
+        "2026-02-30 12:00:01 x",
+        "0000-01-01 12:00:01 x",
+        "-rw-r--r-- 1 root root 12 2026-12-25 12:00:01 file",
+        "",
+        "root     tty1          Fri Dec 25 12:05:00 2026 - crash",
+    ],
 )
 def test_impossible_dates_and_listings_have_no_timestamp(line):
     assert find_timestamp(line, NOON) is None

@@ -12,6 +12,7 @@ from pcmklog.privacy.redaction import Redaction
 from pcmklog.timeline.entries import Wanted
 from tests.support.diagnosis import line, report_of, said, start
 from tests.support.logs import bundle
+from tests.support.surroundings import NODES
 
 SECRETS = ("opensesame", "Tr0ub4dor3", "hunter2x")
 SERVICE_LOG = """\
@@ -67,3 +68,12 @@ def test_a_redacted_copy_has_the_same_diagnosis_and_only_what_it_needs(case, tmp
         text = b"".join(tar.extractfile(member).read() for member in tar).decode()
     assert [secret for secret in SECRETS if secret in text] == []
     assert statements(analyze([copy])) == statements(report)
+
+
+@pytest.mark.parametrize(
+    ("name", "message", "is_reported"),
+    [("shop.log", "order sent", False), ("shop.log", "~pacemaker~joined", True), ("corosync-old.log", "joined", True)],
+)
+def test_only_a_log_that_may_be_the_clusters_is_reported_as_not_recognised(tmp_path, name, message, is_reported):
+    files = NODES | {f"n1/{name}": f"2026/12/25 13:00:01 {message}\n" * 30}
+    assert bool(analyze([bundle(tmp_path, files)], select=["LOG004"])["findings"]) == is_reported

@@ -2,7 +2,7 @@
 
 ## What it finds
 Files whose lines look like log lines but have no known format. Logs of other programs that a collector copied from
-`/var/log`, such as `audit.log` or `dpkg.log`, do not count: the list of files shows them as not read.
+`/var/log`, such as `audit.log` or `dpkg.log`, do not count, nor do those with timestamps elsewhere.
 
 ## Why it matters
 The file was not read: the report may miss a fault that it shows.
@@ -20,8 +20,11 @@ from collections import Counter
 from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
+from pcmklog.reading.glance import has_daemon_header
+from pcmklog.reading.other_logs import CLUSTER_LOG
 from pcmklog.rule import rule
 from pcmklog.store import Store
+from pcmklog.surroundings.service_logs import find_service_logs
 
 LEAST = 20  # lines
 ALIKE = 0.9  # the part of the lines that has one shape
@@ -31,6 +34,7 @@ NOT_LOGS = re.compile(
     r"|\.(?:txt|conf|xml|info|bz2|gz|dot|html|json|js|css|out|service|socket|target|rules|cfg|cf|sh|py|md|csv|key|pem|sum)$",
     re.IGNORECASE,
 )
+CLUSTER_WORD = re.compile(r"corosync|pacemaker|heartbeat|crmd|stonith", re.IGNORECASE)
 FILES = """
 select id, path, lines from source
 where role in ('log', 'text') and format is null and coalesce(parsed, 0) = 0 and lines >= ? and same_as is null
@@ -41,9 +45,9 @@ order by id
 @rule("LOG004", "unparsed-format", "warning")
 def unparsed_format(store: Store) -> Iterator[Finding]:
     """Files that look like logs and were not understood."""
-    told = set()
+    told = _find_logs_of_services(store)
     for row in store.rows(FILES, LEAST):
-        if NOT_LOGS.search(row.path) or not _records(store.raw_lines(row.id, 1, SHOWN)):
+        if row.path in told or NOT_LOGS.search(row.path) or not _records(store.raw_lines(row.id, 1, SHOWN)):
             continue
         told.add(row.path)
         yield Finding(
@@ -54,6 +58,17 @@ def unparsed_format(store: Store) -> Iterator[Finding]:
     for note in store.rows("select distinct path, text from note where code = 'LOG004' order by path"):
         if note.path not in told and not NOT_LOGS.search(note.path):
             yield Finding(None, f"{note.path} was not read: {note.text}")
+
+
+def _find_logs_of_services(store: Store) -> set[str]:
+    """Return the paths of the logs that are read near incidents, unless their name or first lines are a cluster's."""
+    return {
+        source.path
+        for source in (log.source for log in find_service_logs(store))
+        if not CLUSTER_LOG.search(source.path.rpartition("/")[2])
+        and not has_daemon_header((head := "\n".join(store.raw_lines(source.id, 1, SHOWN))).encode())
+        and not CLUSTER_WORD.search(head)
+    }
 
 
 def _records(lines: list[str]) -> bool:
