@@ -46,10 +46,14 @@ generated placeholder that keeps the findings the same. So is {PADDING}, if it e
 
 
 class Result(NamedTuple):
-    """The number of files that were copied, and the reason and redacted name of each that was left out."""
+    """The number of files that were copied, and the reason and redacted name of each that was left out.
+
+    `foreign` are the redacted names of the copied logs of other programs.
+    """
 
     copied: int
     left_out: list[tuple[Reason, str]]
+    foreign: tuple[str, ...] = ()
 
 
 def choose_tar_mode(output: Path) -> str:
@@ -68,6 +72,7 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
     """
     selection = select_files(redaction.store)
     left_out: list[tuple[Reason, str]] = []
+    foreign: list[str] = []
     copied = 0
     open_tar = cast("Callable[..., tarfile.TarFile]", tarfile.open)
     with atomic_write.open_file(output, 0o600) as stream:
@@ -80,6 +85,7 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
                 if member.path in selection.copied and (blocks := _read_text(member)) is not None:
                     _add_file(tar, name, member.mtime, map(redaction.lines, blocks))
                     copied += 1
+                    foreign += [name] if member.path in selection.foreign else []
                     continue
                 # A file that appeared after the analysis is unknown too.
                 default = Omission(Reason.BINARY if member.path in selection.copied else Reason.UNKNOWN)
@@ -95,7 +101,7 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
                 _add_file(tar, PADDING, None, [selection.padding])
         if map_path:
             redaction.standins.save(map_path)
-    return Result(copied, left_out)
+    return Result(copied, left_out, tuple(foreign))
 
 
 def format_omissions(left_out: Iterable[tuple[Reason, str]]) -> list[str]:

@@ -49,17 +49,20 @@ class Selection(NamedTuple):
 
     `padding` is the text of one extra file. Some rules are bolder on an excerpt than on a bundle, which they tell by
     the number of files and lines; the padding keeps a small bundle from turning into an excerpt.
+    `foreign` are the copied logs of other programs, whose content we do not know.
     """
 
     copied: frozenset[str]
     omitted: dict[str, Omission]
     padding: bytes
+    foreign: frozenset[str] = frozenset()
 
 
 def select_files(store: Store) -> Selection:
     """Sort the files of an analysed bundle into those to copy and those to leave out."""
     sources = store.rows("select * from source order by id")
-    around = find_current_logs(store) | find_named_outputs(store)
+    logs = find_current_logs(store)
+    around = logs | find_named_outputs(store)
     reasons = {source.id: reason for source in sources if (reason := _find_reason(source, around))}
     placeholders = _keep_bundle_layout(sources, reasons) | _keep_unread_logs(store) | _keep_key_differences(sources)
     omitted = {s.path: Omission(reasons[s.id], placeholders.get(s.id)) for s in sources if s.id in reasons}
@@ -68,7 +71,8 @@ def select_files(store: Store) -> Selection:
     kept = [source.lines for source in texts if source.id not in reasons]
     lost = [source.lines - placeholders.get(source.id, b"").count(b"\n") for source in texts if source.id in reasons]
     is_small = len(kept) <= 1 or sum(kept) <= MAX_FILLER_LINES
-    return Selection(copied, omitted, _make_filler(sum(lost), "padding") if is_small else b"")
+    foreign = frozenset(source.path for source in sources if source.id in logs and source.path in copied)
+    return Selection(copied, omitted, _make_filler(sum(lost), "padding") if is_small else b"", foreign)
 
 
 def _find_reason(source: Row, around: set[int]) -> Reason | None:

@@ -64,6 +64,7 @@ def test_a_redacted_copy_has_the_same_diagnosis_and_only_what_it_needs(case, tmp
     copy = tmp_path / "copy.tar"
     result = archive.write([folder], copy, Redaction(examine([folder]).store, standins.StandIns()))
     assert sorted(name.rpartition("/")[2] for _, name in result.left_out) == ["notes.txt", "setup.log"]
+    assert [name.rpartition("/")[2] for name in result.foreign] == ["error.log"]
     with tarfile.open(copy) as tar:
         text = b"".join(tar.extractfile(member).read() for member in tar).decode()
     assert [secret for secret in SECRETS if secret in text] == []

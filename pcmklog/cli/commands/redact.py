@@ -105,6 +105,11 @@ def _format_summary(output: Path, result: Result, redaction: Redaction) -> str:
         lines += format_omissions((reason, one_line(name)) for reason, name in result.left_out[:MAX_LISTED])
         if len(result.left_out) > MAX_LISTED:
             lines.append(f"  and {len(result.left_out) - MAX_LISTED} more")
+    if result.foreign:
+        lines.append("Check before you send it: these logs of other programs may hold data of your application")
+        lines += (f"  {one_line(name)}" for name in result.foreign[:MAX_LISTED])
+        if len(result.foreign) > MAX_LISTED:
+            lines.append(f"  and {len(result.foreign) - MAX_LISTED} more")
     if redaction.kept:
         lines.append(f"Not replaced, because they are ordinary words of log lines: {', '.join(redaction.kept)}")
     return "\n".join(lines) + "\n"
