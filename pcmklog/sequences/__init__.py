@@ -11,6 +11,7 @@ from itertools import count
 
 from pcmklog.daemons import family
 from pcmklog.sequences.companions import accompany
+from pcmklog.sequences.config_checks import mark_config_checks
 from pcmklog.sequences.coverage import coverage
 from pcmklog.sequences.fold import sequences
 from pcmklog.sequences.heard import heard
@@ -28,6 +29,7 @@ __all__ = ["child_order", "fold", "version_key", "within"]
 
 def fold(store: Store) -> None:
     """Fills the tables from the events of the store."""
+    mark_config_checks(store)
     writer = Writer(store)
     numbers = count(1)
     words = heard(store)

@@ -14,7 +14,7 @@ from itertools import zip_longest
 from pcmklog import daemons
 from pcmklog.model import Event
 from pcmklog.sequences.coverage import Coverage
-from pcmklog.sequences.life import MCP, MESSAGING, Life
+from pcmklog.sequences.life import MCP, MESSAGING, Life, whole
 from pcmklog.sequences.model import Model, StepModel, child_order, within
 
 JOIN = 900.0  # seconds in which Pacemaker's start still belongs to the start of Corosync
@@ -225,7 +225,7 @@ def _name(model: StepModel, event: Event) -> str:
 
 def _pid(event: Event) -> int | None:
     said = event.fields.get("pid", "")
-    return int(said) if event.kind.startswith("child.") and said.isdigit() else event.pid
+    return whole(said) if event.kind.startswith("child.") and said.isdigit() else event.pid
 
 
 # ---------------------------------------------------------------------- outcome and deviations

@@ -56,8 +56,9 @@ def seconds(duration: str) -> float:
 
 
 def whole(text: str | None) -> int | None:
-    """The number that a field holds, or None."""
+    """The number that a field holds, or None; no pid, exit status or signal has more than 32 bits."""
     try:
-        return int(text) if text is not None else None
+        number = int(text or "")
     except ValueError:
         return None
+    return number if abs(number) < 1 << 31 else None

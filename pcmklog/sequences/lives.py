@@ -26,6 +26,8 @@ ATTEMPT = 30.0  # seconds in which an attempt to start pacemakerd shows what bec
 DOUBLE = 8.0  # seconds in which a second Corosync finds the first
 TOGETHER = 2.0  # seconds in which a daemon and the syslog daemon of one boot may come up in either order
 ECHO = 2.5  # seconds in which the last lines of a daemon may trail its end
+CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`
+BAD_CONFIG = 8  # COROSYNC_DONE_MAINCONFIGREAD, which only a process that is starting ends with
 
 
 @cache
@@ -44,6 +46,7 @@ class NodeLives:
         self.current: dict[str, Life] = {}
         self.attempt: Life | None = None
         self.boots: list[tuple[Event, float | None, int | None]] = []
+        self.last_heard: dict[int | None, float] = {}  # by the pid of a Corosync
         self.syslog_stopped: float | None = None
         self.handlers: dict[str, Callable[[Event], None]] = {
             kind: getattr(self, f"_{handler}") for handler, kinds in turns().items() for kind in kinds
@@ -51,6 +54,8 @@ class NodeLives:
 
     def fold(self, events: Iterable[Event]) -> list[Life]:
         """All lives of the node in the order of their begin."""
+        events = [event for event in events if event.kind != CONFIG_CHECKED]
+        self.last_heard = {event.pid: event.ts or 0.0 for event in events if daemons.role(event.daemon) == MESSAGING}
         for event in events:
             handler = self.handlers.get(event.kind)
             if handler is not None:
@@ -195,8 +200,16 @@ class NodeLives:
             if event.kind == "corosync.config_error" and (life is None or not life.open):
                 self._born(event, event.daemon, MESSAGING, event.pid).end(event, "failed")
             return
-        life.status = whole(event.fields.get("status"))
+        status = whole(event.fields.get("status"))
+        if status == BAD_CONFIG and self._outlives(life, event):  # `corosync -t`
+            return
+        life.status = status
         life.end(event, "failed")
+
+    def _outlives(self, life: Life, event: Event) -> bool:
+        """Return whether another process logged the event, and that of the life is still heard afterwards."""
+        is_other = None not in (life.pid, event.pid) and life.pid != event.pid
+        return is_other and self.last_heard.get(life.pid, 0.0) > (event.ts or 0.0)
 
     def _messaging_lost(self, event: Event) -> None:
         """A client lost Corosync: kept as a hint; `settle` decides when the whole log is known."""

@@ -4,7 +4,7 @@ from itertools import count
 
 import pytest
 
-from pcmklog.analyze import load
+from pcmklog.analyze import examine, load
 from pcmklog.sequences import child_order, version_key, within
 from pcmklog.sequences.heard import heard
 from pcmklog.sequences.lives import NodeLives
@@ -13,6 +13,7 @@ from tests.support.logs import (
     CHILDREN,
     COROSYNC_START,
     COROSYNC_STOP,
+    bundle,
     corosync,
     loaded,
     pacemaker_start,
@@ -179,3 +180,45 @@ def test_a_child_that_connects_to_corosync_anew_is_no_start_of_pacemakerd(tmp_pa
     )
     store = loaded(tmp_path, {**HEALTHY, "node1/other.log": text([(4.0, child)])})
     assert [(s.kind, s.outcome) for s in sequences(store)] == [("startup", "complete"), ("shutdown", "complete")]
+
+
+@pytest.mark.parametrize(
+    "said", ["Forked child {} for process pacemaker-based", "pacemaker-based[{}] exited with status 1 (Error)"]
+)
+def test_a_number_that_no_process_can_have_is_no_pid(tmp_path, said):
+    lines = pacemakerd(0, [(0, "Starting Pacemaker 2.1.5 | build=x"), (1, said.format("9" * 25))])
+    case = examine([bundle(tmp_path, {"node1/pacemaker.log": text(lines)})])
+    assert [row.pid for row in case.store.rows("from life where daemon = 'pacemaker-based'")] == [None]
+    assert not case.store.rows("from note")
+
+
+CHECK_PASSED = [(0.0, "[MAIN  ] Corosync Cluster Engine exiting normally")]
+CHECK_FAILED = [(0.0, "[MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445.")]
+
+
+def examine_corosync(folder, lines, pacemaker=HEALTHY["node1/pacemaker.log"]):
+    case = examine([bundle(folder, {"node1/corosync.log": text(lines), "node1/pacemaker.log": pacemaker})])
+    lives = [(row.pid, row.how) for row in case.store.rows("from life where role = 'messaging' order by id")]
+    return lives, [(s.kind, s.outcome) for s in sequences(case.store)], [one.code for one in case.findings]
+
+
+@pytest.mark.parametrize(("at", "stops"), [(60, True), (60, False), (140, True)], ids=["between", "last", "stopped"])
+def test_a_check_of_the_configuration_is_no_stop_start_or_fault(tmp_path, at, stops):
+    real = corosync(0, COROSYNC_START) + corosync(130, COROSYNC_STOP) * stops
+    pacemaker = text(pacemaker_start(2) + pacemaker_stop(120) * stops)
+    checked = real + corosync(at, CHECK_PASSED, pid=777)
+    assert examine_corosync(tmp_path, checked, pacemaker) == examine_corosync(tmp_path, real, pacemaker)
+
+
+def test_a_failed_check_does_not_end_the_corosync_that_goes_on(tmp_path):
+    lines = corosync(0, COROSYNC_START) + corosync(60, CHECK_FAILED, pid=777) + corosync(130, COROSYNC_STOP)
+    assert examine_corosync(tmp_path, lines)[0] == [(40, "stopped")]
+
+
+@pytest.mark.parametrize(
+    ("start", "stop", "pid"),
+    [(COROSYNC_START, CHECK_PASSED, 40), (COROSYNC_START, COROSYNC_STOP, 41), (COROSYNC_START[:1], CHECK_PASSED, 41)],
+    ids=["same process", "unloaded", "forked after its banner"],
+)
+def test_the_exit_of_the_real_corosync_is_a_stop(tmp_path, start, stop, pid):
+    assert examine_corosync(tmp_path, corosync(0, start) + corosync(130, stop, pid=pid))[0] == [(40, "stopped")]
