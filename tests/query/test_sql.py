@@ -246,3 +246,16 @@ def test_the_tab_key_completes_the_names_of_a_kept_database(run, kept, command):
         "_PCMKLOG_COMPLETE": "complete_bash",
     }
     assert run(env=os.environ | words).stdout.split() == ["pcmk-1", "pcmk-2", "pcmk-3"]
+
+
+def test_findings_say_what_they_are_about(known):
+    ((resources, *_),) = rows(known, "select resources, operation, daemon, pid, variant from findings limit 1")
+    assert isinstance(resources, list)
+    assert rows(answers([ROOT / "sample_logs/rules/RSC802/bad"]), "from findings where operation = 'start'")
+
+
+@pytest.mark.slow
+def test_a_database_of_the_last_release_has_those_columns_too(tmp_path):
+    path = tmp_path / "case.db"
+    path.write_bytes(gzip.decompress((ROOT / "sample_logs/databases/format1/findings.gz").read_bytes()))
+    assert rows(answers([path]), "select resources, operation, daemon, pid, variant from findings")

@@ -3,7 +3,8 @@ select
   id, incident,
   to_timestamp(ts) as time, to_timestamp(until) as until,
   node, nodes, severity, code, name, title, explanation, advice, caused_by, cluster,
-  file, line, text
+  file, line, text,
+  resources, nullif(operation, '') as operation, nullif(daemon, '') as daemon, pid, nullif(variant, '') as variant
 from main.finding
 order by try_cast(substr(id, 2) as integer);
 
@@ -25,3 +26,8 @@ comment on column findings.cluster is 'The cluster, where the bundle has several
 comment on column findings.file is 'Where the best proof stands';
 comment on column findings.line is 'The number of its line in that file';
 comment on column findings.text is 'That line';
+comment on column findings.resources is 'The resources that it is about';
+comment on column findings.operation is 'Their operation: start, stop, monitor ...';
+comment on column findings.daemon is 'The program that it is about';
+comment on column findings.pid is 'The process of that program';
+comment on column findings.variant is 'The form of the fault, where its rule knows several';
