@@ -84,7 +84,7 @@ def whois(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]
         return [replace(profile, zone=store.zone) for profile in found]
     lines = ends(store, _pattern([name])) if name.strip() else None
     if lines:
-        about = _about(findings, [name])
+        about = _about(store, findings, name)
         return [Profile(name, "no node, resource or process, but log lines name it", {}, about, *lines, store.zone)]
     services = [row.resource for row in store.rows("select resource from service")]
     near = get_close_matches(name, [*chain.from_iterable(map(_names, nodes)), *services], 3, 0.5)
@@ -192,7 +192,7 @@ def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
         ],
     }
     what = kind.get(row.form, f"a resource ({row.form})")
-    return _profile(store, row.resource, what, facts, chapters | _about(findings, [row.resource]), [row.resource])
+    return _profile(store, row.resource, what, facts, chapters | _about(store, findings, row.resource), [row.resource])
 
 
 def _result(row: Row) -> str:
@@ -217,10 +217,19 @@ def _findings(found: Iterable[Finding]) -> dict[str, list[Moment]]:
     return {FINDINGS: told} if told else {}
 
 
-def _about(findings: Iterable[Finding], names: Iterable[str]) -> dict[str, list[Moment]]:
-    """The findings that name it."""
-    pattern = _pattern(names)
-    return _findings(one for one in findings if pattern.search(f"{one.title} {one.explanation}".encode()))
+def _about(store: Store, findings: Iterable[Finding], name: str) -> dict[str, list[Moment]]:
+    """Return the findings that are about the name, or whose evidence has it in a message."""
+    pattern = _pattern([name])
+
+    def is_about(one: Finding) -> bool:
+        if name in (*one.resources, one.node, *one.nodes, one.daemon):
+            return True
+        messages = [store.event(proof).text for proof in one.evidence if not isinstance(proof, Line)]
+        lines = store.evidences([proof for proof in one.evidence if isinstance(proof, Line)], one.node, 1)
+        messages += [line.text for line in chain.from_iterable(lines)]
+        return any(pattern.search(text.encode("utf-8", "replace")) for text in messages)
+
+    return _findings(filter(is_about, findings))
 
 
 def _pattern(names: Iterable[str]) -> re.Pattern[bytes]:

@@ -2,6 +2,7 @@
 
 import json
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -89,3 +90,12 @@ def test_it_is_written_as_text_and_json(case):
     assert max(len(line) for line in text.partition("\nFirst line")[0].splitlines()) <= 80
     (told,) = json.loads(profiles.as_json(found))
     assert told["chapters"]["Startups and shutdowns"][0]["at"].startswith("2026-11-22T06:59:24")
+
+
+def test_the_findings_of_a_resource_do_not_depend_on_their_wording():
+    failed = examine([ROOT / "sample_logs/rules/RSC802/bad"])
+    finding = next(one for one in failed.findings if one.code == "RSC802")
+    reworded = replace(finding, title="It failed", explanation="", evidence=())
+    other = replace(reworded, id="f99", title=f"Not {finding.resources[0]}", resources=("other",), extra={})
+    (found,) = whois(failed.store, [reworded, other], finding.resources[0])
+    assert [moment.text.split()[0] for moment in found.chapters["Findings"]] == [finding.id]
