@@ -12,7 +12,7 @@ from itertools import islice
 
 from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
-from pcmklog.parsers.sampling import ANY_TIME, is_hinted, lines_worth_a_look
+from pcmklog.parsers.sampling import ANY_TIME, RECORD, is_hinted, lines_worth_a_look
 
 Precheck = Callable[[bytes], bool]
 FIRST_LINES = 300
@@ -80,19 +80,23 @@ def may_have_panes(head: bytes) -> bool:
     return sum(b"|" in line or b"\xe2\x94\x82" in line for line in lines) * 3 > len(lines) and is_hinted(head)
 
 
-def may_share_a_line(head: bytes, shortest: int) -> bool:
-    """Return whether a line of at least so many bytes has two times."""
-    return any(len(ANY_TIME.findall(line)) > 1 for line in head.split(b"\n") if len(line) >= shortest)
-
-
 def may_be_crowded(head: bytes) -> bool:
     """Return whether it may be a page or JSON, or has a long line with several records."""
-    return head.lstrip().startswith((b"<", b"[", b"{")) or may_share_a_line(head, 300)
+    long = (line for line in head.split(b"\n") if len(line) >= 300 and len(ANY_TIME.findall(line)) > 1)
+    return head.lstrip().startswith((b"<", b"[", b"{")) or any(len(RECORD.findall(line)) >= 3 for line in long)
+
+
+def may_have_shared_cells(head: bytes) -> bool:
+    """Return whether it may be a table with a quoted cell of several lines, or with breaks in a cell."""
+    framed = b"|" in head and (b"<br" in head or b"; " in head)
+    return (framed or any(line.count(b'"') % 2 for line in head.split(b"\n"))) and has_unusual_header(head)
 
 
 def may_be_short_and_joined(head: bytes) -> bool:
     """Return whether a text of few lines has one with several records."""
-    return head.count(b"\n") < 50 and may_share_a_line(head, 0)
+    lines = head.split(b"\n") if head.count(b"\n") < 50 else []
+    is_long = any(len(line) >= 100 for line in lines)
+    return is_long and any(len(ANY_TIME.findall(line)) > 1 for line in lines) and is_hinted(head)
 
 
 def _take_first_lines(head: bytes, count: int) -> list[bytes]:

@@ -60,7 +60,7 @@ TRANSFORMS = (
     _define(EXTRACT, 4, "xml", "documents.xml_text", check.begins_with(b"<"), "It is XML: the lines in it were read."),
     _define(EXTRACT, 5, "joined", "pasted.joined", check.may_be_short_and_joined, DIVIDED),
     _define(EXTRACT, 6, "crowded", "pasted.crowded", check.may_be_crowded, DIVIDED),
-    _define(EXTRACT, 7, "shared-cells", "exports.shared_cells", check.has_unusual_header,
+    _define(EXTRACT, 7, "shared-cells", "exports.shared_cells", check.may_have_shared_cells,
             "Some rows of its table had several messages in one column; each is shown on a line."),
 
     _define(UNWRAP, 2, "quoted-printable", "documents.quoted_printable", check.may_be_quoted_printable,

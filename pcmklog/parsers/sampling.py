@@ -36,6 +36,12 @@ ANY_TIME = re.compile(rb"\d(?::\d\d|\d{8}|\.\d{6}\])")  # of the day, since 1970
 PAGE = re.compile(
     rb"\s*(?:<\?xml\b[^<>]*>\s*)?<(?:!doctype\s+html|html|head|body|div|p|pre|table|meta)\b", re.IGNORECASE
 )  # how HTML begins
+# Where a record of syslog begins in the middle of a line.
+RECORD = re.compile(
+    rb"(?<!\n)(?:[\"'], ?u?[\"'])?"
+    rb"(?=(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d|(?<!\d)\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)"
+    rb"[^\s<\"\\]{0,16} (?:[^\s:\[\]<\"]+ )?[^\s:\[\]<\"]+(?:\[\d+\])?: )"
+)
 EACH_HINT = tuple(map(re.compile, HINTS))
 
 

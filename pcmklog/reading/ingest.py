@@ -132,7 +132,7 @@ class _Reader:
         """Store a source as what it is; `note` is shown beside it in the list of files."""
         self.count += 1
         kind = classify_source(source)
-        summary = Summary(when=source.member.mtime, quoted=kind is SourceKind.QUOTED_MESSAGES)
+        summary = Summary(when=source.member.mtime, quoted=kind is SourceKind.QUOTED_MESSAGES, by_hand=source.by_hand)
         configuration = source.pasted_config or source.file_config
         if configuration is not None:
             self._store_settings(configuration)

@@ -9,8 +9,11 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby, islice
 from typing import TYPE_CHECKING
 
+from pcmklog.bundle.limits import format_size
 from pcmklog.database.rawtext import unpacked
+from pcmklog.parsers.sorting import STAMPED
 from pcmklog.reading.blocks import plain
+from pcmklog.reading.recovery.skipped import describe_skipped
 from pcmklog.reading.signs import Sign
 from pcmklog.store import Row, Store
 
@@ -55,6 +58,26 @@ def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
         text = plain(b"".join(unpacked(store.frames.read(chunk.place, chunk.size)) for chunk in run))
         if status.is_status(text):
             yield from status.find(status.bare(text).decode("utf-8", "replace").split("\n"), run[0].first_line)
+        if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
+            what = "seems to have status output that was wrapped or quoted"
+            store.execute(NOTE, source.path, describe_skipped(line, what, format_size(status.SMALL)))
+
+
+def _find_unrepaired_status(text: bytes) -> int:
+    """Return the first line between the records of a log that says more once it is repaired; 0 if there is none."""
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+    between = {n: line for n, line in enumerate(text.split(b"\n"), 1) if line and not STAMPED.match(line)}
+    short = b"\n".join(between.values())[: status.SMALL]
+    forms = status.bare(short), status.bare(short, by_hand=False)
+    if forms[0] == forms[1]:
+        return 0
+    repaired, as_is = (
+        {fact.line for one in status.find(form.decode("utf-8", "replace").split("\n")) for fact in one.facts}
+        for form in forms
+    )
+    gained = repaired - as_is
+    return next((n for place, n in enumerate(between, 1) if place in gained), 0)
 
 
 def _select_marked_runs(chunks: Sequence[Row]) -> Iterator[Sequence[Row]]:

@@ -76,3 +76,10 @@ def test_an_ordinary_log_loads_no_parser_of_pastes_exports_status_or_configurati
     assert rows
     heavy = ("exports.", "records", "pasted.prefixed", "pasted.wrapped", "status", "config.cib_xml")
     assert [name for name in modules if name.removeprefix("pcmklog.parsers.").startswith(heavy)] == []
+
+
+def test_a_long_message_with_another_time_loads_no_parser_of_exports(tmp_path):
+    line = "Nov 02 10:15:01 node1 pacemaker-controld[7]: warning: Quorum lost\n"
+    long = f"Nov 02 10:15:02 node1 pacemaker-controld[7]: notice: {'word ' * 60} at Nov  2 10:15:00 2026\n"
+    _, modules = read_in_process(tmp_path, line * 60 + long)
+    assert [name for name in modules if ".exports" in name or name.endswith(".records")] == []

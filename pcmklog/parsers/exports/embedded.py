@@ -3,19 +3,12 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator
 from typing import Any
 
 from pcmklog.parsers.exports.columns import detect_columns, select_cluster_rows
 from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, walk_rows
-from pcmklog.parsers.sampling import HINT
-
-RECORD = re.compile(
-    rb"(?<!\n)(?:[\"'], ?u?[\"'])?"
-    rb"(?=(?:<\d{1,3}>)?(?:[A-Z][a-z]{2} {1,2}\d{1,2} \d\d:\d\d:\d\d|(?<!\d)\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)"
-    rb"[^\s<\"\\]{0,16} (?:[^\s:\[\]<\"]+ )?[^\s:\[\]<\"]+(?:\[\d+\])?: )"
-)
+from pcmklog.parsers.sampling import HINT, RECORD
 
 
 def convert_document(document: Any, most: int | None = None) -> bytes | None:

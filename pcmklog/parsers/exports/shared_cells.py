@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import HEAD, HINT, is_hinted
+from pcmklog.parsers.sampling import HINT, is_hinted
 from pcmklog.parsers.transform import Context
 
 BREAK = re.compile(r"[ \t]*(?:<br ?/?>|;(?=[ \t])|\r?\n)[ \t]*")
@@ -25,8 +25,8 @@ DELIMITERS = ",;\t"
 
 
 def detect(head: bytes) -> bool:
-    """Return whether the text is short and has a cell with several messages."""
-    return len(head) < HEAD and split_shared_cells(head) is not None
+    """Return whether the beginning of a text has a cell with several messages."""
+    return split_shared_cells(head) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
@@ -83,7 +83,7 @@ def _split_row(cells: Sequence[str], finder: Finder) -> list[list[str]]:
     """Return a row for each message of the cell that has several; empty if none has."""
     for at, cell in enumerate(cells):
         parts = BREAK.split(cell)
-        begins = [number for number, part in enumerate(parts) if _is_record(part, finder)]
+        begins = [number for number, part in enumerate(parts) if len(parts) > 1 and _is_record(part, finder)]
         if len(begins) > 1:
             ends = [*begins[1:], len(parts)]
             said = [" ".join(parts[begin:end]) for begin, end in zip(begins, ends, strict=True)]

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from pcmklog.parsers import status
 from pcmklog.parsers.documents.html_text import BLOCK_END, break_paragraphs
-from pcmklog.parsers.exports.embedded import RECORD, convert_document
+from pcmklog.parsers.exports.embedded import convert_document
 from pcmklog.parsers.exports.json_records import START
 from pcmklog.parsers.exports.objects import parse_json
-from pcmklog.parsers.sampling import HEAD, HINT, PAGE, find_cluster_record, is_hinted
+from pcmklog.parsers.sampling import HEAD, HINT, PAGE, RECORD, find_cluster_record, is_hinted
 from pcmklog.parsers.transform import Context
 
 MIN_LINE_BYTES = 300  # bytes of a line that holds several records

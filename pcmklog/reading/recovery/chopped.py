@@ -71,12 +71,12 @@ class Completer:
         """Restore the messages of a short text as they were logged; the last may lack its end."""
         lines = block.split(b"\n")
         if any(mark in block for mark in POINTERS):
-            lines = [*map(self._strip_remark, lines)]
+            lines = [*map(self.strip_remark, lines)]
         if len(lines) <= FEW:
             for number in range(len(lines) - 1):
-                if joined := self._join_lines(*lines[number : number + 2]):
+                if joined := self.join_lines(*lines[number : number + 2]):
                     lines[number : number + 2] = joined, b""
-        return self._complete_last_line(b"\n".join(lines))
+        return self.complete_last_line(b"\n".join(lines))
 
     def _is_known(self, line: bytes) -> bool:
         """Return whether it is a log line with a message of the catalogue."""
@@ -84,18 +84,20 @@ class Completer:
         texts = (line[begin:].decode("utf-8", "replace") for begin in {parts.inner, parts.outer})
         return parts.header is not None and any(map(self.catalog.find, texts))
 
-    def _strip_remark(self, line: bytes) -> bytes:
+    def strip_remark(self, line: bytes) -> bytes:
+        """Remove what somebody wrote behind a known message."""
         bare = re.sub(REMARK, b"", line)
         return bare if bare != line and self._is_known(bare) else line
 
-    def _join_lines(self, above: bytes, below: bytes) -> bytes | None:
+    def join_lines(self, above: bytes, below: bytes) -> bytes | None:
         """Join two lines, if only together they are a known message."""
         if not above.strip() or not below.strip(CLOSING) or self.heads.parts(below, 0, len(below)).header:
             return None
         joined = above.rstrip() + b" " + below.strip()
         return joined if self._is_known(joined) and not self._is_known(above) else None
 
-    def _complete_last_line(self, block: bytes) -> bytes:
+    def complete_last_line(self, block: bytes) -> bytes:
+        """Complete the last message of a text, if it was copied without its end."""
         end = len(block.rstrip(CLOSING))
         begin = block.rfind(b"\n", 0, end) + 1
         parts = self.heads.parts(block, begin, end)

@@ -26,7 +26,9 @@ from pcmklog.parsers.sorting import Sorts, sort
 from pcmklog.parsers.transform import Context
 from pcmklog.reading.blocks import BLOCK, blocks, plain
 from pcmklog.reading.catalog import Catalog
+from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.reading.other_logs import only_resembles_syslog
+from pcmklog.reading.recovery import skipped
 from pcmklog.reading.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, Completer
 from pcmklog.reading.scanner.frames import choose_cuts, combine_signs
 from pcmklog.reading.scanner.headers import Moment
@@ -60,6 +62,7 @@ class Summary:
     layout: str = ""
     when: float | None = None  # the file was written, in seconds since 1970
     quoted: bool = False  # whether it has messages without any header
+    by_hand: bool = False  # whether somebody may have copied its lines
     told: tuple[str, ...] = ()  # what was taken off around its lines, in sentences
     limits: list[str] = field(default_factory=list)  # a sentence for each that a transform reached
     cut_lines: int = 0
@@ -216,6 +219,8 @@ class _SourceScan:
             self._count_lines(sorts)
             before, turns = summary.last, self._count_turns(found)
             columns = self._continue_columns(found, summary.lines + 1, turns)
+            if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
+                summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
             last = summary.last
             for number, part in enumerate(parts, 1):
                 digest.update(part.frame)
@@ -248,6 +253,8 @@ class _SourceScan:
                 text = self.scanner.completer.complete_cut_lines(text)  # noqa: PLW2901
             elif size < MAX_RESTORED_BYTES and (whole := self.scanner.completer.restore_messages(text)) != text:
                 text, summary.told = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
+            if summary.by_hand and not begun:
+                summary.limits += skipped.find_damaged_lines(text, self.scanner.completer)
             yield _Task(raw, None if text == raw else text, begun)
             begun = True
 
