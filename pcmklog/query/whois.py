@@ -68,6 +68,7 @@ select l.*, p.pid as parent_pid, p.daemon as parent_daemon,
 from life l left join life p on p.id = l.parent where l.pid = ? order by l.node, l.began, l.id
 """
 FINDINGS = "Findings"
+MAX_PID_DIGITS = 10
 ADDRESS = re.compile(r"[\d.]+|[\da-f]*:[\da-f:]+", re.IGNORECASE)
 # Names stand in keys of operations too: web_start_0.
 ENDING = r"(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
@@ -77,7 +78,8 @@ def whois(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]
     """The things that have this name; PcmklogError, with names that are like it, where nothing has."""
     nodes = store.rows(NODES)
     found = [_node(store, findings, node, name) for node in nodes if name.lower() in _names(node)]
-    found += [_process(findings, row, store) for row in store.rows(PROCESSES, int(name))] if name.isdecimal() else []
+    if name.isdecimal() and len(name) <= MAX_PID_DIGITS:
+        found += [_process(findings, row, store) for row in store.rows(PROCESSES, int(name))]
     found += [_resource(store, findings, row) for row in store.rows("from service where resource = ?", name)]
     found += [_finding(store, findings, one) for one in findings if one.id == name.lower()]
     if found:

@@ -77,7 +77,13 @@ def test_any_other_word_of_the_logs_has_its_first_and_last_line(case):
 
 
 @pytest.mark.parametrize(
-    ("name", "said"), [("pcmk-33", "nearest: pcmk-3"), ("nosuch", "its nodes are pcmk-1"), ("", "is called ;")]
+    ("name", "said"),
+    [
+        ("pcmk-33", "nearest: pcmk-3"),
+        ("nosuch", "its nodes are pcmk-1"),
+        ("", "is called ;"),
+        ("9" * 60, "is called 9"),
+    ],
 )
 def test_what_nothing_is_called_is_one_sentence(case, name, said):
     with pytest.raises(PcmklogError, match=said):
