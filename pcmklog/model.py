@@ -185,6 +185,13 @@ class ConfigParser(Protocol):
     def settings(self, data: bytes) -> ConfigResult: ...
 
 
+class Link(NamedTuple):
+    """How a finding is tied to its cause: `basis` is logged or inferred, `by` the id or name that both share."""
+
+    basis: str
+    by: str
+
+
 @dataclass(frozen=True)
 class Finding:
     """One fault, on one node (or between nodes), at one moment, with the lines that prove it.
@@ -195,7 +202,8 @@ class Finding:
 
     The last fields say what it is about, so that nobody has to read the title: the `resources` and their `operation`,
     the `daemon` with its `pid` (`other_pids` where it names more processes), and the `variant`, which is the form of
-    the fault where a rule knows several.
+    the fault where a rule knows several.  The engine fills `ids`, the ids in its evidence, and `link`, which goes with
+    `caused_by`.
     """
 
     node: str | None
@@ -219,6 +227,8 @@ class Finding:
     pid: int | None = None
     other_pids: tuple[int, ...] = ()
     variant: str = ""
+    link: Link | None = None
+    ids: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False, repr=False)
 
 
 SEVERITIES = ("info", "warning", "error", "critical")

@@ -29,6 +29,7 @@ class FindingRow(TypedDict):
     advice: str
     confidence: float
     caused_by: list[str]  # ids of findings
+    link: dict[str, str] | None  # how it is tied to its cause: `basis` and `by`
     evidence: list[Section]
     against: list[str]
     resources: list[str]

@@ -71,6 +71,15 @@ class StatusEntry(NamedTuple):
     superseded_by: tuple[str, ...]
 
 
+class StatementEntry(NamedTuple):
+    """A `[[statement]]` entry: what a variant says in the diagnosis, proved by its first evidence of these kinds."""
+
+    variant: str
+    role: str
+    kinds: tuple[str, ...]
+    text: str
+
+
 class Impact(NamedTuple):
     """What a fault means for the service, as a phrase of the summary; a lower `rank` matters more."""
 
@@ -91,6 +100,7 @@ class RuleTable:
     statuses: tuple[StatusEntry, ...] = ()
     variants: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     stacks: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    statements: tuple[StatementEntry, ...] = ()
 
     def extended(self, other: RuleTable) -> RuleTable:
         """Return this table with the entries of a user's table, which come first."""
@@ -101,6 +111,7 @@ class RuleTable:
             statuses=(*other.statuses, *self.statuses),
             variants={**self.variants, **other.variants},
             stacks={**self.stacks, **other.stacks},
+            statements=(*other.statements, *self.statements),
         )
 
 
@@ -161,6 +172,7 @@ def parse_table(data: Mapping[str, Any], where: str, *, thorough: bool) -> RuleT
             tuple(_read_status(entry) for entry in table.entries("status")),
             {name: _read_texts(entry) for name, entry in table.named_entries("variant")},
             stacks,
+            tuple(_read_statement(entry) for entry in table.entries("statement")),
         )
 
 
@@ -173,6 +185,12 @@ def _read_impact(table: Section) -> Impact:
             at_end=impact.flag("at_end"),
             blocks_recovery=impact.flag("blocks_recovery"),
         )
+
+
+def _read_statement(entry: Section) -> StatementEntry:
+    entry.require("role", "kinds", "text")
+    role = entry.choice("role", ("cause", "worse"))
+    return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), entry.get("text", ""))
 
 
 def _read_texts(entry: Section) -> dict[str, str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.diagnosis.stated import list_stated
 from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import find_beginning
 from pcmklog.findings.incidents import Incident
@@ -20,6 +21,7 @@ SHORTEST_S = 2.0  # a delay below this is not worth a sentence
 def find_aggravations(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[Statement]:
     """Return the first few things that made an incident worse; `findings` are its own."""
     found = [*_find_failed_fencing(store, incident), *_find_stop_timeouts(store, findings)]
+    found += (statement for finding in findings for statement in list_stated(store, finding, "worse"))
     return sorted(found, key=lambda statement: statement.at or 0.0)[:MAX_STATEMENTS]
 
 

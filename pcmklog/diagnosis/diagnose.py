@@ -11,9 +11,10 @@ from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
+from pcmklog.diagnosis.stated import list_stated
 from pcmklog.diagnosis.statement import Basis, Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject
-from pcmklog.diagnosis.triggers import find_trigger
+from pcmklog.diagnosis.triggers import find_commands_on_unit, find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
@@ -54,9 +55,10 @@ def diagnose_incidents(
 def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:
     """Return the diagnosis of an incident; `by_id` has all findings."""
     root, headline = by_id[incident.root], by_id[incident.headline]
-    subject, lines = _find_subject(store, incident, by_id)
+    stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
+    subject, lines = (None, []) if stated else _find_subject(store, incident, by_id)
     cause = lines[0].line if lines and lines[0].is_cause else None
-    statements = [_quote(telling) for telling in lines]
+    statements = [*stated, *map(_quote, lines)]
     symptom = subject if subject and _is_symptom(store, subject) else None
     unexplained = None if cause else symptom
     statements += find_activities(store, symptom, lines) if symptom else ()
@@ -78,8 +80,12 @@ def _add_chain(
     store: Store, incident: Incident, by_id: Mapping[str, Finding], statements: Sequence[Statement]
 ) -> list[Statement]:
     """Return the statements with the trigger and what made it worse; the line of the trigger is quoted only once."""
-    subject = describe_subject(store, by_id[incident.root])
-    if trigger := find_trigger(store, subject) if subject else None:
+    root = by_id[incident.root]
+    subject = describe_subject(store, root)
+    stated = list_stated(store, root, "cause")
+    if commands := [one for cause in stated for one in find_commands_on_unit(store, root, cause)]:
+        statements = [*commands, *statements]
+    elif trigger := find_trigger(store, subject) if subject else None:
         statements = [trigger, *(one for one in statements if one.proof != trigger.proof)]
     return [*statements, *find_aggravations(store, incident, [by_id[name] for name in incident.findings])]
 

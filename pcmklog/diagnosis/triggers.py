@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from pcmklog.changes import Change, changes
@@ -27,6 +28,7 @@ LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure
 REACTION_S = 30.0  # from a command to the scheduler's plan, or to the end of a process
 JOIN_S = 120.0  # from the start of a controller to the first plan for its node
 UPGRADE_S = 600.0  # from the change of a package to the failure of its program
+DAY_S = 86400.0
 SLACK_S = 1.0  # timestamps of whole seconds
 MAX_EDITS = 2
 LEAVING = ("stop", "demote", "migrate_to")  # operations on the node that a resource leaves
@@ -44,8 +46,11 @@ CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation 
 """Reasons for which the controller aborts a transition, in the words of its releases."""
 VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
 WORD = re.compile(r"[\w.-]+")
+REBOOTS = re.compile(r"^(?:reboot|shutdown|poweroff|halt)\b|^systemctl\b.*\b(?:reboot|poweroff|halt)\b")
+STARTS_OR_STOPS = re.compile(r"^(?:systemctl|service)\b.*\b(?:start|stop|restart|now)\b")
+ENABLES = re.compile(r"^systemctl\b.*\benable\b")
 STOPS_CLUSTER = re.compile(
-    r"^(?:reboot|shutdown|poweroff|halt)\b|^systemctl\b.*\b(?:reboot|poweroff|halt)\b|\bcluster (?:stop|restart)\b"
+    rf"{REBOOTS.pattern}|\bcluster (?:stop|restart)\b"
     r"|^(?:systemctl|service)\b(?=.*\b(?:stop|restart)\b).*\b(?:pacemaker|corosync|cman|openais)\b"
 )
 ENDS_PROCESS = re.compile(r"^(?:p?kill|killall)\b(?!.* -0\b)|^(?:systemctl|service)\b.*\b(?:stop|restart|kill)\b")
@@ -83,6 +88,24 @@ def find_trigger(store: Store, subject: Subject) -> Statement | None:
     activities = read_activities(store, finding.at - UPGRADE_S, finding.at + SLACK_S)
     found_activity = next((one for one in reversed(activities) if _brings_about(one, subject)), None)
     return _quote(found_activity, "inferred") if found_activity else None
+
+
+def find_commands_on_unit(store: Store, finding: Finding, cause: Statement) -> Iterator[Statement]:
+    """Yield what made systemd start or stop the unit of a finding outside the cluster; `cause` has the time."""
+    unit, at = finding.extra.get("unit"), cause.at
+    if not unit or at is None:
+        return
+    activities = [one for one in reversed(read_activities(store, at - DAY_S, at + SLACK_S)) if one.node == cause.node]
+    naming = [one for one in activities if unit in {w.removesuffix(".service") for w in WORD.findall(one.subject)}]
+    direct = (one for one in naming if one.ts >= at - REACTION_S and STARTS_OR_STOPS.search(one.subject))
+    upgrades = (one for one in naming if one.kind == "package" and one.ts >= at - UPGRADE_S)
+    reboots = (one for one in activities if one.ts >= at - UPGRADE_S and REBOOTS.search(one.subject))
+    boots = store.events("system.booted", "kernel.booted", node=cause.node)
+    has_booted = any(abs((event.ts or 0.0) - at) <= REACTION_S for event in boots)
+    if trigger := next(chain(direct, upgrades, reboots if has_booted else ()), None):
+        yield _quote(trigger, "inferred")
+    if enabled := next((one for one in naming if one is not trigger and ENABLES.search(one.subject)), None):
+        yield _quote(enabled, "inferred")._replace(role="before")
 
 
 def _find_plan(store: Store, subject: Subject) -> Plan | None:

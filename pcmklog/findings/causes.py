@@ -1,8 +1,8 @@
 """Which finding led to which, and where it began.
 
-`causes.toml` says which fault may lead to which, on the same node or anywhere, within how many seconds.  A finding is
-given the nearest of its possible causes before it; the graph has no cycles because a cause is never later than its
-effect and, within the same moment, never of a later entry.  What has no cause is a root; roots are ranked by severity,
+`causes.toml` says which fault may lead to which, on the same node or anywhere, within how many seconds.  Among its
+possible causes a finding prefers one that shares an id or a name with it, then the strongest edge, then the nearest in
+time.  No finding becomes the cause of its own ancestor.  What has no cause is a root; roots are ranked by severity,
 then by how much followed from them, then by time.
 """
 
@@ -18,7 +18,8 @@ from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.detectors.strict_toml import read_section
-from pcmklog.model import SEVERITIES, Finding
+from pcmklog.findings.identities import BASES, BY_TIME, Identities, find_shared_kinds, list_identities
+from pcmklog.model import SEVERITIES, Finding, Link
 
 STAMP_SLACK = 2.0  # seconds: stamps of whole seconds, and witnesses that write late
 LONG = 60.0  # seconds that a fault lasts from which on it may be a cause at any time
@@ -39,6 +40,7 @@ class Edge:
     dated: bool = False
     variant: str = ""
     daemon: str = ""
+    by: str = ""
 
     def allows(self, cause: Finding) -> bool:
         """Return whether a finding of the right code can be the cause, whatever its node and time."""
@@ -70,9 +72,10 @@ def graph() -> Graph:
             terms = (
                 entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -STAMP_SLACK), rank,
                 entry.flag("same_node"), entry.flag("dated"), entry.get("variant", ""), entry.get("daemon", ""),
+                entry.choice("by", tuple(BASES)),
             )  # fmt: skip
             for cause, effect in product(entry.strings("cause"), entry.strings("effect")):
-                if cause != effect:
+                if cause != effect or terms[-1]:
                     by_effect[effect].append(Edge(cause, effect, *terms))
         return Graph(dict(by_effect), *map(table.strings, Graph._fields[1:]))
 
@@ -84,7 +87,12 @@ def is_fault(finding: Finding) -> bool:
 
 def is_remark(finding: Finding) -> bool:
     """Return whether a finding is about configuration, versions, clocks or logs, and nothing failed."""
-    return finding.code.startswith(graph().remarks) and finding.severity not in ("critical", "error")
+    return is_setting(finding) and finding.severity not in ("critical", "error")
+
+
+def is_setting(finding: Finding) -> bool:
+    """Return whether a finding is about configuration or versions, however grave: it lasts until it is corrected."""
+    return finding.code.startswith(graph().remarks)
 
 
 def is_about_bundle(finding: Finding) -> bool:
@@ -99,24 +107,43 @@ def number(findings: Sequence[Finding]) -> list[Finding]:
 
 
 def link(findings: Sequence[Finding]) -> list[Finding]:
-    """The findings with `caused_by` filled in."""
+    """The findings with `caused_by` and `link` filled in."""
     parents: dict[str, str] = {}
     grouped: dict[str, list[Finding]] = defaultdict(list)
     for finding in findings:
         grouped[finding.code].append(finding)
     by_code = {code: _Dated(found) for code, found in grouped.items()}
+    identities = {finding.id: list_identities(finding) for finding in findings}
+    links: dict[str, Link] = {}
     for finding in findings:
-        if (cause := _cause(finding, by_code, parents)) is not None:
-            parents[finding.id] = cause
-    return [replace(f, caused_by=(parents[f.id],)) if f.id in parents else f for f in findings]
+        if found := _cause(finding, by_code, parents, identities):
+            parents[finding.id], links[finding.id] = found
+    return [replace(f, caused_by=(parents[f.id],), link=links[f.id]) if f.id in parents else f for f in findings]
 
 
 def roots(findings: Sequence[Finding]) -> list[Finding]:
     """What nothing caused, the most likely beginning first; information is none."""
     weight = _followers(findings)
     found = [f for f in findings if not f.caused_by and f.severity != "info"]
-    first = min((f.at for f in found if f.at is not None and f.code not in graph().seldom), default=None)
-    return sorted(found, key=lambda f: (-_score(f, weight[f.id], first), f.at is None, f.at or 0.0))
+    began = find_beginnings(findings)
+    first = min((began[f.id] for f in found if f.id in began and f.code not in graph().seldom), default=None)
+    earliest = {f.id for f in found if first is not None and began.get(f.id) == first}
+    # A wrong setting was there before a warning from which nothing followed.
+    if any(is_setting(f) and f.at is None and f.severity != "warning" and f.code not in graph().seldom for f in found):
+        earliest -= {f.id for f in found if f.severity == "warning" and not weight[f.id]}
+    scores = {f.id: _score(f, weight[f.id], is_first=f.id in earliest) for f in found}
+    return sorted(found, key=lambda f: (-scores[f.id], f.at is None, f.at or 0.0))
+
+
+def find_beginnings(findings: Sequence[Finding]) -> dict[str, float]:
+    """Return when each finding began; one without a time, such as a setting, began with the first of its effects."""
+    by_id = {finding.id: finding for finding in findings}
+    began = {finding.id: finding.at for finding in findings if finding.at is not None}
+    for finding in findings:
+        for cause in ancestors(finding, by_id):
+            if cause.at is None and finding.at is not None:
+                began[cause.id] = min(finding.at, began.get(cause.id, finding.at))
+    return began
 
 
 def ancestors(finding: Finding, by_id: Mapping[str, Finding]) -> Iterator[Finding]:
@@ -140,13 +167,13 @@ def _grave(finding: Finding) -> int:
     return SEVERITIES.index(finding.severity or "info")
 
 
-def _score(finding: Finding, followers: int, first: float | None) -> float:
+def _score(finding: Finding, followers: int, *, is_first: bool) -> float:
     """How likely it began here: by what followed, how grave it is, and whether anything else was earlier."""
     score = _grave(finding) + min(followers, 6) * 0.7 + finding.confidence * 0.5
     aside = finding.severity == "warning" and not followers and finding.code in graph().aside
     if aside or finding.code in graph().seldom:
         return score - 4.0
-    return score + (EARLIEST if first is not None and finding.at == first else 0.0)
+    return score + (EARLIEST if is_first else 0.0)
 
 
 class _Dated:
@@ -168,12 +195,14 @@ class _Dated:
         yield from self._dated[first : bisect_right(self._times, last)]
 
 
-def _cause(finding: Finding, by_code: Mapping[str, _Dated], parents: dict[str, str]) -> str | None:
-    """The best possible cause: the strongest kind of edge first, then the nearest in time."""
-    best: tuple[float, float, str] | None = None
+def _cause(
+    finding: Finding, by_code: Mapping[str, _Dated], parents: dict[str, str], identities: Mapping[str, Identities]
+) -> tuple[str, Link] | None:
+    """Return the best cause with its link: by identity first, then by the strongest edge, then the nearest in time."""
+    best: tuple[bool, float, float, str, Link] | None = None
     for edge in graph().edges.get(finding.code, ()):
         for other in by_code[edge.cause].near(finding, edge) if edge.cause in by_code else ():
-            if not edge.allows(other):
+            if other is finding or not edge.allows(other):
                 continue
             gap = _gap(other, finding, edge.after)
             if gap is None or gap > edge.within or _descends(other.id, finding.id, parents):
@@ -182,10 +211,14 @@ def _cause(finding: Finding, by_code: Mapping[str, _Dated], parents: dict[str, s
                 continue
             if edge.same_node and other.node and finding.node and other.node != finding.node:
                 continue
-            key = (float(edge.rank), abs(gap), other.id)
+            shared = find_shared_kinds(identities[other.id], identities[finding.id])
+            if edge.by and edge.by not in shared:
+                continue
+            tie = Link(BASES[shared[0]], shared[0]) if shared else BY_TIME
+            key = (not shared, float(edge.rank), abs(gap), other.id, tie)
             if best is None or key < best:
                 best = key
-    return best[2] if best else None
+    return best[-2:] if best else None
 
 
 def _same_place(a: Finding, b: Finding) -> bool:

@@ -18,6 +18,7 @@ from pcmklog.detectors.status import status_facts
 from pcmklog.findings.causes import is_fault
 from pcmklog.findings.crash_dumps import date_by_crash_dump
 from pcmklog.findings.dropped import Dropped, Reason, save_dropped
+from pcmklog.findings.identities import add_identities
 from pcmklog.findings.lines import MAX_PASTE_LINES, InputSize, applies_to, classify_input, detect_lines
 from pcmklog.findings.merge import AcceptedFindings, attach_repeated_errors
 from pcmklog.model import Event, Finding, Note, interrupted
@@ -46,7 +47,7 @@ def detect_findings(store: Store, checks: Sequence[Rule], step: Callable[[], Non
     if size is not InputSize.EXCERPT:
         run.record_long_input(findings)
     save_dropped(store, run.dropped)
-    return findings
+    return add_identities(store, findings)
 
 
 class _Run:

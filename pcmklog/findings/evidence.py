@@ -74,6 +74,7 @@ def _finding(finding: Finding, evidence: list[Section], face: str | None) -> Sec
         "advice": finding.advice,
         "confidence": finding.confidence,
         "caused_by": list(finding.caused_by),
+        "link": finding.link._asdict() if finding.link else None,
         "evidence": evidence,
         "key": _key(finding, evidence),
         "local": face,

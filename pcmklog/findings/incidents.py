@@ -118,23 +118,33 @@ def _far(cause: Finding, effect: Finding) -> bool:
 
 
 def _merged(trees: list[list[Finding]]) -> list[list[Finding]]:
-    """Trees of the same nodes and the same time as one, in one pass over them in the order of time."""
+    """Trees of the same time and the same nodes, or the same first fault, as one; in one pass in the order of time."""
     apart = [tree for tree in trees if _begin(tree) is None or _is_remark(tree)]
     dated = [tree for tree in trees if not (_begin(tree) is None or _is_remark(tree))]
     open_: list[tuple[float, set[str], list[Finding]]] = []  # when it ended, its nodes, its findings
     done: list[list[Finding]] = []
     for tree in sorted(dated, key=lambda tree: _begin(tree) or 0.0):
         begin, end, nodes, whole = _begin(tree) or 0.0, _end(tree) or 0.0, _nodes(tree), tree
+        alike = _first_faults(tree)
         still = []
         for group in open_:
             if group[0] + NEAR < begin:
                 done.append(group[2])
-            elif not nodes or not group[1] or nodes & group[1]:
+            elif not nodes or not group[1] or nodes & group[1] or _began_alike(alike, begin, group[2]):
                 end, nodes, whole = max(end, group[0]), nodes | group[1], [*group[2], *whole]
             else:
                 still.append(group)
         open_ = [*still, (end, nodes, whole)]
     return [*done, *(whole for _, _, whole in open_), *apart]
+
+
+def _first_faults(tree: Iterable[Finding]) -> set[tuple[str, str]]:
+    return {(f.code, f.daemon) for f in tree if f.daemon and not f.caused_by}
+
+
+def _began_alike(faults: set[tuple[str, str]], begin: float, group: Iterable[Finding]) -> bool:
+    """Return whether the same daemon had the same fault on another node within seconds."""
+    return bool(faults) and not faults.isdisjoint(_first_faults(f for f in group if abs((f.at or 0) - begin) <= BEFORE))
 
 
 def _begin(group: Iterable[Finding]) -> float | None:
@@ -178,7 +188,7 @@ def _incident(
         group, key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id)
     )
     roots = causes.roots([f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in group])
-    root = by_id[roots[0].id] if roots else headline
+    root = next((by_id[one.id] for one in roots if not _is_later(one, headline, by_id)), headline)
     began, ended, nodes = _begin(group), _end(group), _nodes(group)
     return Incident(
         id=f"i{number}",
@@ -192,6 +202,13 @@ def _incident(
         outages=outages,
         returned={name: at for name, at in returns.items() if name in nodes and began is not None and at >= began},
     )
+
+
+def _is_later(root: Finding, headline: Finding, by_id: Mapping[str, Finding]) -> bool:
+    """Return whether a finding came after the headline and did not lead to it, so that it began nothing."""
+    if root.at is None or headline.at is None or any(one.id == root.id for one in causes.ancestors(headline, by_id)):
+        return False
+    return root.at > headline.at + causes.STAMP_SLACK
 
 
 def _told(first: Finding, group: Mapping[str, Finding]) -> Iterator[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import Finding, Line, Link
 from pcmklog.store import Row, Store
 
 OURS = """
@@ -45,4 +45,5 @@ def _of(row: Row) -> Finding:
         pid=getattr(row, "pid", None),
         other_pids=tuple(getattr(row, "other_pids", ())),
         variant=getattr(row, "variant", ""),
+        link=Link(row.link_basis, row.link_by) if getattr(row, "link_basis", None) else None,
     )

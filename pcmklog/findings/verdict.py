@@ -91,11 +91,12 @@ def summarize(sentences: Sequence[str], step: str, unknown: Sequence[str]) -> st
 
 
 def urgent(headline: Finding, root: Finding) -> Finding:
-    """What to deal with first: the root, unless all recovery waits for a fencing that failed."""
-    blocked = (
-        impact_of(headline.code).blocks_recovery and headline.severity == "critical"
-    )  # else a success would head it
-    return headline if blocked else root
+    """What to deal with first: the root, unless all recovery waits for a fencing that failed.
+
+    Where a wrong setting led to that fencing, a device that works would only reset the node again and again.
+    """
+    blocked = impact_of(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
+    return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
 
 
 def next_step(finding: Finding) -> str:
@@ -133,7 +134,7 @@ def account(incident: Incident, by_id: Mapping[str, Finding], *, followed: bool 
     yield from services(incident.outages)
     if root is not headline:
         led = root in causes.ancestors(headline, by_id)
-        yield f"{'It began with this' if led else 'Before or with it'}: {full_stop(root.title)}"
+        yield f"{'It began with this' if led else 'Around the same time'}: {full_stop(root.title)}"
     if followed:
         yield from _followed([each for each in map(by_id.__getitem__, incident.findings) if each not in (root, *alike)])
     back: dict[str, list[str]] = {}

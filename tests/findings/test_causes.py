@@ -59,8 +59,8 @@ def test_an_edge_has_a_span_that_holds_its_least_time():
     assert all(edge.after < edge.within for edge in edges())
 
 
-def test_no_fault_leads_to_itself():
-    assert [edge for edge in edges() if edge.cause == edge.effect] == []
+def test_a_code_leads_to_itself_only_by_identity():
+    assert [edge for edge in edges() if edge.cause == edge.effect and not edge.by] == []
 
 
 # ---------------------------------------------------------------- cause before effect

@@ -4,7 +4,8 @@ select
   to_timestamp(ts) as time, to_timestamp(until) as until,
   node, nodes, severity, code, name, title, explanation, advice, caused_by, cluster,
   file, line, text,
-  resources, nullif(operation, '') as operation, nullif(daemon, '') as daemon, pid, nullif(variant, '') as variant
+  resources, nullif(operation, '') as operation, nullif(daemon, '') as daemon, pid, nullif(variant, '') as variant,
+  link_basis, link_by
 from main.finding
 order by try_cast(substr(id, 2) as integer);
 
@@ -22,6 +23,8 @@ comment on column findings.title is 'What happened, in one sentence';
 comment on column findings.explanation is 'What it means';
 comment on column findings.advice is 'What to do';
 comment on column findings.caused_by is 'The findings that led to it';
+comment on column findings.link_basis is 'Whether the link to its cause is logged or inferred';
+comment on column findings.link_by is 'The kind of id or name that it shares with its cause, or time window';
 comment on column findings.cluster is 'The cluster, where the bundle has several';
 comment on column findings.file is 'Where the best proof stands';
 comment on column findings.line is 'The number of its line in that file';

@@ -3,6 +3,7 @@
 ## What it finds
 `Could not set SCHED_RR at priority <n>`, and a refused memory lock if Corosync was paused later (MEM405). Without
 such pauses it is information; a refused memory lock alone is normal in containers: only an excerpt mentions it.
+If both were refused and no line shows that Corosync got further, it is a warning.
 
 ## Why it matters
 The node may be dropped from the cluster and fenced under load or while the host swaps, because Corosync can then be
@@ -43,6 +44,11 @@ select id, ts from event
 where node = ? and kind = 'totem.not_scheduled'
 order by ts nulls first, id
 """
+WENT_ON = """
+select 1 as one from event
+where node = ? and coalesce(ts, 0) >= ? and split_part(kind, '.', 1) in ('totem', 'knet', 'quorum', 'pacemakerd')
+limit 1
+"""
 WHAT = {"corosync.not_realtime": "get real-time priority", "corosync.memory_not_locked": "lock its memory"}
 
 
@@ -55,6 +61,9 @@ def realtime_refused(store: Store) -> Iterator[Finding]:
         if row.node in told or (row.kind == "corosync.memory_not_locked" and not paused):
             continue
         told.add(row.node)
+        if not paused and (finding := _unprivileged(store, row.node)):
+            yield finding
+            continue
         grave = row.kind == "corosync.not_realtime" and bool(paused)
         effect = f"; it was paused {times(len(paused))}" if paused else ""
         yield Finding(
@@ -64,3 +73,20 @@ def realtime_refused(store: Store) -> Iterator[Finding]:
             evidence=(*row.ids[:4], *(event.id for event in paused[:6])),
             severity=None if grave else "info",
         )
+
+
+def _unprivileged(store: Store, node: str) -> Finding | None:
+    """Return a finding if a node's Corosync was refused both, and no line shows that it got any further."""
+    refused = [*store.events(*WHAT, node=node)]
+    if {event.kind for event in refused} != WHAT.keys() or store.one(WENT_ON, node, refused[-1].ts or 0.0):
+        return None
+    reason = next((f": {event.fields['reason']}" for event in refused if event.fields.get("reason")), "")
+    return Finding(
+        node,
+        f"Corosync on {node} was refused real-time priority and locked memory at {clock(refused[0].ts)}{reason}; "
+        "no line shows that it got further.",
+        at=refused[0].ts,
+        evidence=tuple(event.id for event in refused[:6]),
+        daemon="corosync",
+        variant="unprivileged",
+    )

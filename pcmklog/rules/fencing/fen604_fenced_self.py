@@ -168,4 +168,5 @@ def _finding(store: Store, node: str, group: list[Row]) -> Finding:
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys((*(row.id for row in group[:PROOFS]), *sorted(before)))),
         advice=TOO_EARLY if start else STILL_ALIVE if alive else "",
+        variant="back-too-early" if start else "",
     )

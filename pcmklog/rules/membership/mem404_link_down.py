@@ -4,7 +4,8 @@
 A knet link that went down, a ring that Corosync 1.x or 2.x marked FAULTY, a network interface of Corosync that went
 down, and a link without a usable packet size (MTU), while the node at the other end was running. Links that fail
 because a node was shut down, died or was paused (MEM405) are not reported. Repeated failures of one link are one
-finding. `has no active links` without any other sign of trouble is only a note: knet logs it at every startup.
+finding. `has no active links` without any other sign of trouble is only a note: knet logs it at every startup. An
+interface that is down when Corosync starts and comes up later is reported as a network that came too late.
 
 ## Why it matters
 With a single link the node drops out of the cluster as soon as the token times out. With several links the cluster
@@ -41,7 +42,7 @@ from pcmklog.state.fencing_operations import operations
 from pcmklog.state.member_losses import Stops, member_names
 from pcmklog.state.undated import moment, timed
 from pcmklog.store import Row, Store, once
-from pcmklog.words import clock, listing, times
+from pcmklog.words import clock, duration, listing, times
 
 EPISODE = 15.0  # seconds from one failed link to the next within one episode
 FLAPPING = 3600.0  # seconds from one failure of a link to the next that are one fault
@@ -65,6 +66,11 @@ select id, node, ts, fields->>'interface' as name,
   if(kind = 'kernel.link_down', 'gone down', 'lost its DHCP address') as how
 from event where kind in ('kernel.link_down', 'system.address_lost')
 """)
+_interface_steps = near("""
+select id, node, ts, kind from event where kind in ('corosync.started', 'totem.interface_down', 'totem.interface_up')
+""")
+BINDS = 5.0  # seconds from the start of Corosync to its first look at the interface
+LATE = 120.0  # seconds within which an interface that comes up was only late
 OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")
 UNPLUGGED = """
 -- needs kernel.link_down
@@ -138,12 +144,36 @@ def link_down(store: Store) -> Iterator[Finding]:
         else:
             groups.append([event])
     for moments in _flapping(groups):
-        yield _finding(store, moments, known, logged)
+        yield _late_network(store, moments) or _finding(store, moments, known, logged)
     fallen = [(event.ts or 0.0, {event.node, _peer(event, known)}) for group in groups for event in group]
     yield from _unplugged(store, fallen)
     yield from _unusable(store, known)
     yield from dead_links(store)
     yield from cut_off(store)
+
+
+def _late_network(store: Store, moments: list[list[Event]]) -> Finding | None:
+    """Return a finding if all that failed is an interface that came up only after Corosync had started."""
+    down, events = moments[0][0], [event for group in moments for event in group]
+    if down.node is None or down.ts is None or any(_ends(event) != _ends(down) for event in events):
+        return None
+    steps = _interface_steps(store).between([down.node], down.ts - BINDS, down.ts + LATE) if len(moments) == 1 else []
+    place = next((n for n, row in enumerate(steps) if row.id == down.id), 0)
+    if not 0 < place < len(steps) - 1 or steps[place - 1].kind != "corosync.started":
+        return None
+    started, up = steps[place - 1], steps[place + 1]
+    if up.kind != "totem.interface_up":
+        return None
+    return Finding(
+        down.node,
+        f"Corosync started on {down.node} at {clock(started.ts)} before its network interface was up; "
+        f"that came {duration(up.ts - started.ts)} later.",
+        at=down.ts,
+        until=up.ts,
+        evidence=(down.id, up.id, started.id),
+        daemon="corosync",
+        variant="late-network",
+    )
 
 
 def _flapping(groups: list[list[Event]]) -> list[list[list[Event]]]:

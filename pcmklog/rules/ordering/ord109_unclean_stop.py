@@ -15,8 +15,11 @@ only after fencing.
    @show-fencing-history
 2. Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. Check file systems and DRBD before the node runs resources again.
-4. Start the cluster:
+3. If its log says nothing, look outside the system: in the event log of its BMC or, for a virtual machine, in the
+   hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
+   @show-bmc-events
+4. Check file systems and DRBD before the node runs resources again.
+5. Start the cluster:
    @start-cluster
 """
 

@@ -22,6 +22,7 @@ is more than half of it. If the value is too low, two groups of nodes may have q
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
@@ -70,12 +71,13 @@ def expected_votes_differ(store: Store) -> Iterator[Finding]:
     wrong = [row for row in wrong if not row.device]
     if wrong:
         one = wrong[0]
-        yield _finding(
+        finding = _finding(
             f"expected_votes is {one.expected} on {listing(row.node for row in wrong)}, but the configured nodes have "
             f"{one.votes} votes.",
             wrong,
             None if one.expected > one.votes else "warning",
         )
+        yield replace(finding, variant="wrong-total", extra={"total": str(one.votes)})
 
 
 def _finding(title: str, rows: list[Row], severity: str | None = None) -> Finding:

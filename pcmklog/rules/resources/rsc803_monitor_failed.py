@@ -3,7 +3,8 @@
 ## What it finds
 Recurring monitors that failed or found the resource stopped, and first checks (probes) that ended with an error. A
 probe that finds a resource stopped, not installed or running is not reported. A monitor that timed out is RSC804. If an
-excerpt has no results, the agent's own error message counts, with lower confidence.
+excerpt has no results, the agent's own error message counts, with lower confidence. If systemd had stopped the service
+and the cluster had not asked for it, the finding says so.
 
 ## Why it matters
 The service was down or not usable until the cluster recovered it: stop and start, on this node or another one. If many
@@ -21,11 +22,13 @@ monitors fail at once, suspect the node rather than the services.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._outside import find_outside_stop
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.store import Store
 
@@ -34,7 +37,18 @@ from pcmklog.store import Store
 def monitor_failed(store: Store) -> Iterator[Finding]:
     """Monitors that failed, by node."""
     for episode in episodes(store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out):
-        yield episode.finding()
+        finding = episode.finding()
+        stop = None if finding.at is None else find_outside_stop(store, finding.resources, episode.node, finding.at)
+        if stop:
+            finding = replace(
+                finding,
+                title=f"{finding.title.rstrip('.')}; {stop.unit} had been stopped outside the cluster.",
+                evidence=(*finding.evidence, stop.event),
+                advice="",
+                extra={"resource": stop.resource, "unit": stop.unit.removesuffix(".service")},
+                variant="stopped-outside",
+            )
+        yield finding
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

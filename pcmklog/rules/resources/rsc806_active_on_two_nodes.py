@@ -4,7 +4,8 @@
 The scheduler's `is active on 2 nodes` and `might be active on 2 nodes`, with the probe or result that revealed it. Also
 a primitive that was started on one node before it was stopped on another, or while a node whose Pacemaker had ended
 still ran it. A few seconds of it, while a partition without quorum stops its resources, are information. `might be
-active` after a failed probe is not reported.
+active` after a failed probe is not reported. If systemd started the service on one of the nodes and the cluster had not
+asked for it, at boot or later, the finding says so.
 
 ## Why it matters
 For a file system or a database this can destroy data; an address answers from two nodes. The scheduler then stops all
@@ -21,9 +22,11 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.resources._outside import find_outside_start
 from pcmklog.state.episodes import episodes
 from pcmklog.state.invariants import Breach, breaches
 from pcmklog.store import Row, Store
@@ -80,7 +83,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
         verb = "were" if " and " in resources else "was"
         if not found and all(row.maybe or not row.rsc for row in group):
             continue
-        yield Finding(
+        finding = Finding(
             None,
             f"{resources} {verb} active on two nodes at the same time, found at {clock(first)}.",
             at=first,
@@ -90,6 +93,23 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
             extra=_named(row.rsc for row in group if row.rsc),
             resources=tuple(dict.fromkeys(row.rsc for row in group if row.rsc)),
         )
+        yield _blame_outside_start(store, finding)
+
+
+def _blame_outside_start(store: Store, finding: Finding) -> Finding:
+    """Return the finding with the start by systemd that made the second copy, if there was one."""
+    start = None if finding.at is None else find_outside_start(store, finding.resources, finding.nodes, finding.at)
+    if start is None:
+        return finding
+    how = "at boot" if start.at_boot else "outside the cluster"
+    return replace(
+        finding,
+        node=start.node,
+        title=f"{finding.title.rstrip('.')}: {start.node} had started {start.unit} {how}.",
+        evidence=(*finding.evidence, start.event),
+        extra={"resource": start.resource, "unit": start.unit.removesuffix(".service")},
+        variant="enabled-at-boot" if start.at_boot else "started-outside",
+    )
 
 
 def _probes(store: Store, groups: list[list[Row]]) -> dict[int, list[Row]]:

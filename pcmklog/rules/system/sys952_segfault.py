@@ -2,7 +2,7 @@
 
 ## What it finds
 The kernel's `segfault at` and `general protection` lines. Crashes of other programs than the cluster's own are
-warnings.
+warnings. Crashes of three or more programs in one library, at most a minute apart, are one finding.
 
 ## Why it matters
 If a cluster daemon crashes, services or the whole node go down, and the same bug can cause it again.
@@ -16,28 +16,39 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Sequence
 
 from pcmklog import daemons
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.state.episodes import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 PROOFS = 12
+MANY_PROGRAMS = 3  # two may well misuse the C library each in its own way
+BURST_S = 60.0
+MAX_LOOKUPS = 200
+LIBRARY = re.compile(r"[\w.+-]+\.so[\d.]*")
 OTHER = "The cluster itself is not affected, unless one of its resources needs this program."
 
 
 @rule("SYS952", "segfault", "error", reads=("kernel.segfault", "kernel.booted"))
 def segfault(store: Store) -> Iterator[Finding]:
-    """The crashes of each program of a node."""
-    groups: dict[tuple[str, str], list[Event]] = {}
-    for event in store.events("kernel.segfault"):
-        if event.node is not None:
-            groups.setdefault((event.node, event.fields.get("program", "a process")), []).append(event)
+    """The crashes of many programs in one library, then those of each program of a node."""
+    crashes = [event for event in store.events("kernel.segfault") if event.node is not None]
+    told: set[int] = set()
+    for library, group in _group_by_library(store, crashes):
+        told.update(event.id for event in group)
+        yield _describe_library(library, group)
+    groups: dict[tuple[str | None, str], list[Event]] = {}
+    for event in crashes:
+        if event.id not in told:
+            groups.setdefault((event.node, _name_program(event)), []).append(event)
     for (node, program), group in groups.items():
         count = f" {times(len(group))}, first" if len(group) > 1 else ""
-        ours = daemons.is_needed(program) or program.startswith("pacemaker")
+        ours = _is_ours(program)
         yield Finding(
             node,
             f"{program} crashed on {node}{count} at {clock(group[0].ts)} (segmentation fault).",
@@ -47,4 +58,51 @@ def segfault(store: Store) -> Iterator[Finding]:
             severity=None if ours else "warning",
             explanation="" if ours else OTHER,
             daemon=program,
+            pid=next(iter(_list_pids(group)), None),
+            other_pids=_list_pids(group)[1:],
         )
+
+
+def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[str, list[Event]]]:
+    """Yield the bursts in which several programs of a node crashed in the same library."""
+    if len({_name_program(event) for event in crashes}) < MANY_PROGRAMS:
+        return
+    by_library: dict[str, list[Event]] = {}
+    for place, event in enumerate(crashes):
+        where = event.fields.get("file", "")
+        if not where and place < MAX_LOOKUPS:  # the kernel may print the place on a line of its own
+            where = "".join(store.raw_lines(event.source, event.line + 1, event.line + 1)).partition("  in ")[2]
+        if library := LIBRARY.match(where):
+            by_library.setdefault(library[0], []).append(event)
+    for name, events in by_library.items():
+        for _, group in episodes(events, BURST_S):
+            if len({_name_program(event) for event in group}) >= MANY_PROGRAMS:
+                yield name, group
+
+
+def _describe_library(library: str, group: Sequence[Event]) -> Finding:
+    first, programs = group[0], {_name_program(event) for event in group}
+    return Finding(
+        first.node,
+        f"{len(programs)} programs crashed in {library} on {first.node} at {clock(first.ts)} "
+        f"({len(group)} segmentation faults).",
+        at=first.ts,
+        until=group[-1].ts if group[-1].ts != first.ts else None,
+        evidence=tuple(event.id for event in group[: 3 * PROOFS]),
+        severity=None if any(map(_is_ours, programs)) else "warning",
+        extra={"library": library},
+        other_pids=_list_pids(group),
+        variant="one-library",
+    )
+
+
+def _name_program(event: Event) -> str:
+    return event.fields.get("program", "a process")
+
+
+def _is_ours(program: str) -> bool:
+    return daemons.is_needed(program) or program.startswith("pacemaker")
+
+
+def _list_pids(group: Sequence[Event]) -> tuple[int, ...]:
+    return tuple(dict.fromkeys(int(event.fields["pid"]) for event in group[:MAX_LOOKUPS] if event.fields.get("pid")))

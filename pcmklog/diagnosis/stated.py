@@ -1,0 +1,23 @@
+"""Turn the `[[statement]]` entries of a rule's table into statements: some findings know their cause themselves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.advice.render import PLACEHOLDER
+from pcmklog.detectors.tables import find_table
+from pcmklog.diagnosis.statement import Role, Statement
+from pcmklog.model import Finding
+from pcmklog.store import Store
+
+
+def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[Statement]:
+    """Yield what a finding's rule says of it in a role, with the time and node of the line that proves it."""
+    entries = [one for one in find_table(finding.code).statements if (one.variant, one.role) == (finding.variant, role)]
+    numbers = [proof for proof in finding.evidence if isinstance(proof, int)]
+    events = store.known(numbers) if entries else {}
+    values = {"node": finding.node or "the node", **finding.extra}
+    for entry in entries:
+        if event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
+            text = PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), entry.text)
+            yield Statement(role, "inferred", event.ts, event.node, text, event.id)
