@@ -121,4 +121,5 @@ def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Fin
         at=first.ts,
         until=last.ts if last is not first else None,
         evidence=tuple(event.id for event in (*group[:PROOFS], *more[:3])),
+        daemon=first.daemon,
     )

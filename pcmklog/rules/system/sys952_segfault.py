@@ -90,6 +90,7 @@ def _describe_library(library: str, group: Sequence[Event]) -> Finding:
         until=group[-1].ts if group[-1].ts != first.ts else None,
         evidence=tuple(event.id for event in group[: 3 * PROOFS]),
         severity=None if any(map(_is_ours, programs)) else "warning",
+        confidence=0.97,  # the kernel names the library for each of the crashes
         extra={"library": library},
         other_pids=_list_pids(group),
         variant="one-library",
