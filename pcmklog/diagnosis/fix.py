@@ -17,17 +17,21 @@ from pcmklog.diagnosis.subjects import Subject, load_results
 from pcmklog.model import Finding
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import LogLine
+from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.words import COMMAND, STEP
 
 SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
 FENCING = ("show-fencing-history",)
 BOOTS = ("list-boots",)
+BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already."""
 
 CORRECT = "Correct what <program> reports on <node>."
 OWN_LOG = "No line of <node> in the bundle says why. Read the service's own log there for that time."
 READ_BUNDLE = "The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
+FENCED = "Fencing has ended this. Before the next stop or move,"
+START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
 BLOCKING = ("start", "promote")
@@ -42,7 +46,11 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine) -> str:
     fix = next((fixes[name] for name in (*found, "") if name in fixes), "")
     if not fix and not _only_runs(first_safe_step(finding.advice), SYSTEM_LOG):
         return ""
-    steps = [fix or CORRECT, *_advise_recovery(store, subject)]
+    fix = fix or CORRECT
+    if _was_ended_by_fencing(store, finding):
+        steps = [f"{FENCED} {fix[0].lower()}{fix[1:]}", START_CLUSTER]
+    else:
+        steps = [fix, *_advise_recovery(store, subject)]
     return _render(store, finding, "\n".join(steps), {"program": _name_program(cause, finding), **found})
 
 
@@ -61,11 +69,17 @@ def advise_without_cause(store: Store, finding: Finding, subject: Subject | None
     return next(unanswered, "") or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
 
 
+def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
+    """Return whether the node of a failed stop was fenced afterwards, so that nothing is left to look at there."""
+    fenced = (row.ended for row in store.table("fencing") if row.target == finding.node and row.outcome == "succeeded")
+    return finding.operation == "stop" and any(at and finding.at and at >= finding.at for at in fenced)
+
+
 def _advise_recovery(store: Store, subject: Subject) -> Iterator[str]:
     """Yield how to bring the service back, unless it has run on that node since."""
     finding = subject.finding
     if not subject.is_operation:
-        yield "Then start the cluster there, if it does not run:\n@start-cluster"
+        yield START_CLUSTER
         return
     if finding.operation not in BLOCKING:
         return
@@ -89,6 +103,8 @@ def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
             (event.ts or 0.0) > subject.began for event in store.events("system.booted", "kernel.booted", node=node)
         ):
             yield from BOOTS
+    if any(one.kind == "power" and one.node == node for one in read_machine_history(store)):
+        yield from BMC_LOG
     if has_kernel_log(store, subject):
         yield from KERNEL_LOG
     if any(row.target == node and row.outcome != "no result" for row in store.table("fencing")):

@@ -123,3 +123,14 @@ def test_what_the_peers_log_too_is_no_clue(tmp_path, nodes, clues):
     noise = [line(1995, "busd[5]: Failed to set fd limit: Operation not permitted", node) for node in nodes]
     killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
     assert len(said(report_of(tmp_path, *noise, killed), "clue")) == clues
+
+
+def test_after_a_fencing_the_fix_is_for_the_next_stop(tmp_path):
+    lines = [
+        each.replace("start operation", "stop operation")
+        for each in start(2000, "error", "Filesystem(shop)[70]: ERROR: umount: /srv/shop: target is busy")
+    ]
+    fenced = "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting n2 by n1 for pacemaker-controld.117@n1: OK"
+    step = report_of(tmp_path, *lines, line(2010, fenced, "n1"))["verdict"]["next"]
+    assert step.startswith("Fencing has ended this. Before the next stop or move, end the processes that use /srv/shop")
+    assert step.endswith("`systemctl start corosync pacemaker`")
