@@ -4,7 +4,8 @@ PYTHON ?= python3
 # The bundle that `make demo` analyses; any other is given as `make demo BUNDLE=/path/to/bundle.tar.bz2`.
 SAMPLES := $(sort $(wildcard sample_logs/bundles/*))
 SAMPLE := sample_logs/bundles/corosync3-killed-and-fenced.tar.gz
-BUNDLE ?= $(SAMPLE)
+DEMO := sample_logs/bundles/corosync3-missing-certificate.tar.xz
+BUNDLE ?= $(DEMO)
 OUT ?= reports/out
 # PCMKLOG_CORPUS names the labelled bundles for `make test`, `make score` and `make docs`, one folder a kind.
 # They are not part of the repository.
@@ -58,7 +59,7 @@ golden: .venv/.installed  ## write the golden reports of the samples anew; the d
 	@for bundle in $(SAMPLES); do \
 	    $(BIN)/pcmklog analyze $$bundle --quiet --format md --format json --output reports || test $$? -eq 1 || exit 2; \
 	done
-	@$(BIN)/pcmklog analyze $(BUNDLE) --quiet --format html --output reports || test $$? -eq 1
+	@$(BIN)/pcmklog analyze $(DEMO) --quiet --format html --output reports || test $$? -eq 1
 	@$(BIN)/pcmklog timeline $(SAMPLE) --quiet --width 150 \
 	    --around 07:00:05 --within 7s --min-severity warning > reports/corosync3-killed-and-fenced.timeline.txt
 

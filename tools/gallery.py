@@ -15,9 +15,9 @@ from pcmklog.timeline import Wanted
 
 ROOT = Path(__file__).parent.parent
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
-PAGE = ROOT / "reports/corosync3-killed-and-fenced.html"
+PAGE = ROOT / "reports/corosync3-missing-certificate.html"
 GALLERY = ROOT / "reports/gallery"
-VIEW = (1240, 2260)
+VIEW = (1240, 1500)
 BROWSER = ("--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--hide-scrollbars")
 
 

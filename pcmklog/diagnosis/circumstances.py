@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from pcmklog.diagnosis.ranking import Telling
@@ -17,6 +18,7 @@ JUST_BEFORE_S = 10.0  # ... and any login or command on its node, where no line 
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that are worth naming at any time in the range of the failure."""
 MAX_ACTIVITIES = 2
+QUOTED_NAME = re.compile(r"""['"]([A-Za-z][\w.-]{5,})['"](?<!localhost.)""")  # an account, a module, a host
 
 
 def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[Statement]:
@@ -26,7 +28,8 @@ def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) ->
     earlier = [one for one in activities if one.ts <= at and one.kind != "boot"]
     paths = {found for one in lines if (found := extract_arguments(one.line.message).get("path"))}
     paths |= {name for name in subject.names if name.startswith("/")}
-    related = [one for one in earlier if _touches(one, subject, paths)]
+    quoted = {name.lower() for one in lines if one.is_cause for name in QUOTED_NAME.findall(one.line.message)}
+    related = [one for one in earlier if _touches(one, subject, paths, quoted)]
     reason = classify_reason(lines[0].line.message) if lines and lines[0].is_cause else None
     if not related and reason and reason.brought_about_by:
         related = [one for one in earlier if one.node == node and reason.brought_about_by.search(one.subject)]
@@ -35,7 +38,7 @@ def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) ->
     if not related and not lines:
         near = [one for one in earlier if one.ts >= at - JUST_BEFORE_S and one.kind not in MACHINE_EVENTS]
         near += (one for one in activities if one.ts >= subject.since and one.kind in MACHINE_EVENTS)
-        for one in [one for one in near if one.node == node][-MAX_ACTIVITIES:]:
+        for one in [one for one in near if one.node in (node, *subject.finding.nodes)][-MAX_ACTIVITIES:]:
             yield Statement("clue", "same time", one.ts, one.node, one.text, one.proof)
 
 
@@ -47,11 +50,11 @@ def find_abnormal_values(store: Store, subject: Subject) -> Iterator[Statement]:
             yield Statement("clue", "inferred" if one.at is None else "same time", one.at, node, one.text, one.proof)
 
 
-def _touches(activity: Activity, subject: Subject, paths: set[str]) -> bool:
-    """Return whether an activity names one of the paths, a folder above or a file below, or a program on that node."""
+def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[str]) -> bool:
+    """Return whether an activity names one of the paths or its folder, or on that node a program or a quoted name."""
     named = [word.rstrip("/") for word in activity.subject.split()[1:] if word.count("/") > 1 and word[0] == "/"]
     if any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named):
         return True
     programs = subject.programs - {stem for name in subject.finding.resources for stem in find_stems(name)}
     programs |= find_stems(subject.finding.daemon)
-    return activity.node == subject.finding.node and bool(find_stems(activity.subject) & programs)
+    return activity.node == subject.finding.node and any(word in activity.subject.lower() for word in programs | quoted)

@@ -7,13 +7,13 @@ from dataclasses import dataclass
 
 from pcmklog.diagnosis.aggravations import find_aggravations
 from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
-from pcmklog.diagnosis.fix import advise_on_cause, advise_without_cause
+from pcmklog.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.stated import list_stated
 from pcmklog.diagnosis.statement import Basis, Statement
-from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject
+from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.diagnosis.triggers import find_commands_on_unit, find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
@@ -58,14 +58,18 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
     subject, lines = (None, []) if stated else _find_subject(store, incident, by_id)
     cause = lines[0].line if lines and lines[0].is_cause else None
-    statements = [*stated, *map(_quote, lines)]
+    about = _name_operation(subject) if subject and subject.finding not in (root, headline) else ""
+    statements = [*stated, *(_quote(line, about) for line in lines)]
     symptom = subject if subject and _is_symptom(store, subject) else None
     unexplained = None if cause else symptom
-    statements += find_activities(store, symptom, lines) if symptom else ()
+    if subject and (symptom or incident.severity == "critical"):
+        statements += find_activities(store, subject, lines)
     statements += find_abnormal_values(store, unexplained) if unexplained else ()
     statements = _add_chain(store, incident, by_id, statements)
     first = urgent(headline, root)
-    fix = advise_on_cause(store, subject, cause) if subject and cause and first in (root, subject.finding) else ""
+    fix = ""
+    if subject and cause and first in (root, subject.finding):
+        fix = advise_on_cause(store, subject, cause, [by_id[name] for name in incident.findings])
     reason = classify_reason(cause.message) if cause else None
     return Diagnosis(
         tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
@@ -93,7 +97,10 @@ def _add_chain(
 def _find_subject(
     store: Store, incident: Incident, by_id: Mapping[str, Finding]
 ) -> tuple[Subject | None, list[Telling]]:
-    """Return the finding whose cause is sought, with its lines: the root, or else a headline that it did not cause."""
+    """Return the finding whose cause is sought, with its lines.
+
+    That is the root; else a headline that it did not cause; else a start that failed during the recovery.
+    """
     root, headline = by_id[incident.root], by_id[incident.headline]
     near = (one for one in by_id.values() if one.at is not None and abs(one.at - (root.at or 0.0)) <= LOOK_BACK_S)
     proofs = (proof for one in (*map(by_id.__getitem__, incident.findings), *near) for proof in one.evidence)
@@ -106,6 +113,11 @@ def _find_subject(
         is_minor = subject.finding.severity == "warning" and not subject.is_operation
         if not is_minor and (lines := find_telling_lines(store, subject, told, troubled)):
             return subject, lines
+    starts = (by_id[name] for name in incident.findings if by_id[name].operation in BLOCKING)
+    for finding in [one for one in starts if is_operation(one) and one.severity != "warning"][:1]:
+        start = describe_subject(store, finding) if all(one.finding is not finding for one in subjects) else None
+        if start and (lines := find_telling_lines(store, start, told, troubled)) and lines[0].is_cause:
+            return start, lines
     return next(iter(subjects), None), []
 
 
@@ -118,8 +130,12 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
 
 
-def _quote(telling: Telling) -> Statement:
+def _name_operation(subject: Subject) -> str:
+    return f"the {subject.finding.operation} of {subject.finding.resources[0]} failed: "
+
+
+def _quote(telling: Telling, about: str) -> Statement:
     line = telling.line
-    text = f"{line.program}: {line.message}" if line.program else line.message
+    text = about + (f"{line.program}: {line.message}" if line.program else line.message)
     basis: Basis = "inferred" if telling.is_cause or telling.is_tied else "same time"
     return Statement("cause" if telling.is_cause else "clue", basis, line.ts, line.node, text, line.proof)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
 
 from pcmklog.advice.arguments import Arguments, Proofs
@@ -18,7 +18,7 @@ from pcmklog.model import Finding
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import LogLine
 from pcmklog.surroundings.machine_history import read_machine_history
-from pcmklog.words import COMMAND, STEP
+from pcmklog.words import COMMAND, STEP, listing
 
 SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
@@ -38,8 +38,11 @@ BLOCKING = ("start", "promote")
 """Operations whose failure keeps the resource off the node until it is cleaned up."""
 
 
-def advise_on_cause(store: Store, subject: Subject, cause: LogLine) -> str:
-    """Return how to correct the cause of a failed operation or process; empty if the rule's advice is better."""
+def advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Sequence[Finding]) -> str:
+    """Return how to correct the cause of a failed operation or process; empty if the rule's advice is better.
+
+    `findings` are those of the incident: the resource may have failed again, and on other nodes.
+    """
     finding, reason = subject.finding, classify_reason(cause.message)
     found = extract_arguments(cause.message)
     fixes = reason.fixes if reason else {}
@@ -47,11 +50,16 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine) -> str:
     if not fix and not _only_runs(first_safe_step(finding.advice), SYSTEM_LOG):
         return ""
     fix = fix or CORRECT
+    own = [one for one in findings if subject.is_operation and one.resources[:1] == finding.resources[:1]]
+    blocked = [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
+    nodes = dict.fromkeys(one.node for one in (finding, *blocked) if one.node)
     if _was_ended_by_fencing(store, finding):
         steps = [f"{FENCED} {fix[0].lower()}{fix[1:]}", START_CLUSTER]
     else:
-        steps = [fix, *_advise_recovery(store, subject)]
-    return _render(store, finding, "\n".join(steps), {"program": _name_program(cause, finding), **found})
+        steps = [fix, *(_advise_recovery(store, blocked) if subject.is_operation else [START_CLUSTER])]
+    return _render(
+        store, finding, "\n".join(steps), {"program": _name_program(cause, finding), "node": listing(nodes), **found}
+    )
 
 
 def advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> str:
@@ -75,23 +83,23 @@ def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
     return finding.operation == "stop" and any(at and finding.at and at >= finding.at for at in fenced)
 
 
-def _advise_recovery(store: Store, subject: Subject) -> Iterator[str]:
-    """Yield how to bring the service back, unless it has run on that node since."""
-    finding = subject.finding
-    if not subject.is_operation:
-        yield START_CLUSTER
+def _advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
+    """Yield how to bring a resource back after these failed starts, unless it has run on their nodes since."""
+    if not blocked:
         return
-    if finding.operation not in BLOCKING:
-        return
-    resource, failed = finding.resources[0].partition(":")[0], finding.until or finding.at or 0.0
-    later = [
-        row
-        for (name, _), rows in load_results(store).by_place.items()
-        for row in rows
-        if name == resource and row.task == finding.operation and row.ts > failed
+    resource = blocked[0].resources[0].partition(":")[0]
+    runs = [
+        row for (name, _), rows in load_results(store).by_place.items() for row in rows if name == resource and row.ok
     ]
-    if not any(row.ok and row.node == finding.node for row in later):
-        yield ALLOW if any(row.ok for row in later) else CLEAN_UP
+
+    def ran_after(failure: Finding) -> set[str]:
+        return {
+            row.node for row in runs if row.task == failure.operation and row.ts > (failure.until or failure.at or 0)
+        }
+
+    left = [one for one in blocked if one.node not in ran_after(one)]
+    if left:
+        yield ALLOW if len({one.node for one in blocked}) == 1 and ran_after(left[-1]) else CLEAN_UP
 
 
 def _list_answered(store: Store, subject: Subject) -> Iterator[str]:

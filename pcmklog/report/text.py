@@ -25,6 +25,7 @@ SENTENCE, STEP, CHAIN, NAME = 2, 6, 8, 24
 MOSTLY = 0.7
 """Lines for a sentence and for what to do next, findings of the first incident, letters of a node's name."""
 
+REMARKS = 5  # the rank of their blocks
 DIAGNOSIS_INDENT = " " * 12
 QUOTE_LINES = 8  # of a log line; only one of more than 500 characters is cut
 
@@ -57,7 +58,7 @@ def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # 
     """Give at most 39 lines, none wider than `width` cells but long commands; ANSI sequences only with `colour`."""
     width = max(width, NARROWEST)
     blocks = [*_blocks(report, width, SENTENCE)]
-    if sum(len(block.lines) for block in blocks) > HEIGHT:
+    if sum(len(block.lines) for block in blocks if block.rank < REMARKS) > HEIGHT:  # remarks go before titles are cut
         blocks = [*_blocks(report, width, 1)]
     lines = [line for block in _fitting(blocks) for line in block.lines]
     return "".join(f"{_printed(line, width, colour=colour)}\n" for line in lines)
@@ -172,8 +173,8 @@ def _remarks(report: Report, width: int, lines: int) -> Iterator[Block]:
     """The findings that belong to no incident: their number, and those that there is room for."""
     day, noted = wording.only_day(report), remarks(report) if has_incidents(report) else []
     if noted:
-        yield Block(5, ((), (Piece(f"Also noted: {wording.count(len(noted), 'finding')}", "head"),)))
-    yield from (Block(5, tuple(_finding(finding, "", day, width, lines))) for finding in noted)
+        yield Block(REMARKS, ((), (Piece(f"Also noted: {wording.count(len(noted), 'finding')}", "head"),)))
+    yield from (Block(REMARKS, tuple(_finding(finding, "", day, width, lines))) for finding in noted)
 
 
 def _finding(finding: Row, indent: str, day: str, width: int, lines: int) -> Iterator[Line]:

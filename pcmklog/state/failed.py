@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.answers import NO, THE_DC, UNKNOWN, YES, Answer, Case, CommandRequest, cannot_say, report_of
 from pcmklog.state.failures import Failure, failures
@@ -20,6 +21,7 @@ REACTION = 120.0  # seconds in which the scheduler reacts
 RECOVERY = 3600.0
 SOON = 20.0  # seconds that a recovery may take to show
 MOST = 20
+DETAIL_LOGS = ("pacemaker11", "pacemaker2")  # formats
 # Exit codes of agents, as the OCF standard and Pacemaker name them.
 OCF = {
     0: ("OCF_SUCCESS", "ok"),
@@ -142,6 +144,8 @@ def _printed(facts: Facts, failure: Failure) -> Answer:
 
 def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> Answer:
     """Where the output would be, on this stack."""
+    if _has_detail_log(facts.store, failure):
+        return Answer(question, NO, f"pacemaker.log of {failure.node} has no output of this operation.")
     missing, stack = "output of the agent", stack_of(facts.store)
     if stack == "proxmox":
         missing = "task log of the guest"
@@ -149,6 +153,15 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
         missing += f"; pacemaker.log of {failure.node} has it, at the level info"
     arguments = {"node": failure.node, "resource": failure.rsc, "task": task}
     return cannot_say(question, missing, CommandRequest("read-agent-output", arguments))
+
+
+def _has_detail_log(store: Store, failure: Failure) -> bool:
+    """Return whether the bundle has the whole log in which the output would be, for that time."""
+    logs = (row for row in store.table("source") if row.node == failure.node and row.format in DETAIL_LOGS)
+    spans = (
+        (row.first_ts, row.last_ts) for row in logs if row.first_ts and row.last_ts and row.lines > MAX_EXCERPT_LINES
+    )
+    return failure.ts is not None and any(first <= failure.ts <= last for first, last in spans)
 
 
 def _done(facts: Facts, failure: Failure) -> Answer:

@@ -43,7 +43,8 @@ with failure as (
     coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1))
       as rsc,
     coalesce(fields->>'action',
-      regexp_extract(fields->>'op_key', '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task
+      regexp_extract(fields->>'op_key', '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task,
+    coalesce(ends_with(fields->>'op_key', '_monitor_0'), false) as of_probe
   from event
   where (kind in ('process.said', 'agent.complained', 'executor.timed_out', 'executor.operation') or BY_SCRIPT)
     and ts is not null
@@ -57,6 +58,7 @@ with failure as (
       or f.rsc in ('vm:' || s.rsc, 'ct:' || s.rsc) or s.rsc is null and s.kind = 'agent.complained' and s.ts > f.ts - 5)
   where if(s.kind = 'agent.complained', f.task <> 'monitor' or s.ts < f.ts + 1,  -- later: of the recovery
     s.task is null or s.task = f.task)
+    and not (s.of_probe and s.ts < f.ts - 5)  -- before its first start, a resource has nothing of what it needs
   union all
   select f.n, t.id, t.ts, '', '' from failure f join told t
     on t.node = f.node and t.ts between f.ts - 2 and f.ts + 3

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import contextlib
-import itertools
 import json
 import os
 import pty
 import re
+import shutil
 import subprocess
 import sys
 import termios
-import textwrap
 
 import pytest
 import typer
@@ -377,13 +376,8 @@ def test_a_code_that_no_rule_has_is_one_line_and_exit_2(run, option):
 
 
 def test_a_folder_of_the_user_brings_a_message_and_the_rule_that_reads_it(run, tmp_path):
-    """The example of docs/rules.md, as it stands there."""
-    page = (SAMPLES.parent / "docs/rules.md").read_text("utf-8")
-    parts = re.split(r"^    # site/(\S+)\n", page.split("\n## ")[0], flags=re.MULTILINE)
-    (tmp_path / "site").mkdir()
-    for name, text in zip(parts[1::2], parts[2::2], strict=True):
-        lines = itertools.takewhile(lambda line: not line.strip() or line.startswith("    "), text.split("\n"))
-        (tmp_path / "site" / name).write_text(textwrap.dedent("\n".join(lines)))
+    """The example of the first release's manual."""
+    shutil.copytree(SAMPLES / "stored/rules", tmp_path / "site")
     log = tmp_path / "messages"
     log.write_text(
         "Nov 22 10:00:00 node1 pacemakerd[48]:   notice: Starting Pacemaker 1.1.24\n"

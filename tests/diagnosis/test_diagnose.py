@@ -9,7 +9,8 @@ from tests.support.diagnosis import BOUND, line, report_of, said, start
 
 def test_the_line_of_an_unknown_program_is_the_cause_and_not_the_summary_below_it(tmp_path):
     closing = ("widgetd[700]: startup failed, exiting", "systemd[1]: widgetd.service: Failed with result 'exit-code'.")
-    report = report_of(tmp_path, *start(2000, "error", BOUND, *closing))
+    banner = "widgetd[700]: built with --prefix=/usr -Werror=format --enable-error-pages"
+    report = report_of(tmp_path, *start(2000, "error", banner, BOUND, *closing))
     assert said(report, "cause") == ["widgetd: listener 3: Address already in use for 0.0.0.0:8443"]
     (statement,) = report["incidents"][0]["diagnosis"]["statements"]
     assert (statement["basis"], statement["evidence"][0]["text"][-len(BOUND) :]) == ("inferred", BOUND)
@@ -134,3 +135,40 @@ def test_after_a_fencing_the_fix_is_for_the_next_stop(tmp_path):
     step = report_of(tmp_path, *lines, line(2010, fenced, "n1"))["verdict"]["next"]
     assert step.startswith("Fencing has ended this. Before the next stop or move, end the processes that use /srv/shop")
     assert step.endswith("`systemctl start corosync pacemaker`")
+
+
+def test_a_start_that_fails_on_each_node_is_mended_on_each(tmp_path):
+    step = report_of(tmp_path, *start(2000, "error", BOUND), *start(2006, "error", BOUND, node="n1"))["verdict"]["next"]
+    assert step.startswith("Free port 8443 on n2 and n1;")
+    assert step.endswith("`crm_resource --cleanup -r shop`")
+
+
+def test_a_start_that_fails_after_the_loss_of_a_node_has_its_own_cause(tmp_path):
+    lost = (
+        line(1990, "corosync[5]:   [TOTEM ] A new membership (2.9) was formed. Members left: 1"),
+        line(1990, "corosync[5]:   [TOTEM ] Failed to receive the leave message. failed: 1"),
+        line(1990, "pacemaker-controld[117]:  notice: Node n1 state is now lost"),
+        line(
+            1995,
+            "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting n1 by n2 for pacemaker-controld.117@n2: OK",
+        ),
+    )
+    report = report_of(tmp_path, *lost, *start(2000, "error", BOUND))
+    (cause,) = said(report, "cause")
+    assert cause.startswith("the start of shop failed: widgetd: ")
+    assert report["verdict"]["next"].startswith("Free port 8443 on n2")
+
+
+def test_a_command_with_a_name_that_the_cause_quotes_is_named_without_its_password(tmp_path):
+    altered = r"sudo:  ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/db -e 'ALTER USER checker IDENTIFIED BY \'Winter27\''"
+    report = report_of(tmp_path, line(1900, altered), *start(2000, "error", "widgetd[7]: Access denied for 'checker'"))
+    (before,) = said(report, "before")
+    assert "ALTER USER checker" in before
+    assert "Winter27" not in str(report)
+
+
+def test_what_a_probe_printed_is_not_the_reason_of_a_later_monitor(tmp_path):
+    controller = "pacemaker-controld[117]:  notice: "
+    probe = line(1960, f"{controller}shop_monitor_0@n2 output [ cat: /srv/shop/VERSION: No such file or directory ]")
+    failed = line(2000, f"{controller}Result of monitor operation for shop on n2: error")
+    assert "VERSION" not in report_of(tmp_path, probe, *start(1970, "ok"), failed)["incidents"][0]["title"]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from pcmklog.state.answers import LogRequest
 from pcmklog.state.failed import failed_resources
 from pcmklog.state.lost import lost_nodes
 from tests.support.cluster_logs import daemon, fenced, files, healthy, ring, started
@@ -23,13 +24,13 @@ def test_a_lost_and_fenced_node_has_six_answers_with_proofs(tmp_path):
     assert "1.9 s after the request" in answers(case)["Did fencing succeed?"].text
 
 
-def test_what_the_bundle_cannot_say_comes_with_the_command_that_collects_it(tmp_path):
+def test_what_the_bundle_cannot_say_comes_with_a_request_for_it(tmp_path):
     logs = {name: content for name, content in files(fenced()).items() if not name.startswith("node2/")}
     (case,), _ = lost_nodes(loaded(tmp_path, logs))
     sign = answers(case)["When did the node last log anything?"]
     assert sign.verdict == "unknown"
-    assert "crm_report" in sign.collect
-    assert "node2" in sign.collect
+    assert isinstance(sign.collect, LogRequest)
+    assert sign.collect.nodes == ("node2",)
 
 
 def test_a_node_that_was_stopped_in_order_is_no_case(tmp_path):

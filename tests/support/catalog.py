@@ -7,7 +7,8 @@ from pcmklog.analyze import load_messages
 from pcmklog.reading.catalog import Catalog
 
 CATALOG = load_messages()
-KINDS = Catalog.load().kinds | {"log.unexplained", "agent.complained"}
+# With those that no template gives: the code derives them.
+KINDS = Catalog.load().kinds | {"log.unexplained", "agent.complained", "corosync.config_checked"}
 SQL_KIND = re.compile(r"\bkind\s*(?:=|<>|!=|(?:not\s+)?(?:i?like|in))\s*(\([^()]*\)|'[^']*')")
 LITERAL = re.compile(r"'([^']*)'")
 

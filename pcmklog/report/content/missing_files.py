@@ -30,7 +30,9 @@ def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section
         found.setdefault(row["what"], row)
     covered = {what.removeprefix(ALL) for what in found if what.startswith(ALL)}
     needed = (row for what, row in found.items() if what.startswith(ALL) or what.partition(" from ")[2] not in covered)
-    return [*needed][:MOST]
+    return [row for row in needed if " from " not in row["what"] or row["what"].partition(" from ")[0] not in found][
+        :MOST
+    ]
 
 
 def _lack(what: str, why: str, collect: Request) -> Section:
