@@ -57,15 +57,16 @@ class Block(NamedTuple):
 def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Give at most 39 lines, none wider than `width` cells but long commands; ANSI sequences only with `colour`."""
     width = max(width, NARROWEST)
-    blocks = [*_blocks(report, width, SENTENCE)]
-    if sum(len(block.lines) for block in blocks if block.rank < REMARKS) > HEIGHT:  # remarks go before titles are cut
-        blocks = [*_blocks(report, width, 1)]
+    for uncut in (CHAIN, CHAIN // 2, 0):
+        blocks = [*_blocks(report, width, uncut)]
+        if sum(len(block.lines) for block in blocks if block.rank < REMARKS) <= HEIGHT:  # remarks go first
+            break
     lines = [line for block in _fitting(blocks) for line in block.lines]
     return "".join(f"{_printed(line, width, colour=colour)}\n" for line in lines)
 
 
-def _blocks(report: Report, width: int, lines: int) -> Iterator[Block]:
-    """All that may be said, each title in so many `lines`."""
+def _blocks(report: Report, width: int, uncut: int) -> Iterator[Block]:
+    """Yield all that may be said; behind the first `uncut` findings, a title gets only one line."""
     yield Block(0, tuple(_head(report, width)))
     told = told_incidents(report, MOST)
     if told:
@@ -77,8 +78,8 @@ def _blocks(report: Report, width: int, lines: int) -> Iterator[Block]:
         yield from (Block(1, ((Piece(f"- {sentence}"),),)) for sentence in facts.checked(report))
     yield from _next(report, width)
     if told:
-        yield from _chain(report, told, width, lines)
-    yield from _remarks(report, width, lines)
+        yield from _chain(report, told, width, uncut)
+    yield from _remarks(report, width, SENTENCE if uncut == CHAIN else 1)
     yield from (*_send(report, width), *_notes(report, width, errors=bool(told)))
 
 
@@ -207,7 +208,7 @@ def _title(incident: Told, width: int, lines: int) -> Iterator[Line]:
     yield from ((Piece(line),) for line in rest)
 
 
-def _chain(report: Report, told: Sequence[Told], width: int, lines: int) -> Iterator[Block]:
+def _chain(report: Report, told: Sequence[Told], width: int, uncut: int) -> Iterator[Block]:
     """How the first incident developed: its findings by their numbers, and the line that proves the first."""
     incident, day = told[0], wording.only_day(report)
     entries = [
@@ -218,7 +219,7 @@ def _chain(report: Report, told: Sequence[Told], width: int, lines: int) -> Iter
     ]
     shown = [entry for entry in entries if facts.severity(entry.finding) != "info"][:CHAIN]
     for at, entry in enumerate(shown):
-        finding = entry.finding
+        finding, lines = entry.finding, SENTENCE if at < uncut else 1
         title = tuple(_finding(finding, "   " + "  " * min(entry.depth, 3), day, width, lines))
         if at == 0 and finding.get("id") == incident.headline:  # whose title stands above
             title = ((Piece(f"   {finding.get('id')} {finding.get('code')}", "quiet"),),)

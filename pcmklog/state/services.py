@@ -63,6 +63,7 @@ REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 PROMOTED = {"promoted", "master"}
 NEITHER = {"cancelled", "pending", "done", "not installed"}
 STARTS = {"start", "migrate_from"}
+MOVE_SECONDS = 120  # a start that follows a stop so soon belongs to the same move or restart
 
 
 class Moment(NamedTuple):
@@ -202,6 +203,10 @@ def _started(service: Service, row: Row, at: Moment, *, ok: bool) -> None:
         service.up(role, row.node, at)
     elif not role.nodes and not (role is service.promoted and not role.known):
         service.off(role, row.node, at, "failed")
+        if role.down is not None:
+            began, source, cause = role.down
+            if cause == "stopped" and at.ts - began.ts <= MOVE_SECONDS:  # a planned move that became an outage
+                role.down = began, source, "failed"
 
 
 def _stopped(service: Service, row: Row, at: Moment, *, ok: bool) -> None:

@@ -4,7 +4,7 @@ from pcmklog.report.services import place
 from tests.support.logs import loaded, text
 
 TEN = 1793613600.0  # 2026-11-02 10:00:00 UTC, where the logs of tests/support/logs.py begin
-RESULTS = {0: "OK", 7: "Not running"}
+RESULTS = {0: "OK", 1: "Error", 7: "Not running"}
 
 
 def said(at, rest, node="node1", daemon="controld"):
@@ -104,3 +104,9 @@ def test_a_service_that_was_stopped_on_request_is_not_lost():
     gone = {"resource": "vip", "nodes": [], "outages": [{"cause": "stopped", "down": "2026-11-22T07:05:38.016Z"}]}
     assert place(gone) == "stopped on request at 2026-11-22 07:05:38"
     assert place(gone | {"outages": [{"cause": "failed", "down": "2026-11-22T07:05:38.016Z"}]}) == "nowhere"
+
+
+def test_a_move_whose_start_fails_is_an_outage_since_its_stop(tmp_path):
+    moved = (result(0, "start", "web", "node1"), result(100, "stop", "web", "node1"))
+    _, outages = tables(tmp_path, *moved, result(105, "start", "web", "node2", rc=1))
+    assert outages == [("web", "started", "failed", 100.0, None, "node1", None)]
