@@ -2,6 +2,8 @@
 
 A clone logs its copies under one name, so only what the scheduler or the CIB shows as a single copy counts.  Where a
 node's log ends, its daemons died or it was fenced, nobody knows what ran there: it ends the claim that it ran.
+A probe or monitor that finds a resource not running ends its run too.  A fence device holds no data, and its start
+only registers it with the fencer, so two copies of it are no fault.
 """
 
 from __future__ import annotations
@@ -12,6 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.sequences.coverage import Coverage, coverage
+from pcmklog.state.fence_agents import is_device
 from pcmklog.state.transitions import RESULTS
 from pcmklog.store import Query, Row, Store
 
@@ -24,6 +27,16 @@ with named as (
 select rsc from named
 where not contains(rsc, ':') and rsc not in (select split_part(rsc, ':', 1) from named where contains(rsc, ':'))
 """
+# Results that show a resource as not running, in the columns of RESULTS.
+ABSENT = Query(
+    requires="resource.not_running",
+    sql=r"""
+select id, ts, digits, coalesce(fields->>'node', node) as node, false as ok,
+  coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_monitor_\d+$', 1)) as rsc, 'absent' as task
+from event where kind = 'resource.not_running' and ts is not null
+  and ((fields->>'task') in ('probe', 'monitor') or regexp_matches(fields->>'op_key', '_monitor_\d+$'))
+""",
+)
 # A controller that ends says what it leaves running: that goes on until the machine goes down.
 LEFT = Query(
     requires="controller.resource_active_at_stop",
@@ -36,7 +49,7 @@ order by ts, id
 # seconds that a side without quorum may take to stop its resources: a log that ends before leaves it open
 STOPPING = 15.0
 MINDERS = ("messaging", "mcp", "controller", "executor")
-ENDING = ("stop", "migrate_to", "demote")
+ENDING = ("stop", "migrate_to", "demote", "absent")
 
 
 class Twice(NamedTuple):
@@ -54,7 +67,7 @@ class Twice(NamedTuple):
 
 def twice_active(store: Store) -> tuple[list[Twice], int]:
     """The starts of primitives that ran elsewhere at that time, and how many starts were looked at."""
-    single = {row.rsc for row in store.rows(SINGLE)}
+    single = {row.rsc for row in store.rows(SINGLE) if not is_device(store, row.rsc)}
     gone: dict[str, list[float]] = {}
     down: dict[str, list[float]] = {}  # the machine itself
     for node, ts, machine in _unknown(store):
@@ -66,7 +79,7 @@ def twice_active(store: Store) -> tuple[list[Twice], int]:
     running: dict[str, dict[str, Row]] = {}
     found: list[Twice] = []
     compared = 0
-    for row in store.rows(RESULTS):
+    for row in sorted((*store.rows(RESULTS), *store.rows(ABSENT)), key=lambda row: (row.ts, row.id)):
         if row.rsc not in single or row.task in ("promote", "demote"):
             continue
         places = running.setdefault(row.rsc, {})

@@ -4,8 +4,11 @@
 The scheduler's `is active on 2 nodes` and `might be active on 2 nodes`, with the probe or result that revealed it. Also
 a primitive that was started on one node before it was stopped on another, or while a node whose Pacemaker had ended
 still ran it. A few seconds of it, while a partition without quorum stops its resources, are information. `might be
-active` after a failed probe is not reported. If systemd started the service on one of the nodes and the cluster had not
-asked for it, at boot or later, the finding says so.
+active` after a failed probe is not reported, nor is a fence device. A probe or monitor that finds the resource not
+running counts as its stop.
+
+If systemd started the service on one of the nodes and the cluster had not asked for it, at boot or later, the finding
+says so.
 
 ## Why it matters
 For a file system or a database this can destroy data; an address answers from two nodes. The scheduler then stops all
