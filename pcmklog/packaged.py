@@ -13,6 +13,7 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from functools import lru_cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from importlib.util import cache_from_source
@@ -22,11 +23,12 @@ from typing import Any
 from zlib import crc32
 
 CHECKSUM_BYTES = 4
+_find_folder = lru_cache(None)(files)
 
 
 def table(package: str, name: str) -> dict[str, Any]:
     """Return the content of the TOML file `name` of a package."""
-    file = files(package).joinpath(name)
+    file = _find_folder(package).joinpath(name)
     if not isinstance(file, Path):  # in a zip
         return _parse_toml(file)
     stat = file.stat()

@@ -19,7 +19,7 @@ import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from pcmklog.advice.arguments import Arguments, Proofs
@@ -167,9 +167,7 @@ def rule(code: str, name: str, severity: str, reads: Sequence[str] = ()) -> Call
 
 def rules(folders: Sequence[Path] = ()) -> list[Rule]:
     """All rules in the order of their codes: those of the package `pcmklog.rules`, and those in a user's folders."""
-    package = importlib.import_module("pcmklog.rules")
-    for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-        importlib.import_module(module.name)
+    _import_packaged_rules()
     # What the user gave for another analysis in this process is no rule of this one.
     for code in [code for code, known in _registered.items() if known.find.__module__.startswith(USERS)]:
         del _registered[code]
@@ -177,6 +175,13 @@ def rules(folders: Sequence[Path] = ()) -> list[Rule]:
         _load_folder(folder)
     load_user_tables(folders, [*_registered])
     return [_registered[code] for code in sorted(_registered)]
+
+
+@cache
+def _import_packaged_rules() -> None:
+    package = importlib.import_module("pcmklog.rules")
+    for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+        importlib.import_module(module.name)
 
 
 def chosen(known: Sequence[Rule], select: Sequence[str] = (), ignore: Sequence[str] = ()) -> list[Rule]:

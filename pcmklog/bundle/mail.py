@@ -15,23 +15,24 @@ from typing import TYPE_CHECKING
 
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.streams import Stream
+from pcmklog.lazy_regex import compile_lazily
 
 if TYPE_CHECKING:  # few bundles are mails, and all would wait for it
     from email.message import Message
 
-FIELD = re.compile(rb"[!-9;-~]+:[ \t]|[ \t]+\S|From \S+ ")
-MAIL = re.compile(
+FIELD = compile_lazily(rb"[!-9;-~]+:[ \t]|[ \t]+\S|From \S+ ")
+MAIL = compile_lazily(
     rb"(?mi)^(?:from|to|subject|date|message-id|received|mime-version|return-path|delivered-to|content-type):[ \t]"
 )
-ALTERNATIVE = re.compile(rb"(?i)multipart/alternative;(?:[^\n]|\n[ \t])*?boundary=\"?([^\"\s;]+)")
-TYPE = re.compile(rb"(?mi)^content-type:[ \t]*text/(plain|html)\b")
-BOUNDARY = re.compile(rb"(?i)multipart/[\w-]+;(?:[^\n]|\n[ \t])*?boundary=\"?([^\"\s;]+)")
+ALTERNATIVE = compile_lazily(rb"(?i)multipart/alternative;(?:[^\n]|\n[ \t])*?boundary=\"?([^\"\s;]+)")
+TYPE = compile_lazily(rb"(?mi)^content-type:[ \t]*text/(plain|html)\b")
+BOUNDARY = compile_lazily(rb"(?i)multipart/[\w-]+;(?:[^\n]|\n[ \t])*?boundary=\"?([^\"\s;]+)")
 # Mailboxes hold several: a line with who sent it and when begins each.
-NEXT = re.compile(rb"\n\r?\n(?=From \S+ +[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d[^\n]*\n[!-9;-~]+: )")
-DATE = re.compile(rb"(?mi)^date:[ \t]*(\S[^\r\n]*)")
-HEADER = re.compile(rb"(?s).*?\n\r?\n")
-PAGE = re.compile(rb"(?mi)^content-type:[ \t]*text/html\b")
-PRINTABLE = re.compile(rb"(?mi)^content-transfer-encoding:[ \t]*quoted-printable\b")
+NEXT = compile_lazily(rb"\n\r?\n(?=From \S+ +[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d[^\n]*\n[!-9;-~]+: )")
+DATE = compile_lazily(rb"(?mi)^date:[ \t]*(\S[^\r\n]*)")
+HEADER = compile_lazily(rb"(?s).*?\n\r?\n")
+PAGE = compile_lazily(rb"(?mi)^content-type:[ \t]*text/html\b")
+PRINTABLE = compile_lazily(rb"(?mi)^content-transfer-encoding:[ \t]*quoted-printable\b")
 ENCODED = ("base64", "x-uuencode", "uuencode", "x-uue")
 ENDINGS = {"text/html": ".html", "text/plain": ".txt"}
 

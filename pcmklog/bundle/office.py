@@ -13,14 +13,15 @@ from pcmklog.bundle.entries import Entry, Report
 from pcmklog.bundle.limits import Budget
 from pcmklog.bundle.streams import CHUNK, LimitError, Stream
 from pcmklog.bundle.zips import zip_entries
+from pcmklog.lazy_regex import compile_lazily
 
 ZIP = b"PK\x03\x04"
 OFFICE = (b"[Content_Types].xml", b"_rels/.rels", b"mimetypeapplication/vnd.oasis.opendocument", b"docProps/")
 # Cells of Excel name texts by their numbers, and so these come first.
-STRINGS = re.compile(r"xl/sharedStrings\.xml")
-TEXTS = re.compile(r"word/document\d*\.xml|content\.xml|xl/worksheets/sheet\d+\.xml|ppt/slides/slide\d+\.xml")
-PICTURES = re.compile(r"(?:word|ppt|xl)/media/|Pictures/.")
-PROLOGUE = re.compile(rb"^(?:\xef\xbb\xbf)?\s*<\?xml.*?\?>", re.DOTALL)
+STRINGS = compile_lazily(r"xl/sharedStrings\.xml")
+TEXTS = compile_lazily(r"word/document\d*\.xml|content\.xml|xl/worksheets/sheet\d+\.xml|ppt/slides/slide\d+\.xml")
+PICTURES = compile_lazily(r"(?:word|ppt|xl)/media/|Pictures/.")
+PROLOGUE = compile_lazily(rb"^(?:\xef\xbb\xbf)?\s*<\?xml.*?\?>", re.DOTALL)
 PICTURED = "The pictures in it cannot be read: copy the text from the terminal."
 # Parsing costs time for each element, so the limit `expansion` would come far too late.
 MAX_EXPANSION = 200

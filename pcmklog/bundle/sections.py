@@ -23,14 +23,15 @@ from typing import NamedTuple
 
 from pcmklog.bundle import names
 from pcmklog.bundle.streams import CHUNK, Stream
+from pcmklog.lazy_regex import compile_lazily
 
 MARK = b"#==[ "
-HEADER = re.compile(rb"#==\[ [^\]\r\n]{1,60} \]=+#?\r?\n# ?(?P<name>[^\n]{0,2000})\n")
+HEADER = compile_lazily(rb"#==\[ [^\]\r\n]{1,60} \]=+#?\r?\n# ?(?P<name>[^\n]{0,2000})\n")
 LONGEST_HEADER = 2200
-TAIL = re.compile(r" - (?:Last \d+ Lines|(?P<gone>File not found))\s*$")
+TAIL = compile_lazily(r" - (?:Last \d+ Lines|(?P<gone>File not found))\s*$")
 # What sos turns into `_` where it names a file after a command; supportconfig writes the whole path of the program.
-PROGRAM = re.compile(r"^(?:/[\w.+-]+)*/(?=[\w.+-]+(?:\s|$))")
-NO_NAME = re.compile(r"[^\w.,:=+@%-]+")
+PROGRAM = compile_lazily(r"^(?:/[\w.+-]+)*/(?=[\w.+-]+(?:\s|$))")
+NO_NAME = compile_lazily(r"[^\w.,:=+@%-]+")
 LONGEST_NAME = 120
 
 

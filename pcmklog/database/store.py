@@ -56,6 +56,7 @@ class Store:
         # A small insert costs more than its rows, so the rows of blocks are buffered.
         self._chunks: dict[str, list[object]] = {name: [] for name in CHUNK_COLUMNS}
         self._raw_events: dict[str, list[object]] = {name: [] for name in ("source", *COLUMNS)}
+        self._settings: list[Row] = []
         self._spool = Spool()
         self.frames: Frames = self._spool
         self.zone = IN_UTC
@@ -171,10 +172,14 @@ class Store:
             self.insert(table, columns)
             for values in columns.values():
                 values.clear()
+        self.add("setting", self._settings)
+        self._settings = []
 
     def add_settings(self, source: int, settings: Iterable[Setting]) -> None:
-        """Store the settings of one configuration file."""
-        self.add("setting", [extended(setting, source=source) for setting in settings])
+        """Store the settings of one configuration file; like blocks, they are in the table after `flush`."""
+        self._settings += [extended(setting, source=source) for setting in settings]
+        if len(self._settings) >= EVENT_BATCH:
+            self.flush()
 
     def add_notes(self, notes: Iterable[Note]) -> None:
         """Store notes on what could not be read."""

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.findings.evidence import time
 from pcmklog.model import Finding, Line
 from pcmklog.report_types import Section
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 TABLE = "dropped_candidate"
 CREATE = """
@@ -91,5 +91,5 @@ def report_dropped(store: Store) -> list[Section]:
             "file": row.place["file"],
             "line": row.place["line"],
         }
-        for row in (store.rows(GROUPED) if store.rows(EXISTING) else ())
+        for row in (store.rows(Query(GROUPED, requires=TABLE)) if store.rows(EXISTING) else ())
     ]

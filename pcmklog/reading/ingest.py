@@ -81,7 +81,7 @@ def read(
 def _reduced_gc() -> Iterator[None]:
     """Run the garbage collector less often: lines make millions of objects, and hardly any form a cycle."""
     before = gc.get_threshold()
-    gc.set_threshold(GC_THRESHOLD, *before[1:])
+    gc.set_threshold(max(GC_THRESHOLD, before[0]), *before[1:])
     try:
         yield
     finally:

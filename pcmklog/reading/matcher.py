@@ -7,8 +7,10 @@ ahocorasick_rs (4.9), which has wheels wherever hyperscan lacks them.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Protocol
 
+import ahocorasick_rs
 import numpy as np
 
 from pcmklog.reading.rare import beginnings
@@ -80,10 +82,8 @@ class AhoCorasickMatcher:
     """The portable engine; what may stand there in any case is looked for in the block in lower case."""
 
     def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = ()) -> None:
-        import ahocorasick_rs
-
-        self._exact = ahocorasick_rs.BytesAhoCorasick(list(literals)) if literals else None
-        self._caseless = ahocorasick_rs.BytesAhoCorasick(list(caseless)) if caseless else None
+        self._exact = _build_automaton(tuple(literals))
+        self._caseless = _build_automaton(tuple(caseless))
         self._first = len(literals)  # number of those that are caseless
 
     def hits(self, block: bytes) -> Hits:
@@ -92,6 +92,11 @@ class AhoCorasickMatcher:
             others = self._caseless.find_matches_as_indexes(block.lower(), overlapping=True)
             found += [(number + self._first, begin, end) for number, begin, end in others]
         return np.array([number for number, _, _ in found], int), np.array([end for _, _, end in found], int)
+
+
+@lru_cache(4)  # it takes longer than to read a small bundle, and has no state
+def _build_automaton(literals: tuple[bytes, ...]) -> ahocorasick_rs.BytesAhoCorasick | None:
+    return ahocorasick_rs.BytesAhoCorasick(literals) if literals else None
 
 
 def matcher(literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = ()) -> Matcher:

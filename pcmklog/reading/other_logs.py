@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import re
-
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.reading.glance import has_daemon_header
 
-SYSTEM_LOG_FOLDER = re.compile(r"(?:^|[/!])var/log/(?!README)(?P<path>.+)")  # systemd leaves a README there
-CLUSTER_LOG = re.compile(
+SYSTEM_LOG_FOLDER = compile_lazily(r"(?:^|[/!])var/log/(?!README)(?P<path>.+)")  # systemd leaves a README there
+CLUSTER_LOG = compile_lazily(
     r"(?:^|/)(?:cluster|corosync|openais|pacemaker|heartbeat|ha-log|ha-debug|sbd|dlm|booth|drbd)(?![a-z])"
     r"|^(?:messages|syslog|warn|daemon\.log|kern\.log|journal)(?![a-z])"
 )
 # dnf writes `<time> <level> <message>`, and the level stands where syslog has the host.
-LEVEL_FOR_HOST = re.compile(rb"(?:\S+|\w{3} +\d+ \S+) (?:(?:SUB|D)?DEBUG|INFO|WARNING|ERROR|CRITICAL) ")
+LEVEL_FOR_HOST = compile_lazily(rb"(?:\S+|\w{3} +\d+ \S+) (?:(?:SUB|D)?DEBUG|INFO|WARNING|ERROR|CRITICAL) ")
 
 
 def is_log_of_other_program(path: str, head: bytes) -> bool:

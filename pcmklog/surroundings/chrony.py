@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from pcmklog import words
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.store import Store, once
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.measurement import Measurement
 from pcmklog.surroundings.search import Output, read_outputs
 
-TRACKING = Output(re.compile(r"tracking[^/!]*$"), b" of NTP time")
+TRACKING = Output(compile_lazily(r"tracking[^/!]*$"), b" of NTP time")
 TRACKING_LOG = Output(TRACKING.path, b"(UTC) Time")
-REFERENCE_TIME = re.compile(r"Ref time \(UTC\) *: (.+)")
-SYSTEM_TIME = re.compile(r"System time *: (\d{1,12}\.\d+) seconds (?:fast|slow) of NTP time")
+REFERENCE_TIME = compile_lazily(r"Ref time \(UTC\) *: (.+)")
+SYSTEM_TIME = compile_lazily(r"System time *: (\d{1,12}\.\d+) seconds (?:fast|slow) of NTP time")
 NUMBER = r"-?\d\.\d+e[+-]\d\d"
 # The offset, the leap status (`?` if not synchronised), and the correction that is still to be made.
-LOG_ENTRY = re.compile(rf"(\S+ \S+) +(?:\S+ +){{4}}({NUMBER}) [N+-] +\d+ +{NUMBER} +({NUMBER})")
+LOG_ENTRY = compile_lazily(rf"(\S+ \S+) +(?:\S+ +){{4}}({NUMBER}) [N+-] +\d+ +{NUMBER} +({NUMBER})")
 NEAR_S = 1100.0  # by default chrony measures at least every 1024 s
 NORMAL_BELOW_S, ABNORMAL_FROM_S = 0.1, 1.0
 

@@ -15,25 +15,26 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.clock.raw_lines import find_chunks
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.reading.signs import COMMANDS, Sign
 from pcmklog.store import Store, once
 from pcmklog.surroundings.search import Hit, get_chunks, search_system_logs, search_text
 
 # If sudo refuses a command, the reason stands in front of the first field.
-SUDO = re.compile(r"sudo(?:\[\d+\])?:\s+(\S+) : (?:[A-Z]+=.*?)?COMMAND=(.+)")
-AUDIT = re.compile(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
-INVOKED = re.compile(r"Invoked: (.+)")
-CRMSH = re.compile(r"\bcrm\(live[^)]*\)([\w ]*)# *(\S.*)")
-PCSD = re.compile(r"^\w, \[[\dT:.-]+ #\d+\] +INFO -- : Running: (.+)")
-TOOLS = re.compile(
+SUDO = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?:[A-Z]+=.*?)?COMMAND=(.+)")
+AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
+INVOKED = compile_lazily(r"Invoked: (.+)")
+CRMSH = compile_lazily(r"\bcrm\(live[^)]*\)([\w ]*)# *(\S.*)")
+PCSD = compile_lazily(r"^\w, \[[\dT:.-]+ #\d+\] +INFO -- : Running: (.+)")
+TOOLS = compile_lazily(
     r"(?:^|[/\s])(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|node|failcount|master|shadow)|stonith_admin)\s"
 )
-READING = re.compile(
+READING = compile_lazily(
     r"\s(?:status|show|config|list|history|verify|report|cluster cib|describe|help|get[_-]property"
     r"|--query|-Q|-q|--version|-V|-l)\b"
 )
-ENTERING = re.compile(r"crm \w+")  # a command of crmsh that only changes its level, or leaves it
+ENTERING = compile_lazily(r"crm \w+")  # a command of crmsh that only changes its level, or leaves it
 CONFIGURE = "crm configure# "
 """How a command begins that was typed at this level of crmsh, where it waits for a commit."""
 

@@ -6,10 +6,10 @@ range only if the logs show that it has been running since then.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from pcmklog import words
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.store import Row, Store
 from pcmklog.surroundings.clocks import get_clock
@@ -17,14 +17,14 @@ from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.surroundings.measurement import Measurement
 from pcmklog.surroundings.search import Output, read_outputs
 
-STATISTICS = Output(re.compile(r"cmapctl.*stats"), b"stats.srp.")
-STATISTIC = re.compile(r"stats\.(\S+) \(\w+\) = (\d{1,13}(?:\.\d+)?)$")
-PAUSE = re.compile(r"(schedmiss\.\d+)\.timestamp")
-LINK = re.compile(r"(knet\.node(\d+)\.link(\d+))\.down_count")
+STATISTICS = Output(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")
+STATISTIC = compile_lazily(r"stats\.(\S+) \(\w+\) = (\d{1,13}(?:\.\d+)?)$")
+PAUSE = compile_lazily(r"(schedmiss\.\d+)\.timestamp")
+LINK = compile_lazily(r"(knet\.node(\d+)\.link(\d+))\.down_count")
 MAX_PAUSES = 10  # that Corosync keeps
 COUNTS_PAUSES = (3, 0, 4)  # the first release that does
-BONDING = Output(re.compile(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
-BOND_FIELD = re.compile(r"(Slave Interface|MII Status|Link Failure Count): (\S{1,18})$")
+BONDING = Output(compile_lazily(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
+BOND_FIELD = compile_lazily(r"(Slave Interface|MII Status|Link Failure Count): (\S{1,18})$")
 FLAPPING = 10  # fewer failures of a link come with reboots and maintenance
 SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
 

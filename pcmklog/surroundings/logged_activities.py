@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from pcmklog.clock.raw_lines import find_chunks
 from pcmklog.database.rows import grouped
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.activity import Activity
 from pcmklog.surroundings.commands import decode_audit_value
@@ -15,7 +15,7 @@ from pcmklog.surroundings.service_logs import PAGE_LINES, select_service_logs
 
 MAX_CHUNKS = 32  # of about a megabyte: so much of each file is searched, from the end of the time range
 DAEMON_FORMATS = ("pacemaker", "corosync")  # how the names of formats begin that no other program writes
-OTHER_LOGS = re.compile(r"(?:^|[/!])(?:audit\.log|ausearch|vmware-vmsvc)[^/!]*$")
+OTHER_LOGS = compile_lazily(r"(?:^|[/!])(?:audit\.log|ausearch|vmware-vmsvc)[^/!]*$")
 MARKS = (
     b" ssh2",
     b"(to ",
@@ -28,17 +28,25 @@ MARKS = (
 )
 # The kind, the line, and what is said of it; the first group is the subject.
 SENTENCES = (
-    ("login", re.compile(r"Accepted \S+ for (\S+) from (\S+) port \d+ ssh2"), "{0} logged in from {1}"),
+    ("login", compile_lazily(r"Accepted \S+ for (\S+) from (\S+) port \d+ ssh2"), "{0} logged in from {1}"),
     # Without a terminal it is a script, such as a resource agent.
-    ("login", re.compile(r"(?<!FAILED SU )\(to (\S+)\) (\S+) on (?!none)\S+$"), "{1} became {0} with su"),
-    ("cloud", re.compile(r"guest-(fsfreeze) called"), "the hypervisor had the file systems frozen"),
-    ("cloud", re.compile(r"guest-(shutdown) called"), "the hypervisor asked for a shutdown"),
-    ("cloud", re.compile(r"hv_utils: (Shutdown) request received"), "the hypervisor asked for a shutdown"),
-    ("cloud", re.compile(r"\[powerops\] Executing script: '\S*/(\w+)-vm-default"), "VMware Tools ran its {0} script"),
-    ("cloud", re.compile(r"handling remote event \S+ \((\w+); nodes = (.*)\)"), "Azure announced a {0} event for {1}"),
+    ("login", compile_lazily(r"(?<!FAILED SU )\(to (\S+)\) (\S+) on (?!none)\S+$"), "{1} became {0} with su"),
+    ("cloud", compile_lazily(r"guest-(fsfreeze) called"), "the hypervisor had the file systems frozen"),
+    ("cloud", compile_lazily(r"guest-(shutdown) called"), "the hypervisor asked for a shutdown"),
+    ("cloud", compile_lazily(r"hv_utils: (Shutdown) request received"), "the hypervisor asked for a shutdown"),
+    (
+        "cloud",
+        compile_lazily(r"\[powerops\] Executing script: '\S*/(\w+)-vm-default"),
+        "VMware Tools ran its {0} script",
+    ),
+    (
+        "cloud",
+        compile_lazily(r"handling remote event \S+ \((\w+); nodes = (.*)\)"),
+        "Azure announced a {0} event for {1}",
+    ),
 )
-DENIAL = re.compile(r'avc:  denied  \{ (?P<access>[\w ]+) \}|apparmor="DENIED" operation="(?P<operation>\w+)"')
-AUDIT_FIELD = re.compile(r'\b(comm|path|name|src|dest|tclass|permissive)=("[^"]*"|\S+)')
+DENIAL = compile_lazily(r'avc:  denied  \{ (?P<access>[\w ]+) \}|apparmor="DENIED" operation="(?P<operation>\w+)"')
+AUDIT_FIELD = compile_lazily(r'\b(comm|path|name|src|dest|tclass|permissive)=("[^"]*"|\S+)')
 
 
 def read_logged_activities(store: Store, since: float, until: float) -> Iterator[Activity]:

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.activity import Activity
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.search import Output, read_outputs
 
-LAST = Output(re.compile(r"(?:^|[/!])last[^/!]*$"), b" system boot ")
-LAST_ENTRY = re.compile(
+LAST = Output(compile_lazily(r"(?:^|[/!])last[^/!]*$"), b" system boot ")
+LAST_ENTRY = compile_lazily(
     r"(?P<user>\S+) +(?P<terminal>system boot|system down|pts/\d+|tty\w+|console) +(?:(?P<origin>\S+) +)?"
     r"(?P<time>[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}) +(?:- )?(?P<end>crash|still running)?"
 )
-EVENT_LOG = Output(re.compile(r"sel[_ -]e?list"), b" | Asserted")
-EVENT_LOG_ENTRY = re.compile(
+EVENT_LOG = Output(compile_lazily(r"sel[_ -]e?list"), b" | Asserted")
+EVENT_LOG_ENTRY = compile_lazily(
     r" *[0-9a-f]{1,4} \| (?P<month>\d\d)/(?P<day>\d\d)/(?P<year>(?:\d\d){1,2}) \| (?P<time>\d\d:\d\d:\d\d[^|]*?) \| "
     r"(?P<sensor>[^|]+?) \| (?P<event>[^|]+?) \| Asserted"
 )

@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Store
 from pcmklog.surroundings.activity import Activity
 from pcmklog.surroundings.records import LogLine
 from pcmklog.surroundings.service_logs import select_service_logs
 
-HISTORY = re.compile(r"(?:^|[/!])(?:(?:dpkg|dnf\.rpm|yum|apt/history)\.log|zypp/history)[^/!]*$")
+HISTORY = compile_lazily(r"(?:^|[/!])(?:(?:dpkg|dnf\.rpm|yum|apt/history)\.log|zypp/history)[^/!]*$")
 CHANGES = (
-    re.compile(r"(?P<verb>install|upgrade|remove) (?P<name>[^\s:]+)\S* (?P<old>\S+) (?P<new>\S+)$"),  # dpkg
-    re.compile(r"(?P<verb>install|remove) ?\|(?P<name>[^|]+)\|(?P<new>[^|]+)\|"),  # zypp
+    compile_lazily(r"(?P<verb>install|upgrade|remove) (?P<name>[^\s:]+)\S* (?P<old>\S+) (?P<new>\S+)$"),  # dpkg
+    compile_lazily(r"(?P<verb>install|remove) ?\|(?P<name>[^|]+)\|(?P<new>[^|]+)\|"),  # zypp
     # dnf and yum; dnf's "Upgraded" and "Downgraded" name the package that is replaced.
-    re.compile(
+    compile_lazily(
         r"(?:SUBDEBUG )?(?P<verb>Installed|Updated|Upgrade|Downgrade|Erased?): (?:\d+:)?(?P<name>\S+?)"
         r"(?:-(?P<new>(?:\d+:)?\d[^\s-]*-[^\s-]+?)(?:\.(?:x86_64|noarch|i686|aarch64|ppc64le|s390x))?)?$"
     ),
 )
-APT_COMMAND = re.compile(r"Commandline: (?:\S*/)?(.+)")
+APT_COMMAND = compile_lazily(r"Commandline: (?:\S*/)?(.+)")
 VERBS = {"install": "installed", "upgrade": "upgraded", "update": "updated", "downgrade": "downgraded"}
 
 

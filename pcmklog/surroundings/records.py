@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from pcmklog import daemons
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import Format, formats, lead
 from pcmklog.surroundings.timestamps import Timestamp
@@ -27,16 +28,16 @@ LEVEL = (
     rf"|level=(?P<assigned>(?i:{LEVEL_WORD}))\b|(?P<capitals>{LEVEL_WORD.upper()})(?=\s))"
 )
 PID = r"\[(?:pid )?(\d{1,7})(?::tid \d+|-\d+)?\]:?|\((\d{1,7})\) ?:|(\d{1,7})#\d+:|#(\d{1,7})\]"
-LEVEL_AFTER_HEADER = re.compile(rf"\s*(?:\[\s*\d+\.\d+\]\s*)?(?:{LEVEL}(?:\s+\(\d+\) :)?)?")
+LEVEL_AFTER_HEADER = compile_lazily(rf"\s*(?:\[\s*\d+\.\d+\]\s*)?(?:{LEVEL}(?:\s+\(\d+\) :)?)?")
 # What stands between a timestamp and the level: anything in brackets, a number, user@database, key=value.
 FIELD = r"(?:\[[^\]]{0,80}\]:?|[\d#:\]-]{1,20}|[^\s@=]{0,64}[@=]\S{0,128})"
-LEVEL_AFTER_TIMESTAMP = re.compile(rf"(?:{FIELD}\s+){{0,5}}?{LEVEL}|(?P<letter>[diwef]) (?=\w+ +\S+\(\d+\) :)")
-LEADING_PID = re.compile(rf"\s*(?:{PID})")
-ANY_PID = re.compile(rf"{PID}|^(\d{{1,7}}):[A-Z] ")
-AFTER_TIMESTAMP = re.compile(r"(?::\d+\))?[\]:,|]*\s*")
-SEPARATOR = re.compile(r"\s*(?:-- :|[-*#.:|](?=\s))?\s*")
-CUT_HEADER = re.compile(rb"(?:\S+ +){0,4}(?P<prog>[A-Za-z][\w.()-]*)\[(?P<pid>\d+)\]:(?= )")
-FUNCTION = re.compile(r"\s*(?:\w+: *\t|[a-z]\w*_\w+: )")  # of Pacemaker 1.1; later it is part of the header
+LEVEL_AFTER_TIMESTAMP = compile_lazily(rf"(?:{FIELD}\s+){{0,5}}?{LEVEL}|(?P<letter>[diwef]) (?=\w+ +\S+\(\d+\) :)")
+LEADING_PID = compile_lazily(rf"\s*(?:{PID})")
+ANY_PID = compile_lazily(rf"{PID}|^(\d{{1,7}}):[A-Z] ")
+AFTER_TIMESTAMP = compile_lazily(r"(?::\d+\))?[\]:,|]*\s*")
+SEPARATOR = compile_lazily(r"\s*(?:-- :|[-*#.:|](?=\s))?\s*")
+CUT_HEADER = compile_lazily(rb"(?:\S+ +){0,4}(?P<prog>[A-Za-z][\w.()-]*)\[(?P<pid>\d+)\]:(?= )")
+FUNCTION = compile_lazily(r"\s*(?:\w+: *\t|[a-z]\w*_\w+: )")  # of Pacemaker 1.1; later it is part of the header
 DETAIL = " | "  # Pacemaker's detail log has more behind it than syslog has
 
 

@@ -8,6 +8,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog import words
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.clocks import get_clock
@@ -15,10 +16,10 @@ from pcmklog.surroundings.measurement import Measurement
 from pcmklog.surroundings.search import Output, read_outputs
 from pcmklog.surroundings.timestamps import DAY_S
 
-REPORT = Output(re.compile(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")
-TITLE = re.compile(r"Linux \S+ \(\S+\)\s+(?:(?P<iso>\d{4}-\d\d-\d\d)|(\d\d)/(\d\d)/(?:20)?(\d\d))\s")
-ROW = re.compile(r"(\d\d):(\d\d):(\d\d)(?: ([AP])M)? +(.*)")
-NUMBER = re.compile(r"\d{1,12}[.,]\d+")
+REPORT = Output(compile_lazily(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")
+TITLE = compile_lazily(r"Linux \S+ \(\S+\)\s+(?:(?P<iso>\d{4}-\d\d-\d\d)|(\d\d)/(\d\d)/(?:20)?(\d\d))\s")
+ROW = compile_lazily(r"(\d\d):(\d\d):(\d\d)(?: ([AP])M)? +(.*)")
+NUMBER = compile_lazily(r"\d{1,12}[.,]\d+")
 
 
 class Topic(NamedTuple):

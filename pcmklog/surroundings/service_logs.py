@@ -10,6 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.reading.snapshots import FORMAT as STATUS_FORMAT
 from pcmklog.store import Row, Store, once
@@ -19,10 +20,10 @@ from pcmklog.surroundings.records import LogLine, Record, split_after_timestamp
 PAGE_LINES = 128
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
-LOG_PATH = re.compile(r"(?i)(?:^|[/!])(?:logs?|pg_log|trace)/|(?:log|\.trc|\.err)(?![a-z])[^/]*$")
+LOG_PATH = compile_lazily(r"(?i)(?:^|[/!])(?:logs?|pg_log|trace)/|(?:log|\.trc|\.err)(?![a-z])[^/]*$")
 # The logs of the collectors, and chrony's tables of numbers.
-NO_SERVICE_LOG = re.compile(r"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)")
-GENERIC_NAME = re.compile(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
+NO_SERVICE_LOG = compile_lazily(r"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)")
+GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
 
 
 class ServiceLog:

@@ -7,6 +7,8 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
+
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 MONTH = f"(?P<month>{'|'.join(MONTHS)})"
 WEEKDAY = r"(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),? )?"
@@ -15,7 +17,7 @@ HALF_DAY = r"(?: (?P<half>[AP])M\b)?"
 # The name of a zone is ambiguous, so any but UTC is taken for the node's own.
 ZONE = r"(?:(?P<utc>Z| UTC| GMT)\b| ?(?P<offset>[+-][01]\d(?::?[0-5]\d)?)\b| (?:[A-Z]{1,2}[SD]T|[CEW]ET|MSK)\b)?"
 SHAPES = tuple(
-    re.compile(rf"(?<![\w.]){shape}")
+    compile_lazily(rf"(?<![\w.]){shape}")
     for shape in (
         rf"(?P<year>\d{{4}})[-/](?P<month>\d\d)[-/](?P<day>\d\d)(?:[T_]| {{1,2}}){TIME}{HALF_DAY}{ZONE}",
         rf"{WEEKDAY}(?P<day>\d\d?)[ /-]{MONTH}[ /-](?P<year>\d{{4}})[ :]{TIME}{ZONE}",

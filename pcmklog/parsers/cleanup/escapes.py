@@ -12,15 +12,17 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.lazy_regex import compile_lazily
+
 MARKS = (b"#011", b"#012", b"#015", b"message repeated ")
 CONTROL = {b"#012\n": b"\n", b"#011": b"\t", b"#012": b" | ", b"#015": b"\r"}
-BRACKETED = re.compile(rb"message repeated (\d+) times: \[ ?([^\r\n]*)\]")
+BRACKETED = compile_lazily(rb"message repeated (\d+) times: \[ ?([^\r\n]*)\]")
 STAMP_HOST = rb"[A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d \S+ |\d{4}-\d\d-\d\dT\S+ \S+ "
-LAST = re.compile(
+LAST = compile_lazily(
     rb"(?<=\n)(?P<head>" + STAMP_HOST + rb")(?:[\w.-]+: )?(?:-+ )?last message repeated (?P<count>\d+) times?[ \w-]*"
 )
-HEAD = re.compile(STAMP_HOST)
-AGAIN = re.compile(rb" \| repeated \d+ times$")
+HEAD = compile_lazily(STAMP_HOST)
+AGAIN = compile_lazily(rb" \| repeated \d+ times$")
 
 
 def clean(block: bytes) -> bytes:

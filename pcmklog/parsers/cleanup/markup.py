@@ -14,6 +14,8 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.lazy_regex import compile_lazily
+
 MARKS = (
     *(b"[code]", b"[code=", b"[/code]", b"[CODE]", b"[CODE=", b"[/CODE]"),
     *(b"[quote", b"[/quote]", b"[QUOTE", b"[/QUOTE]"),
@@ -22,17 +24,17 @@ MARKS = (
 )
 TAG = rb"(?:```|\[/?(?:code|quote|spoiler|pre)(?:=[^\]\n]*)?\]|\{(?:code|noformat|quote)(?::[^}\n]*)?\})"
 TAG_BEGINS = [  # one of them is in every tag; a fixed first letter is found fast
-    re.compile(begin) for begin in (rb"```", rb"\{(?i:code|noformat|quote)", rb"\[/?(?i:code|quote|spoiler|pre)")
+    compile_lazily(begin) for begin in (rb"```", rb"\{(?i:code|noformat|quote)", rb"\[/?(?i:code|quote|spoiler|pre)")
 ]
-TAGS = re.compile(rb"(?i)^" + TAG + rb"|" + TAG + rb"(?=[ \t\r]*$)", re.MULTILINE)
-COLOURS = re.compile(rb"(?:\x1b|\\u001b|\^\[|ESC)\[[0-9;]*[A-Za-z]|\[(?:\d{1,3}(?:;\d{1,3})*m|m(?![a-z]))")
-ESCAPED = re.compile(rb"\\([][_*<>#`~|'-])")
-SPANS = re.compile(rb"(?<!\\)[][]")  # beside escaped ones they mark a piece of the text
-REMARK = re.compile(rb"(?m)[ \t]+<[-=]{2,}[^\r\n<>]*(?=\r?$)")
-COUNT = re.compile(rb": +\d+ Time\(s\)(?=[ \t\r]*$)", re.MULTILINE)
-RETURN = re.compile(rb"\^M(?=\$?\r?$)", re.MULTILINE)
-BARE_COLOURS = re.compile(rb"\[(?:\d{1,3}(?:;\d{1,3})*m|m(?![a-z]))")
-PAGER = re.compile(rb"--More--(?:\([^)\n]*\))?[ \x08\r]*")
+TAGS = compile_lazily(rb"(?i)^" + TAG + rb"|" + TAG + rb"(?=[ \t\r]*$)", re.MULTILINE)
+COLOURS = compile_lazily(rb"(?:\x1b|\\u001b|\^\[|ESC)\[[0-9;]*[A-Za-z]|\[(?:\d{1,3}(?:;\d{1,3})*m|m(?![a-z]))")
+ESCAPED = compile_lazily(rb"\\([][_*<>#`~|'-])")
+SPANS = compile_lazily(rb"(?<!\\)[][]")  # beside escaped ones they mark a piece of the text
+REMARK = compile_lazily(rb"(?m)[ \t]+<[-=]{2,}[^\r\n<>]*(?=\r?$)")
+COUNT = compile_lazily(rb": +\d+ Time\(s\)(?=[ \t\r]*$)", re.MULTILINE)
+RETURN = compile_lazily(rb"\^M(?=\$?\r?$)", re.MULTILINE)
+BARE_COLOURS = compile_lazily(rb"\[(?:\d{1,3}(?:;\d{1,3})*m|m(?![a-z]))")
+PAGER = compile_lazily(rb"--More--(?:\([^)\n]*\))?[ \x08\r]*")
 
 
 def clean(block: bytes) -> bytes:

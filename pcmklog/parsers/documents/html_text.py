@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator
 from html import unescape
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.sampling import HINT, PAGE, is_hinted
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.parsers.transform import Context
@@ -22,15 +23,15 @@ TAGS = (
     rb"|nav|noscript|o:p|ac:[a-z-]+|s|samp|script|small|span|strong|style|sub|sup|svg|path|tbody|td|th|thead|time|tt|u|"
     + BLOCKS
 )
-TAG = re.compile(rb"</?(?:" + TAGS + rb")(?=[\s/>])[^<>]*>|<!--[^<>]*-->|<!\[CDATA\[|\]\]>", re.IGNORECASE)
-CELL = re.compile(rb"</t[dh]\s*>\s*<t[dh]\b", re.IGNORECASE)
-BLOCK = re.compile(rb"<(?:br|/?(?:" + BLOCKS + rb"))(?:[\s/][^<>]*)?>|<!\[CDATA\[|\]\]>", re.IGNORECASE)
-BLOCK_END = re.compile(rb"(<br\s*/?>|</(?:" + BLOCKS + rb")\s*>)(?!\s*\n)", re.IGNORECASE)
-SILENT = re.compile(rb"<(script|style|svg)\b.*?(?:</\1\s*>|$)", re.IGNORECASE | re.DOTALL)
-SILENT_END = re.compile(rb"</(?:script|style|svg)\s*>", re.IGNORECASE)
-ENTITY = re.compile(rb"&(?:[gl]t|quot|amp|nbsp|#\d{1,6}|#x[0-9a-f]{1,6});", re.IGNORECASE)
-PREFORMATTED = re.compile(rb"<(/?)(?:pre|textarea)\b", re.IGNORECASE)
-PARAGRAPH_END = re.compile(rb"<(?:br|hr|/(?:" + BLOCKS + rb"))\s*/?>\s*$", re.IGNORECASE)
+TAG = compile_lazily(rb"</?(?:" + TAGS + rb")(?=[\s/>])[^<>]*>|<!--[^<>]*-->|<!\[CDATA\[|\]\]>", re.IGNORECASE)
+CELL = compile_lazily(rb"</t[dh]\s*>\s*<t[dh]\b", re.IGNORECASE)
+BLOCK = compile_lazily(rb"<(?:br|/?(?:" + BLOCKS + rb"))(?:[\s/][^<>]*)?>|<!\[CDATA\[|\]\]>", re.IGNORECASE)
+BLOCK_END = compile_lazily(rb"(<br\s*/?>|</(?:" + BLOCKS + rb")\s*>)(?!\s*\n)", re.IGNORECASE)
+SILENT = compile_lazily(rb"<(script|style|svg)\b.*?(?:</\1\s*>|$)", re.IGNORECASE | re.DOTALL)
+SILENT_END = compile_lazily(rb"</(?:script|style|svg)\s*>", re.IGNORECASE)
+ENTITY = compile_lazily(rb"&(?:[gl]t|quot|amp|nbsp|#\d{1,6}|#x[0-9a-f]{1,6});", re.IGNORECASE)
+PREFORMATTED = compile_lazily(rb"<(/?)(?:pre|textarea)\b", re.IGNORECASE)
+PARAGRAPH_END = compile_lazily(rb"<(?:br|hr|/(?:" + BLOCKS + rb"))\s*/?>\s*$", re.IGNORECASE)
 MAX_PARAGRAPH_LINES = 200  # lines of a paragraph
 
 

@@ -14,27 +14,28 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config import cib_xml, cluster_conf, corosync_conf
 from pcmklog.parsers.pasted.carriers import strip_carrier
 
-QUOTED = re.compile(rb"^(?:[ \t]*>)+ ?", re.MULTILINE)
+QUOTED = compile_lazily(rb"^(?:[ \t]*>)+ ?", re.MULTILINE)
 # What web pages and word processors make of blanks and quotation marks.
 TYPED = (("\u00a0", " "), ("\u201c", '"'), ("\u201d", '"'), ("\u201e", '"'), ("\u2033", '"'), ("\u200b", ""))
 DOCUMENTS = (
-    (cib_xml, re.compile(rb"^[ \t]*<cib\s.*?</cib\s*>", re.DOTALL | re.MULTILINE)),
-    (cluster_conf, re.compile(rb"^[ \t]*<cluster\s.*?</cluster\s*>", re.DOTALL | re.MULTILINE)),
+    (cib_xml, compile_lazily(rb"^[ \t]*<cib\s.*?</cib\s*>", re.DOTALL | re.MULTILINE)),
+    (cluster_conf, compile_lazily(rb"^[ \t]*<cluster\s.*?</cluster\s*>", re.DOTALL | re.MULTILINE)),
 )
 # A configuration may stand in it, in whatever is around its lines.
 BEGUN = (  # one expression each, for those that begin with a word are fast
-    re.compile(rb"<c(?:ib|luster)(?:\s|&nbsp;)"),
-    re.compile(rb"&lt;c(?:ib|luster)(?:\s|&nbsp;)"),
-    re.compile(rb"totem(?:[ \t\\]|\xc2?\xa0|&nbsp;|&#\w+;|=\w\w|<[^>\n]{0,80}>)*\{"),
+    compile_lazily(rb"<c(?:ib|luster)(?:\s|&nbsp;)"),
+    compile_lazily(rb"&lt;c(?:ib|luster)(?:\s|&nbsp;)"),
+    compile_lazily(rb"totem(?:[ \t\\]|\xc2?\xa0|&nbsp;|&#\w+;|=\w\w|<[^>\n]{0,80}>)*\{"),
 )
-FIRST_LINE = re.compile(rb"<(?:cib|cluster)\s|(?:totem|nodelist)[ \t]*\{")
+FIRST_LINE = compile_lazily(rb"<(?:cib|cluster)\s|(?:totem|nodelist)[ \t]*\{")
 BEGINS = (((b"<cib", b"<cluster", b"totem", b"nodelist"), lambda: FIRST_LINE),)
-SECTION = re.compile(rb"[ \t]*(?:" + corosync_conf.SECTIONS + rb")[ \t]*\{[ \t\r]*$")
-STATEMENT = re.compile(rb"[ \t]*(?:#.*|[\w.-]+[ \t]*(?:\{|:.*)|\})?[ \t\r]*$")
+SECTION = compile_lazily(rb"[ \t]*(?:" + corosync_conf.SECTIONS + rb")[ \t]*\{[ \t\r]*$")
+STATEMENT = compile_lazily(rb"[ \t]*(?:#.*|[\w.-]+[ \t]*(?:\{|:.*)|\})?[ \t\r]*$")
 
 
 def parse_pasted(data: bytes) -> ConfigResult | None:

@@ -7,11 +7,12 @@ many decimals the seconds have.  It raises ValueError for what no clock shows, s
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from datetime import UTC, datetime
 from functools import lru_cache
 from typing import NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
 
 
 class Stamp(NamedTuple):
@@ -29,7 +30,7 @@ MONTHS = {name: n for n, name in enumerate(b"Jan Feb Mar Apr May Jun Jul Aug Sep
 # Names of three plain letters that other languages have; `months.py` translates the rest.
 MONTHS |= {b"Mai": 5, b"Okt": 10, b"Dez": 12, b"Oca": 1, b"Nis": 4, b"Haz": 6, b"Tem": 7, b"Eyl": 9, b"Eki": 10}
 MONTHS |= {b"Kas": 11, b"Ara": 12}
-ISO = re.compile(
+ISO = compile_lazily(
     rb"(\d{4})[-/](\d\d)[-/](\d\d)[T_ ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?"
     rb"(?: ?([A-Z]{1,5}|[+-]\d\d(?::?\d\d)?))?"
 )
@@ -39,7 +40,7 @@ ZONES = {
     b"JST": 9, b"KST": 9, b"AEST": 10, b"AEDT": 11, b"NZST": 12, b"NZDT": 13, b"BRT": -3, b"EST": -5, b"EDT": -4,
     b"CDT": -5, b"MST": -7, b"MDT": -6, b"PST": -8, b"PDT": -7,
 }  # fmt: skip
-CTIME = re.compile(rb"([A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d)(?: (\d{4}))?")
+CTIME = compile_lazily(rb"([A-Z][a-z]{2} [ 0-3]\d \d\d:\d\d:\d\d)(?: (\d{4}))?")
 
 
 def parse_bsd(text: bytes) -> Stamp | None:

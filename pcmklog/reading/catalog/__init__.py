@@ -26,7 +26,7 @@ import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
-from functools import cache, cached_property, partial
+from functools import cache, cached_property
 from importlib import resources
 from importlib.resources.abc import Traversable
 from importlib.util import cache_from_source
@@ -167,9 +167,7 @@ class Catalog:
     @cached_property
     def index(self) -> Index:
         """The templates by their literals."""
-        build = partial(_build_index, self.templates)
-        found: Index = _load_cached(".index", build) if self.templates == _load_packaged() else build()
-        return found
+        return _load_packaged_index() if self.templates == _load_packaged() else _build_index(self.templates)
 
     @cached_property
     def kinds(self) -> frozenset[str]:
@@ -196,6 +194,12 @@ class Catalog:
 def _load_packaged() -> tuple[Template, ...]:
     """Load the packaged templates once per process, so that analyses share their compiled expressions."""
     return tuple(Template(*row) for row in _load_cached(".catalog", _parse_packaged))
+
+
+@cache
+def _load_packaged_index() -> Index:
+    index: Index = _load_cached(".index", lambda: _build_index(_load_packaged()))
+    return index
 
 
 def _parse_packaged() -> list[tuple[Any, ...]]:

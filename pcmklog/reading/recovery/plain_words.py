@@ -9,9 +9,9 @@ are everywhere.
 
 from __future__ import annotations
 
-import re
+from pcmklog.lazy_regex import compile_lazily
 
-FAILS = re.compile(
+FAILS = compile_lazily(
     rb"(?i)\bfail|error|\b(?:can ?not|can't|could not|couldn't|unable|did(?: not|n't)|refus|denied|no such|missing)"
     rb"|\btimed?.?out\b|\bnot (?:found|allowed|permitted|supported|respond|running|available|consistent|satisfy)"
     rb"|\bnot (?:online|detected|accessible|executable|mounted on)\b|\baddress collision\b|\bno link on\b"
@@ -20,22 +20,22 @@ FAILS = re.compile(
     rb"|\b(?:not specified|not provided|not initialized|not valid|at least one of|must be|does(?: not|n't) exist)\b"
     rb"|\blocked\b|\b(?:got|by) signal\b|\bsize clipped\b|\btruncat|\bwithout access\b"
 )
-HARMLESS = re.compile(
+HARMLESS = compile_lazily(
     rb"(?i)\b(?:0|no|without) (?:errors?|fail)|errors?[=:] ?0\b|\bfail(?:ed)?[ -]?(?:over|back)\b|\brecover(?:ed|y)\b"
     rb"|\bduring probe\b|\bignor|\bretry|\btrying (?:again|cleanup|SIG|to re)|\bfail-?fast\b|\bno_path_retry\b"
     rb"|\block(?:ed)? by\b"
 )
 # Agents say at level info what they found too: a service that is not running is no failure.
-FAILED = re.compile(
+FAILED = compile_lazily(
     rb"(?i)\bfail(?:ed|ing|ure)?\b|\berror\b|\bcould(?: not|n't)\b|\bunable to\b|\brefused|\bdenied|timed out"
 )
-AGENT = re.compile(r"[\w.-]+\([^()\s]+\)")
-SPEAKERS = re.compile(
+AGENT = compile_lazily(r"[\w.-]+\([^()\s]+\)")
+SPEAKERS = compile_lazily(
     r"multipathd|iscsid|lvmlockd|sanlock|dlm_controld|fence_\w+|pmxcfs|watchdog-mux|pve-ha-[cl]rm|pve-guests"
     r"|pve(?:daemon|proxy|statd|scheduler|sr|cm)|rgmanager|clurgmgrd|qdiskd"
 )
 # What the kernel says for a cluster: copies, locks and file systems that nodes share.
-SHARED = re.compile(rb"(?:block )?drbd|dlm: |gfs2: |GFS2?: |ocfs2: |OCFS2: |o2(?:net|cb|hb|dlm): ")
+SHARED = compile_lazily(rb"(?:block )?drbd|dlm: |gfs2: |GFS2?: |ocfs2: |OCFS2: |o2(?:net|cb|hb|dlm): ")
 
 
 def is_failure(daemon: str, level: str, text: bytes) -> bool:
