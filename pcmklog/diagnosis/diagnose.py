@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pcmklog.diagnosis.aggravations import find_aggravations
 from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
@@ -14,7 +14,7 @@ from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.stated import list_stated
 from pcmklog.diagnosis.statement import Basis, Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
-from pcmklog.diagnosis.triggers import find_commands_on_unit, find_trigger
+from pcmklog.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
 from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
@@ -54,6 +54,8 @@ def diagnose_incidents(
 
 def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:
     """Return the diagnosis of an incident; `by_id` has all findings."""
+    if find_fencing_request(store, by_id[incident.headline]):  # whatever else failed at that time did not lead to it
+        incident = replace(incident, root=incident.headline)
     root, headline = by_id[incident.root], by_id[incident.headline]
     stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
     subject, lines = (None, []) if stated else _find_subject(store, incident, by_id)
@@ -71,10 +73,11 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     if subject and cause and first in (root, subject.finding):
         fix = advise_on_cause(store, subject, cause, [by_id[name] for name in incident.findings])
     reason = classify_reason(cause.message) if cause else None
+    has_clue = bool(lines) or any(one.role == "clue" for one in statements)
     return Diagnosis(
         tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
         reason.name if reason else None,
-        unexplained.finding.node if unexplained and not lines and has_system_log(store, unexplained) else None,
+        unexplained.finding.node if unexplained and not has_clue and has_system_log(store, unexplained) else None,
         tuple(rule_out(store, unexplained)) if unexplained else (),
         fix or advise_without_cause(store, first, describe_subject(store, first)),
     )
@@ -114,6 +117,7 @@ def _find_subject(
         if not is_minor and (lines := find_telling_lines(store, subject, told, troubled)):
             return subject, lines
     starts = (by_id[name] for name in incident.findings if by_id[name].operation in BLOCKING)
+    starts = (one for one in starts if one.at is None or root.at is None or one.at >= root.at - causes.STAMP_SLACK)
     for finding in [one for one in starts if is_operation(one) and one.severity != "warning"][:1]:
         start = describe_subject(store, finding) if all(one.finding is not finding for one in subjects) else None
         if start and (lines := find_telling_lines(store, start, told, troubled)) and lines[0].is_cause:

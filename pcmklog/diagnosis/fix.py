@@ -28,6 +28,10 @@ BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already."""
 
 CORRECT = "Correct what <program> reports on <node>."
+TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b")  # 143 is 128 + SIGTERM
+WHO_STOPPED = "Find out who stopped <program> on <node>: it got SIGTERM, and only the cluster may stop it."
+MADE_AT_RUNTIME = ("/run/", "/var/run/", "/var/lib/", "/proc/", "/sys/")
+NEWER_AGENT = "If the resource's agent is to create or mount it, look for a newer agent."
 OWN_LOG = "No line of <node> in the bundle says why. Read the service's own log there for that time."
 READ_BUNDLE = "The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
 FENCED = "Fencing has ended this. Before the next stop or move,"
@@ -49,7 +53,9 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Se
     fix = next((fixes[name] for name in (*found, "") if name in fixes), "")
     if not fix and not _only_runs(first_safe_step(finding.advice), SYSTEM_LOG):
         return ""
-    fix = fix or CORRECT
+    fix = fix or (WHO_STOPPED if TERMINATED.search(cause.message) else CORRECT)
+    if reason and reason.name == "missing file" and found.get("path", "").startswith(MADE_AT_RUNTIME):
+        fix += f"\n{NEWER_AGENT}" if subject.is_operation else ""
     own = [one for one in findings if subject.is_operation and one.resources[:1] == finding.resources[:1]]
     blocked = [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
     nodes = dict.fromkeys(one.node for one in (finding, *blocked) if one.node)

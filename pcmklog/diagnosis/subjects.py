@@ -72,6 +72,10 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
     recurring = task == "monitor"  # only its first run is logged
     began = None if recurring else find_beginning(store, resource, task, finding.node, at)
     since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)
+    if recurring:  # what was logged before the last good start is about another process
+        runs = load_results(store).by_place.get((resource, finding.node or ""), ())
+        started = max((row.ts for row in runs if row.ok and row.task == "start" and row.ts < at), default=since)
+        since, began = max(since, started), max(began, started)
     agent, places = _read_primitives(store).get(resource, ("", frozenset()))
     return Subject(
         finding,

@@ -44,6 +44,8 @@ order by ts, id
 CONFIGURATION = ("Configuration change", "Non-status change")
 CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation removal", "LRM Refresh")
 """Reasons for which the controller aborts a transition, in the words of its releases."""
+ON_REQUEST = ("termination was requested", "fencing was requested")
+"""The scheduler's reason for fencing a node that has the attribute `terminate`."""
 VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
 WORD = re.compile(r"[\w.-]+")
 REBOOTS = re.compile(r"^(?:reboot|shutdown|poweroff|halt)\b|^systemctl\b.*\b(?:reboot|poweroff|halt)\b")
@@ -85,6 +87,8 @@ def find_trigger(store: Store, subject: Subject) -> Statement | None:
             return found
     if finding.at is None or finding.severity == "info":
         return None
+    if request := find_fencing_request(store, finding):
+        return request
     activities = read_activities(store, finding.at - UPGRADE_S, finding.at + SLACK_S)
     found_activity = next((one for one in reversed(activities) if _brings_about(one, subject)), None)
     return _quote(found_activity, "inferred") if found_activity else None
@@ -106,6 +110,15 @@ def find_commands_on_unit(store: Store, finding: Finding, cause: Statement) -> I
         yield _quote(trigger, "inferred")
     if enabled := next((one for one in naming if one is not trigger and ENABLES.search(one.subject)), None):
         yield _quote(enabled, "inferred")._replace(role="before")
+
+
+def find_fencing_request(store: Store, finding: Finding) -> Statement | None:
+    """Return that the fencing of a finding was asked for, if the scheduler gave that as its reason."""
+    for row in store.table("fencing"):
+        if row.reason in ON_REQUEST and row.target == finding.node and set(row.events) & set(finding.evidence):
+            text = f"somebody asked for the fencing of {row.target} (node attribute terminate)"
+            return Statement("trigger", "logged", row.wanted, None, text, row.wanted_event)
+    return None
 
 
 def _find_plan(store: Store, subject: Subject) -> Plan | None:

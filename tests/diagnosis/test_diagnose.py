@@ -172,3 +172,33 @@ def test_what_a_probe_printed_is_not_the_reason_of_a_later_monitor(tmp_path):
     probe = line(1960, f"{controller}shop_monitor_0@n2 output [ cat: /srv/shop/VERSION: No such file or directory ]")
     failed = line(2000, f"{controller}Result of monitor operation for shop on n2: error")
     assert "VERSION" not in report_of(tmp_path, probe, *start(1970, "ok"), failed)["incidents"][0]["title"]
+
+
+FAILED_MONITOR = "pacemaker-controld[117]:  notice: Result of monitor operation for shop on n2: not running"
+
+
+def test_nothing_before_the_last_good_start_is_the_cause_of_a_failed_monitor(tmp_path):
+    old = line(1985, "widgetd[600]: ERROR: cannot open /srv/shop/data/a.db: Permission denied")
+    report = report_of(tmp_path, old, *start(1990, "ok"), line(2010, FAILED_MONITOR))
+    assert said(report, "cause") == said(report, "clue") == []
+
+
+def test_a_program_that_was_told_to_end_has_nothing_to_correct(tmp_path):
+    ended = line(2005, "widgetd[700]: ERROR: worker 701 exited with code 143 (Terminated)")
+    report = report_of(tmp_path, *start(100, "ok"), ended, line(2010, FAILED_MONITOR))
+    assert report["verdict"]["next"].startswith("Find out who stopped widgetd on n2")
+
+
+def test_a_start_that_failed_before_a_fencing_on_request_is_not_its_cause(tmp_path):
+    fencing = (
+        "pacemaker-schedulerd[116]:  warning: Cluster node n2 will be fenced: termination was requested",
+        "pacemaker-fenced[113]:  notice: Operation 'reboot' targeting n2 by n1 for pacemaker-controld.117@n1: OK",
+    )
+    report = report_of(tmp_path, *start(2000, "error", BOUND), *(line(2020, text, "n1") for text in fencing))
+    assert said(report, "cause") == []
+    assert said(report, "trigger") == ["somebody asked for the fencing of n2 (node attribute terminate)"]
+
+
+def test_a_path_that_programs_make_may_be_the_job_of_the_agent(tmp_path):
+    missing = "widgetd[700]: open(/var/lib/widgetd/pipes/a): No such file or directory"
+    assert "look for a newer agent" in report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]
