@@ -1,0 +1,103 @@
+"""The state of a cluster together with the reasons that keep its resources from running."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from functools import cached_property
+
+from pcmklog.placement.membership import NodeState
+from pcmklog.placement.model import Cib
+from pcmklog.placement.propagation import list_dependencies, propagate
+from pcmklog.placement.reasons import Reason, Strikes
+from pcmklog.placement.roots import strike_roots
+from pcmklog.placement.status import ResourceState, Status, read_status
+from pcmklog.placement.values import STARTED
+from pcmklog.words import natural
+
+__all__ = ["NodeState", "Placement", "Reason", "ResourceState", "explain"]
+
+
+def explain(cib: Cib, lost: Collection[str] = ()) -> Placement:
+    """Return the placement in a CIB, or what it would be after the nodes in `lost` were lost and fenced."""
+    placement = Placement(cib, read_status(cib))
+    return placement.without(lost) if lost else placement
+
+
+class Placement:
+    """Where resources run, and where they cannot.  The reasons are derived when they are first asked for.
+
+    `resources` has the primitives and bundles.  The methods take their ids; `cib.units` has those of a group.
+    """
+
+    def __init__(self, cib: Cib, status: Status) -> None:
+        self.cib, self.status = cib, status
+        self.nodes = {name: state for name, state in status.nodes.items() if state.kind != "bundle"}
+        self.resources = {name: state for name, state in status.resources.items() if name in cib.resources}
+
+    @cached_property
+    def _strikes(self) -> Strikes:
+        strikes = Strikes(self.nodes)
+        strike_roots(self.cib, self.status, strikes)
+        propagate(self.cib, self.status, strikes, list_dependencies(self.cib))
+        return strikes
+
+    def without(self, lost: Collection[str]) -> Placement:
+        """Return the placement after some nodes were lost and fenced.  Quorum is taken to stay as it is."""
+
+        def keep(nodes: tuple[str, ...]) -> tuple[str, ...]:
+            return tuple(node for node in nodes if node not in lost)
+
+        nodes = {
+            name: NodeState(name, state.kind, state.line) if name in lost else state
+            for name, state in self.status.nodes.items()
+        }
+        resources = {
+            name: state._replace(
+                running_on=keep(state.running_on), promoted_on=keep(state.promoted_on),
+                failed_on=keep(state.failed_on), held_on=keep(state.held_on),
+            )
+            for name, state in self.status.resources.items()
+        }  # fmt: skip
+        return Placement(self.cib, replace(self.status, nodes=nodes, resources=resources, lost=frozenset(lost)))
+
+    def reasons(self, resource: str) -> tuple[Reason, ...]:
+        """Return all reasons of a resource, for both roles, whether or not they leave a node."""
+        return tuple(self._strikes.reasons.get(resource, ()))
+
+    def open_nodes(self, resource: str, role: str = STARTED) -> tuple[str, ...]:
+        """Return the nodes that nothing found forbids."""
+        return tuple(sorted(self._strikes.open_nodes(resource, role), key=natural))
+
+    def is_blocked(self, resource: str, role: str = STARTED) -> bool:
+        """Return whether the reasons leave no node."""
+        return bool(self._strikes.select(resource, role)) and not self._strikes.open_nodes(resource, role)
+
+    def chain(self, resource: str, role: str = STARTED, node: str | None = None) -> tuple[Reason, ...]:
+        """Return why a resource is blocked, or why it cannot be on `node`: each reason after those it follows from.
+
+        The result is empty if that is not so.  A fact that stops several resources on the way is listed once.
+        """
+        if node is None and not self.is_blocked(resource, role):
+            return ()
+        found: dict[tuple[object, ...], Reason] = {}
+        seen = {(resource, role, node)}
+        stack: list[tuple[Reason | None, Iterator[Reason]]] = [(None, self._select(resource, role, node))]
+        while stack:
+            effect, causes = stack[-1]
+            cause = next(causes, None)
+            if cause is None:
+                stack.pop()
+                if effect is not None:
+                    found.setdefault(effect.identity, effect)
+                continue
+            where = None if cause.kind in ("offline", "shutdown") else cause.node  # these follow from a connection
+            keys = [(name, cause.after_role, where) for name in cause.after]
+            stack.append((cause, iter([each for key in keys if key not in seen for each in self._select(*key)])))
+            seen.update(keys)
+        return tuple(found.values())
+
+    def _select(self, resource: str, role: str, node: str | None) -> Iterator[Reason]:
+        if node is None:
+            return iter(self._strikes.select_decisive(resource, role))
+        return (reason for reason in self._strikes.select(resource, role) if reason.node in (None, node))

@@ -1,0 +1,115 @@
+"""The CIBs in a bundle by time: the inputs of the scheduler and the copies of cib.xml.  Each is parsed on demand."""
+
+from __future__ import annotations
+
+from functools import lru_cache, partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.model import PcmklogError
+from pcmklog.store import Query, Store, once
+from pcmklog.words import natural
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pcmklog.placement.explain import Placement
+    from pcmklog.placement.model import Cib
+
+SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
+ALL_LINES = 1 << 40
+MAX_CACHED = 16
+INPUTS = Query(
+    requires="setting:cib.xml | setting:scheduler input",
+    sql="""
+select s.id, s.path, s.node, s.mtime, any_value(i.file) as kind,
+  try_cast(any_value(i.value) filter (i.path in ('execution_date', 'cib.execution-date')) as double) as executed,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.admin_epoch') as bigint), 0) as admin,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.epoch') as bigint), 0) as epoch,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.num_updates') as bigint), 0) as updates,
+  bool_or(i.file = 'scheduler input' or i.path = 'node_state[0].id') as has_status,
+  (select any_value(c.offset_s) from clock c where c.node = s.node) as offset_s
+from setting i join source s on s.id = i.source
+where i.file in ('cib.xml', 'scheduler input') and s.role <> 'log'
+  and (starts_with(i.path, 'cib.') or i.path in ('execution_date', 'node_state[0].id'))
+group by s.id, s.path, s.node, s.mtime order by s.id
+""",
+)
+
+
+class Input(NamedTuple):
+    """A CIB in the bundle; `kind` is `scheduler input` or `cib.xml`, `version` is (admin_epoch, epoch, num_updates).
+
+    `ts` is on the cluster clock: when the scheduler ran, or else the time of the file.  `is_exact` tells which.
+    """
+
+    source: int
+    path: str
+    node: str | None
+    ts: float | None
+    version: tuple[int, int, int]
+    kind: str
+    has_status: bool
+    is_exact: bool
+
+
+@once
+def list_inputs(store: Store) -> tuple[Input, ...]:
+    """Return the CIBs of a bundle, oldest first: scheduler inputs by time, then the copies of cib.xml by version."""
+    found = []
+    for row in store.rows(INPUTS):
+        ts = row.executed or row.mtime
+        ts = ts - (row.offset_s or 0) if ts else None
+        version = row.admin, row.epoch, row.updates
+        found.append(Input(row.id, row.path, row.node, ts, version, row.kind, row.has_status, bool(row.executed)))
+    inputs = sorted((each for each in found if each.kind != CIB_FILE), key=lambda e: (e.ts or 0, natural(e.path)))
+    copies = sorted((each for each in found if each.kind == CIB_FILE), key=lambda e: (e.has_status, e.version))
+    return (*inputs, *copies)
+
+
+def find_input(store: Store, ts: float | None = None) -> Input | None:
+    """Return the newest CIB with a status at or before `ts`; without `ts` the newest, if need be one without status."""
+    inputs = list_inputs(store)
+    with_status = [each for each in inputs if each.has_status]
+    if ts is not None:
+        return max(reversed([each for each in with_status if each.ts and each.ts <= ts]), key=_get_time, default=None)
+    # A copy from a node that had left the cluster can be older than the last input; its version shows that.
+    last = next((each for each in reversed(with_status) if each.kind == SCHEDULER_INPUT), None)
+    if last and with_status[-1].version[:2] < last.version[:2]:
+        return last
+    return next(reversed(with_status or inputs), None)
+
+
+def _get_time(each: Input) -> float:
+    return each.ts or 0
+
+
+def read_text(store: Store, source: int) -> bytes:
+    """Return the XML of a source."""
+    return "\n".join(store.raw_lines(source, 1, ALL_LINES)).lstrip("\0").encode("utf-8", "replace")
+
+
+def load_placement(store: Store, source: int) -> Placement | None:
+    """Return the placement in one of the inputs; None if its XML is broken or cut.  The last few are cached."""
+    return _make_loader(store)(source)
+
+
+def load_cib(store: Store, source: int) -> Cib | None:
+    """Return one of the inputs, parsed; None if its XML is broken or cut."""
+    placement = load_placement(store, source)
+    return placement.cib if placement else None
+
+
+@once
+def _make_loader(store: Store) -> Callable[[int], Placement | None]:
+    times = {row.id: row.mtime for row in store.table("source")}
+    return lru_cache(MAX_CACHED)(partial(_load, store, times))
+
+
+def _load(store: Store, times: dict[int, float | None], source: int) -> Placement | None:
+    from pcmklog.placement.cib import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need them
+    from pcmklog.placement.explain import explain  # noqa: PLC0415
+
+    try:
+        return explain(parse_cib(read_text(store, source), times.get(source)))
+    except PcmklogError:
+        return None
