@@ -2,10 +2,10 @@
 
 The ring id of a membership is the best anchor: every member logs it within milliseconds; a message with its answer is
 as good (`causal.py`).  A difference of whole hours is a zone unless lines prove the zones of both, the rest is an
-offset.  Without a common event the clock of a node is not known, and taken as right.  A clock whose offset changes from
-anchor to anchor drifts (`joint.py`) or was set (`unsteady.py`, `shape.py`).  A line of whole seconds is not before what
-stands above it in its file (`sql/within.sql`).  At last no effect stands before its cause,
-as far as that is open (`order.py`).
+offset.  Equal ids in two clusters prove nothing (`strangers.py`).  Without a common event the clock of a node is not
+known, and taken as right.  A clock whose offset changes from anchor to anchor drifts (`joint.py`) or was set
+(`unsteady.py`, `shape.py`, `offsets.py`).  A line of whole seconds is not before what stands above it in its file
+(`sql/within.sql`).  At last no effect stands before its cause, as far as that is open (`order.py`).
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from pcmklog.clock import causal, errors
 from pcmklog.clock.moments import Pairs, common, steady, typical
 from pcmklog.clock.order import order
 from pcmklog.clock.shape import Drift, Shift, Stepped
+from pcmklog.clock.strangers import drop_strangers
 from pcmklog.clock.unsteady import Shape, doubtful, find, keep, shifted
 from pcmklog.store import Store
 
@@ -67,7 +68,7 @@ def align(store: Store, given: Mapping[str, float] = MappingProxyType({})) -> No
     """
     store.script("clock")
     bounds = causal.bounds(store)
-    moments = common(store, causal.trips(bounds))
+    moments = drop_strangers(store, common(store, causal.trips(bounds)))
     nodes = [row.node for row in store.rows("select distinct node from event where node is not null order by node")]
     caveats = {node: doubtful(moments, node, nodes) for node in nodes}
     pairs = {pair: steady(points) for pair, points in moments.items()}

@@ -26,6 +26,7 @@ where ts is not null and (source, logged) in (
 )
 order by source, line
 """
+MOVE_SHIFTS = "update event_shift set offset_s = offset_s - ? where event in (select id from event where node = ?)"
 
 Stamps = dict[int, float]
 
@@ -41,6 +42,7 @@ def order(store: Store, bounds: Sequence[Bound], nodes: Sequence[str]) -> None:
     for node, by in moved.items():
         store.execute("update event set ts = ts + ? where node = ?", by, node)
         store.execute("update clock set offset_s = round(offset_s - ?, 3) where node = ?", by, node)
+        store.execute(MOVE_SHIFTS, by, node)
         store.execute("update source set first_ts = first_ts + $1, last_ts = last_ts + $1 where node = $2", by, node)
     if moved:
         stamps = _stamps(store, events)

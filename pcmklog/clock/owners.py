@@ -27,8 +27,11 @@ with said as (
 )
 select s.source, s.host, s.node, coalesce(z.utc_offset, 0) as utc_offset, coalesce(k.zone_s, 0) as zone_s,
   coalesce(k.offset_s, 0) as offset_s, coalesce(k.given, false) as given,
-  exists (from event_shift x join event e on e.id = x.event where e.node = s.node) as unsteady
+  u.swing is not null as unsteady, coalesce(u.swing, 0) as swing
 from said s left join node_zone z on z.node = s.node left join clock k on k.node = s.node
+left join (
+  select node, max(offset_s) - min(offset_s) as swing from event_shift x join event e on e.id = x.event group by node
+) u on u.node = s.node
 where s.source in (select source from said group by source having count(distinct node) > 1)
 order by s.source, s.host
 """
@@ -79,4 +82,4 @@ def spread(known: Mapping[int, Hosts]) -> float:
 
 def _differ(rows: Sequence[Row]) -> float:
     ahead = [row.utc_offset + row.zone_s + row.offset_s for row in rows]
-    return float(max(ahead) - min(ahead))
+    return float(max(ahead) - min(ahead) + max(row.swing for row in rows))

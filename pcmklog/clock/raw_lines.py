@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.clock.offsets import load_unsteady_clocks
 from pcmklog.clock.owners import hosts, named, spread
 from pcmklog.clock.spans import spans
 from pcmklog.database.rawtext import unpacked
@@ -37,11 +38,6 @@ for _name, _number in MONTHS.items():
     MONTH_CODES[_name[1] << 8 | _name[2]] = _number
 DAY = 86400.0
 # Of the events of a source, from which the lines behind each have what cannot be read from a line itself.
-SHIFTS = "select line, offset_s as value from event_shift where source = ? order by line"
-OWN_SHIFTS = """
-select x.line, x.offset_s as value from event_shift x join event e on e.id = x.event
-where x.source = ? and e.node = ? order by x.line
-"""
 ZONES = """
 select f.line, coalesce(x.utc_offset, z.utc_offset, 0) as value
 from fact f join source s on s.id = f.source left join node_zone z on z.node = s.node
@@ -250,28 +246,28 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"") -> Lines:
     logged = _logged(shown, grid, chunk)
     if chunk.seasons and chunk.first_zone is None:
         logged += chunk.utc_offset - _carried(store.rows(ZONES, chunk.source), chunk, len(starts))
-    ts = np.asarray(logged - _shift(store, chunk, logged, SHIFTS, chunk.source))
+    numbers = np.arange(len(logged)) + chunk.first_line
+    ts = np.asarray(logged - _shift(store, chunk, chunk.source, numbers, logged))
     known = hosts(store).get(chunk.source)
     if known is None:
         return Lines(chunk, text, starts, ends, ts, readable=shown)
     names, owners = named(shown, *grid)
     for number, name in enumerate(names):
         if host := known.get(name):  # else its clock is not known
-            clock = {each: getattr(host, each) for each in ("utc_offset", "zone_s", "offset_s", "given", "unsteady")}
-            own = logged + (chunk.utc_offset - host.utc_offset if chunk.first_zone is None else 0.0)
-            own = own - _shift(store, chunk._replace(**clock), own, OWN_SHIFTS, chunk.source, host.node)
-            ts = np.where(owners == number, own, ts)
+            mine = owners == number
+            own = logged[mine] + (chunk.utc_offset - host.utc_offset if chunk.first_zone is None else 0.0)
+            ts[mine] = own - _shift(store, host, chunk.source, numbers[mine], own)
     nodes = [known[name].node if name in known else name for name in names]
     return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
 
 
-def _shift(store: Store, chunk: Row, logged: np.ndarray, query: str, *values: object) -> np.ndarray | float:
-    """Seconds that the clock of the node is ahead at each line; as in `aligned.sql`, whole seconds tell no less."""
-    known = store.rows(query, *values) if chunk.unsteady else []
-    if known:
-        return np.asarray(_carried(known, chunk, len(logged)) + float(chunk.zone_s))
+def _shift(store: Store, clock: Row, source: int, lines: np.ndarray, logged: np.ndarray) -> np.ndarray | float:
+    """Seconds that the clock of a node is ahead at each line; as in `aligned.sql`, whole seconds tell no less."""
+    if clock.unsteady:
+        offsets = load_unsteady_clocks(store)[clock.node].compute_offsets(store, source, lines, logged)
+        return np.asarray(offsets + float(clock.zone_s))
     least = LEAST_PRECISE if (logged % 1).any() else LEAST_WHOLE
-    return float(chunk.zone_s + (chunk.offset_s if chunk.given or abs(chunk.offset_s) >= least else 0.0))
+    return float(clock.zone_s + (clock.offset_s if clock.given or abs(clock.offset_s) >= least else 0.0))
 
 
 def _carried(known: Sequence[Row], chunk: Row, count: int) -> np.ndarray:

@@ -24,7 +24,11 @@ EARLIER = 1e-6
 LEAST_TIMES = 3  # moments that make a line
 STRAY = 0.25  # part of the moments that may lie beside it
 STARTS = ("corosync.started", "kernel.booted", "system.booted")
-EVENTS = "select id, source, line, logged, kind from event where node = ? and logged is not null order by source, line"
+BOOTS = ("kernel.booted", "system.booted", "syslog.started")
+BOOT_S = 600.0  # from the first line of a boot to the start of Corosync, at most
+EVENTS = """
+select id, source, line, logged, kind, role from event where node = ? and logged is not null order by source, line
+"""
 
 
 class Step(NamedTuple):
@@ -155,7 +159,7 @@ def _step(rows: list[Row], a: Point, b: Point) -> Step | None:
     if not between:
         return None
     starts = [row for row in between if row.kind in STARTS and row.logged > a.logged]
-    first = starts[-1] if starts else None
+    first = _find_boot(between, starts[-1], jump) if starts else None
     if first is None and jump >= LEAST_SILENT_STEP:
         silences = [(late.logged - early.logged, late.id, late) for early, late in pairwise(between)]
         longest = max(silences, default=(0.0, 0, None))
@@ -165,6 +169,20 @@ def _step(rows: list[Row], a: Point, b: Point) -> Step | None:
     before = [row for row in between if row.logged < first.logged]
     last_event = before[-1].id if before else a.event
     return Step(first.id, last_event, first.logged, a.ahead, b.ahead, {}, first.logged - EARLIER)
+
+
+def _find_boot(rows: list[Row], start: Row, jump: float) -> Row:
+    """Return the first line of the boot that led to a start, where the new clock begins; else the start itself."""
+    first = start
+    for before, row in reversed([*pairwise(rows[: rows.index(start) + 1])]):
+        ran_before = row.role in ("messaging", "controller") and start.logged - row.logged > LEAST_STEP
+        if ran_before or row.kind == "syslog.stopped" or start.logged - row.logged > BOOT_S:
+            break
+        if row.kind in BOOTS and row.logged - before.logged > max(jump, 0.0):
+            first = row
+        if row.kind == "kernel.booted" and first is row:
+            break
+    return first
 
 
 def _started(rows: list[Row], begin: float, end: float) -> bool:

@@ -32,7 +32,10 @@ SECONDS = 1.0
 ROUND = 30.0  # seconds that a round of Proxmox VE's HA daemons may take by itself
 DAY = 86400.0
 ORDERLY = 3  # times that a log may go back; what does so more often is not in the order of time
-STEPS = "-- needs clock_step\nselect s.*, e.ts from clock_step s join event e on e.id = s.event order by e.ts, s.node"
+STEPS = """
+-- needs clock_step
+select s.*, e.ts, e.kind from clock_step s join event e on e.id = s.event order by e.ts, s.node
+"""
 AROUND = """
 select e.id from (
   select w.source, arg_max(e.id, (e.ts, e.id)) filter (e.ts < ?) as before,
@@ -79,9 +82,10 @@ def clock_jump(store: Store) -> Iterator[Finding]:
         jump = step.after_s - step.before_s
         proof = [row.id for row in store.rows(AROUND, step.ts, step.ts, step.node, step.ts)]
         anchors = [row.event for row in store.rows(ANCHORS, step.node)]
+        when = " when it booted" if step.kind in ("kernel.booted", "system.booted") else ""
         yield Finding(
             step.node,
-            f"The clock of {step.node} was set {_by(jump)} at {clock(step.ts)}.",
+            f"The clock of {step.node} was set {_by(jump)}{when} at {clock(step.ts)}.",
             at=step.ts,
             evidence=tuple(dict.fromkeys((step.event, step.last_event, *proof, *anchors))),
         )
