@@ -6,27 +6,28 @@ import re
 
 from pcmklog.parsers.status._snapshot import Snapshot, moment
 
-TASK = r"start|stop|monitor|promote|demote|migrate_to|migrate_from|notify|reload(?:-agent)?"
+TASK = r"start|stop|monitor|asyncmon|promote|demote|migrate_to|migrate_from|notify|reload(?:-agent)?"
 KEY = rf"(?P<rsc>\S+?)_(?P<task>{TASK})_(?P<every>\d+)"
 SINCE = r"(?:.*?(?:last-rc-change|last-run)='(?P<at>[^']*)')?"
 OPERATIONS = (
-    # 1.0 to 1.1.11: vip_start_0 (node=db1, call=3, rc=1, status=complete): unknown error
+    # 1.0 to 1.1.10: vip_start_0 (node=db1, call=3, rc=1, status=complete): unknown error (1.0.0 has no status)
     re.compile(
-        rf"{KEY} \(node=(?P<node>[^,)]+), call=[^,]*, rc=[^,]*, status=(?P<status>[^,)]*)"
+        rf"{KEY} \(node=(?P<node>[^,)]+), call=[^,]*, rc=[^,)]*(?:, status=(?P<status>[^,)]*))?"
         r"(?:, last-rc-change='?(?P<at>[^,')]*))?[^)]*\): (?P<result>.*)$"
     ),
-    # 1.1.12 and later: vip_start_0 on db1 'unknown error' (1): call=3, status=complete, exitreason='...'
+    # 1.1.11 and later: vip_start_0 on db1 'unknown error' (1): call=3, status=complete, exitreason='...'
     # (also exit-reason)
     re.compile(
-        rf"{KEY} on (?P<node>\S+) '(?P<result>[^']*)'(?:$| \(\d+\)(?:$|: call=[^,]*, status='?(?P<status>[^,']*)'?"
+        rf"{KEY} on (?P<node>\S+) '(?P<result>[^']*)'(?:$| \(-?\d+\)(?:$|: call=[^,]*, status='?(?P<status>[^,']*)'?"
         rf"(?:, exit-?reason='(?P<reason>.*?)'(?=,|$))?{SINCE}))"
     ),
-    # 2.1.1 and later: vip 10s-interval monitor on db1 returned 'error' (no address) at ... after 37ms
+    # 2.1.3 and later: vip 10s-interval monitor on db1 returned 'error' (no address) at ... after 37ms
+    # 2.1.2: vip start on db1 returned 'error' because 'no address' at ... after 37ms
     re.compile(
         r"(?P<rsc>\S+) (?:(?P<every>\S+)-interval )?(?P<task>[a-z_-]+(?: [a-z]+)?) on (?P<node>\S+) "
         r"(?:returned '(?P<result>[^']*)'"
         r"(?: \((?P<reason>.*?)\))?|could not be executed \((?P<status>[^:)]*)(?:: (?P<why>.*?))?\))"
-        r"(?: at (?P<at>[A-Z\d].*?))?(?: after \S+(?: \S+)*)?$"
+        r"(?: because '(?P<because>.*?)')?(?: at (?P<at>[A-Z\d].*?))?(?: after \S+(?: \S+)*)?$"
     ),
     re.compile(rf"{KEY} on(?: (?P<node>[\w.-]+)(?: '(?P<result>[^']*))?)?$"),  # the terminal was no wider
 )
@@ -43,9 +44,10 @@ FENCING = (
         rf"{ACTION} of (?P<target>\S+)(?: by (?P<by>\S+))? for (?P<client>\S+) "
         r"(?:last )?(?P<state>failed|successful|pending)(?: \((?P<reason>.*?)\))?(?: at (?P<at>[^(]*))?(?P<later>.*)$"
     ),
-    # stonith_admin --history of 2.0.0 to 2.0.2
+    # stonith_admin --history up to 2.0.2, which alone has `failed reboot node` and `succeeded reboot node`
     re.compile(
-        r"(?P<by>\S+) (?P<state>failed|was able) to (?P<action>[\w ]+?) node (?P<target>\S+) "
+        r"(?:We|This node|(?P<by>\S+)) (?P<state>failed|was able|succeeded)(?: to)? (?P<action>[\w ]+?) "
+        r"node (?P<target>\S+) "
         r"on behalf of (?P<client>\S+) from \S+ at (?P<at>.*)(?P<later>)$"
     ),
 )
@@ -58,15 +60,21 @@ def failure(snapshot: Snapshot, number: int, text: str) -> bool:
     return _operation(snapshot, number, text) or fencing(snapshot, number, text)
 
 
+def name_task(task: str, interval: str | None) -> str:
+    """Return the operation: a monitor without interval is a probe, `asyncmon` a failure reported from outside."""
+    if task == "monitor" and interval in (None, "0"):
+        return "probe"
+    return "monitor" if task == "asyncmon" else task.replace(" ", "_")
+
+
 def _operation(snapshot: Snapshot, number: int, text: str) -> bool:
     match = next((found for pattern in OPERATIONS if (found := pattern.match(text))), None)
     if match is None:
         return False
     told = match.groupdict()
     status, result = (told.get("status") or "").strip(), (told.get("result") or "").strip()
-    task = told["task"].replace(" ", "_")
-    task = "probe" if task == "monitor" and told["every"] in (None, "0") else task
-    reason = told.get("reason") or told.get("why") or ""
+    task = name_task(told["task"], told["every"])
+    reason = told.get("reason") or told.get("why") or told.get("because") or ""
     timed_out = "timed out" in f"{status} {result}".lower()
     snapshot.add(
         number, "operation", told["rsc"], "timed out" if timed_out else "failed",
@@ -82,7 +90,7 @@ def fencing(snapshot: Snapshot, number: int, text: str) -> bool:
     if match is None:
         return False
     told = match.groupdict()
-    state = {"was able": "successful"}.get(told["state"], told["state"])
+    state = {"was able": "successful", "succeeded": "successful"}.get(told["state"], told["state"])
     if state == "failed" and "later attempt" in (told["later"] or ""):
         state = "failed, then successful"
     snapshot.add(

@@ -37,9 +37,10 @@ class Fact(NamedTuple):
 
     `subject` is one of node, resource, operation, failures (the fail count of a resource), promotion, fencing, device
     (for fencing), quorum, quorum device, link, unit, pcsd, peer (whom a command talked to), replica (a copy of a DRBD
-    resource), agent, ticket, configuration and warning.  `name` is what it is about (a node, a resource, the target of
-    fencing, a unit), `state` what is said of it in one of few words, `said` in the words of the output.  `node` is
-    where it was so, `action` what was tried (of a replica its device, `drbd0`), `reason` why it failed.
+    resource), agent, ticket, configuration, warning and unread action (a failed one in an unknown wording).  `name` is
+    what it is about (a node, a resource, the target of fencing, a unit), `state` what is said of it in one of few
+    words, `said` in the words of the output.  `node` is where it was so, `action` what was tried (of a replica its
+    device, `drbd0`), `reason` why it failed.
     """
 
     line: int

@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.parsers.status import _operations
+from pcmklog.parsers.status._failed_list import FailedList
 from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine, joined, moment, without_spares
 
 TOOL = "crm_mon"
@@ -44,9 +45,8 @@ ALONE = re.compile(
     r"|(?:corosync|pacemaker): (?:active|inactive|failed|activating)/(?:enabled|disabled))"
 )
 BULLET = re.compile(r"^(?:[*\u2022\u00b7\u25cf]+ ?|- )")  # a web page or a mail makes another one of it
-FAILED = re.compile(
-    r"^Failed (?:Resource )?[Aa]ctions: (?=\S)"
-)  # an entry that was copied onto the line of its heading
+# An entry may have been copied onto the line of its heading.
+FAILED = re.compile(r"Failed (?:Resource |(?P<fencing>Fencing ))?[Aa]ctions:(?: +(?P<entry>\S.*))?$")
 QUOTED = re.compile(  # in a sentence, or in the title of a mail
     rf"[^\w.:-](?P<entry>\w[\w.:-]*_(?:{_operations.TASK})_\d+ on \S+ '[^']+' \(\d+\))"
 )
@@ -174,10 +174,20 @@ class _Reader:
         self.section = self.node = ""
         self.set: _Set | None = None
         self.bundles: list[str] = []
+        self.failed: FailedList | None = None
 
     def line(self, line: TextLine) -> None:
         """Reads one line by the section that it stands in."""
-        text = BULLET.sub("", FAILED.sub("", BULLET.sub("", line.text.strip())))
+        text = BULLET.sub("", line.text.strip())
+        if failed := FAILED.match(text):
+            self.close()
+            self.failed = FailedList(self.snapshot, "fencing" if failed["fencing"] else "resource")
+            if failed["entry"]:  # what follows may be any part of the output
+                self.failed.read(line, BULLET.sub("", failed["entry"]))
+                self.close()
+            else:
+                self.section = "failed"
+            return
         self.node = own["name"] if (own := OWN.match(text)) else self.node if text else ""
         listed = self.section == "pacemaker nodes" and LISTED.match(text)
         if not listed and (heading := HEADING.match(line.text)):
@@ -186,12 +196,12 @@ class _Reader:
                 self.close()
                 self.section = name
             return
-        if self.section.startswith(("failed", "fencing", "pending")):
+        if self.failed:
+            self.failed.read(line, text)
+        elif self.section.startswith(("failed", "fencing", "pending")):
             _operations.failure(self.snapshot, line.number, text)
-            return
-        for reads in self._readers():
-            if reads(line.number, text):
-                return
+        else:
+            any(reads(line.number, text) for reads in self._readers())
 
     def _readers(self) -> Iterator[Callable[[int, str], bool]]:
         yield from (self._summary, self._warning, self._failure)
@@ -300,7 +310,10 @@ class _Reader:
         return True
 
     def close(self) -> None:
-        """Ends a clone: where no instance runs, it is stopped; a node that has none is no fault of others."""
+        """Ends a list of failures, or a clone: it is stopped where no instance runs, not where a node has none."""
+        if self.failed:
+            self.failed.end_entry()
+            self.failed = None
         clone, self.set = self.set, None
         if clone is None or not clone.states:
             return

@@ -12,7 +12,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from pcmklog.parsers.config import _xml
-from pcmklog.parsers.status._operations import TASK
+from pcmklog.parsers.status._operations import TASK, name_task
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment, without_spares
 
 TOOL = "crm_mon"
@@ -117,10 +117,12 @@ class _Reader:
 
     def _failure(self, own: Mapping[str, str], number: int) -> None:
         key = KEY.match(own.get("op_key") or own.get("id") or "")
-        if key is None:
-            return
-        task = "probe" if key["task"] == "monitor" and key["every"] == "0" else key["task"]
         said, reason = own.get("exitstatus", ""), own.get("exitreason", "")
+        if key is None:
+            entry = f"{own.get('op_key') or own.get('id') or 'operation'} on {own.get('node') or 'a node'}"
+            self.snapshot.add(number, "unread action", "", "resource", said=": ".join(filter(None, (entry, said))))
+            return
+        task = name_task(key["task"], key["every"])
         timed_out = "timed out" in f"{own.get('status')} {said}".lower()
         self.snapshot.add(
             number, "operation", key["rsc"], "timed out" if timed_out else "failed",

@@ -17,7 +17,7 @@ from pcmklog.parsers.status._snapshot import Snapshot, TextLine, joined
 TOOL = "stonith_admin --history"
 HOLDS = ()
 BEGINS = re.compile(
-    r"[ \t]*(?:\* )?(?:\S+ (?:was able|failed) to [\w ]+ node \S+ on behalf of"
+    r"[ \t]*(?:\* )?(?:(?:This node|\S+) (?:was able|failed|succeeded) [\w ]+ node \S+ on behalf of"
     r"|[\w-]+ of \S+ (?:(?:failed|successful|pending)(?: \([^\n]*\))? ?: (?:delegate|client)="
     r"|(?:by \S+ )?for \S+@\S+ (?:last )?(?:failed|successful|pending)))"
 )

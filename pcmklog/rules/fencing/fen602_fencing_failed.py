@@ -28,6 +28,7 @@ from collections.abc import Iterator
 
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
+from pcmklog.detectors.unread_actions import detect_unread_actions
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
@@ -124,6 +125,7 @@ def _then(operation: Operation) -> str:
 
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Failed or unfinished fencing in the history of the last day, and unclean nodes that were still online."""
+    yield from detect_unread_actions(store, "fencing")
     for fact in facts_about(store, "fencing"):
         what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
         if fact.state.startswith("failed"):

@@ -27,7 +27,7 @@ COULD_NOT = {
     "start": "be started", "stop": "be stopped", "promote": "be promoted", "demote": "be demoted",
     "migrate_to": "be migrated away", "migrate_from": "be migrated", "migrate": "be migrated", "probe": "be probed",
 }  # fmt: skip
-NO_REASON = ("error", "unknown error", "unknown exec error")
+NO_REASON = ("error", "unknown error", "unknown exec error", "error occurred")
 
 
 def timed_out(fact: Stated) -> bool:
@@ -86,6 +86,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
     reason = next(filter(None, map(_reason, episode)), "")
     fences = all(is_device(store, fact.name) for fact in episode)
     busy = all(fact.action == "stop" and is_busy(store, fact.name, _reason(fact)) for fact in episode)
+    results = [fact.said.lower() for fact in episode]  # Pacemaker 3 capitalises them
     return Finding(
         node or None,
         f"{capitalize(what)}{where}{when}{count}{f': {reason}' if reason else ''}.",
@@ -93,7 +94,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
         nodes=(node,) if node else (),
-        advice=remedy([fact.said for fact in episode], [fact.action for fact in episode], fences=fences, busy=busy),
+        advice=remedy(results, [fact.action for fact in episode], fences=fences, busy=busy),
         confidence=CONFIDENCE,
         extra={"resource": first.name},
         resources=resources,
@@ -103,6 +104,6 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
 
 def _reason(fact: Stated) -> str:
     """Return why an operation failed; that it failed is no reason."""
-    if fact.reason or (fact.said not in NO_REASON and fact.name not in fact.said):
+    if fact.reason or (fact.said.lower() not in NO_REASON and fact.name not in fact.said):
         return (fact.reason or fact.said).rstrip(".! ")
     return "timed out" if fact.state == "timed out" and not timed_out(fact) else ""

@@ -4,7 +4,8 @@
 Recurring monitors that failed or found the resource stopped, and first checks (probes) that ended with an error. A
 probe that finds a resource stopped, not installed or running is not reported. A monitor that timed out is RSC804. If an
 excerpt has no results, the agent's own error message counts, with lower confidence. If systemd had stopped the service
-and the cluster had not asked for it, the finding says so.
+and the cluster had not asked for it, the finding says so. An entry under "Failed Resource Actions" whose wording is not
+known is quoted under this code, whatever its operation.
 
 ## Why it matters
 The service was down or not usable until the cluster recovered it: stop and start, on this node or another one. If many
@@ -25,6 +26,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.detectors.candidates import Candidate
+from pcmklog.detectors.unread_actions import detect_unread_actions
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS, episodes
@@ -54,6 +56,7 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Monitors and probes that failed, and resources in the state FAILED."""
     yield from failed_operations(store, lambda fact: fact.action in ("monitor", "probe") and not timed_out(fact))
+    yield from detect_unread_actions(store, "resource")
     yield from abandoned_resources(
         store,
         ("crm_mon", "pcs status", "crm status"),
