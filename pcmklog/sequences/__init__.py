@@ -16,6 +16,7 @@ from pcmklog.sequences.coverage import coverage
 from pcmklog.sequences.fold import sequences
 from pcmklog.sequences.heard import heard
 from pcmklog.sequences.lives import NodeLives
+from pcmklog.sequences.lookalikes import mark_lookalikes
 from pcmklog.sequences.model import child_order, model, version_key, within
 from pcmklog.sequences.profile import Profile, profile
 from pcmklog.sequences.settle import Hole, settle
@@ -30,6 +31,7 @@ __all__ = ["child_order", "fold", "version_key", "within"]
 def fold(store: Store) -> None:
     """Fills the tables from the events of the store."""
     mark_config_checks(store)
+    mark_lookalikes(store)
     writer = Writer(store)
     numbers = count(1)
     words = heard(store)
