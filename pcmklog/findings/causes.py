@@ -49,10 +49,18 @@ class Edge:
         return self.variant in ("", cause.variant) and self.daemon in ("", cause.daemon)
 
 
+class Bystander(NamedTuple):
+    """An entry `[[bystander]]` of `causes.toml`: when a fault of the machine is none of the cluster."""
+
+    while_running: bool
+    effects: tuple[str, ...]
+
+
 class Graph(NamedTuple):
     """The content of `causes.toml`, which describes its keys; `edges` are by the code of the effect."""
 
     edges: Mapping[str, Sequence[Edge]]
+    bystanders: Mapping[str, Bystander]
     seldom: tuple[str, ...]
     aside: tuple[str, ...]
     lasting: tuple[str, ...]
@@ -60,6 +68,7 @@ class Graph(NamedTuple):
     remarks: tuple[str, ...]
     about_bundle: tuple[str, ...]
     of_any_age: tuple[str, ...]
+    restating: tuple[str, ...]
 
 
 @cache
@@ -77,7 +86,12 @@ def graph() -> Graph:
             for cause, effect in product(entry.strings("cause"), entry.strings("effect")):
                 if cause != effect or terms[-1]:
                     by_effect[effect].append(Edge(cause, effect, *terms))
-        return Graph(dict(by_effect), *map(table.strings, Graph._fields[1:]))
+        bystanders = {
+            code: Bystander(entry.flag("while_running"), entry.strings("effects"))
+            for entry in table.entries("bystander")
+            for code in entry.strings("codes")
+        }
+        return Graph(dict(by_effect), bystanders, *map(table.strings, Graph._fields[2:]))
 
 
 def is_fault(finding: Finding) -> bool:
@@ -98,6 +112,11 @@ def is_setting(finding: Finding) -> bool:
 def is_about_bundle(finding: Finding) -> bool:
     """Return whether a finding says what the bundle lacks."""
     return finding.code.startswith(graph().about_bundle)
+
+
+def restates_cause(code: str, severity: str | None, caused_by: Sequence[str]) -> bool:
+    """Return whether a finding only says what its cause says, so that a summary can leave it out."""
+    return code in graph().restating and severity == "warning" and bool(caused_by)
 
 
 def number(findings: Sequence[Finding]) -> list[Finding]:

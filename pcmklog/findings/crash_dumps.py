@@ -15,6 +15,7 @@ from pcmklog.words import clock, day
 VARIANT = "crash-dump"
 LOGS_BEGIN = "select min(ts) as ts from event"
 REBOOT_S = 3600.0  # logs may begin with the boot that followed the crash
+OLD_S = 30 * 86400.0
 
 
 def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
@@ -35,5 +36,7 @@ def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
         origin = f"a crash dump of {day(saved)} {clock(saved)}"
         if begin is not None and saved < begin - REBOOT_S:
             origin, severity = f"{origin}, before these logs begin", "info"
+        elif begin is None and any(row.ts and saved < row.ts - OLD_S for row in store.table("snapshot")):
+            origin, severity = f"{origin}, long before the status was taken", "info"
     title = f"{finding.title} This is from {origin}."
     return replace(finding, title=title, at=saved, severity=severity, variant=VARIANT)

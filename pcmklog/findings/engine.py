@@ -1,6 +1,6 @@
 """Turn what the rules detect into findings.
 
-    detect -> suppress -> merge -> limit -> attach repeated errors
+    detect -> suppress -> merge -> limit -> attach repeated errors -> demote bystanders
 
 A rule has three kinds of detectors, which run in this order: its function, what it finds in status output, and its
 line entries.  The engine knows no rule by its code and reads no title.  Every candidate that it drops is recorded.
@@ -15,6 +15,7 @@ from dataclasses import replace
 from pcmklog.detectors.candidates import Candidate, Origin
 from pcmklog.detectors.limit import MAX_LISTED, limit_findings
 from pcmklog.detectors.status import status_facts
+from pcmklog.findings.bystanders import demote_bystanders
 from pcmklog.findings.causes import is_fault
 from pcmklog.findings.crash_dumps import date_by_crash_dump
 from pcmklog.findings.dropped import Dropped, Reason, save_dropped
@@ -43,7 +44,7 @@ def detect_findings(store: Store, checks: Sequence[Rule], step: Callable[[], Non
     run.detect_in_status()
     size = classify_input(store, has_fault=run.has_fault())
     run.detect_in_lines(size)
-    findings = [*attach_repeated_errors(store, run.limit(), run.line_entries)]
+    findings = [*demote_bystanders(store, [*attach_repeated_errors(store, run.limit(), run.line_entries)])]
     if size is not InputSize.EXCERPT:
         run.record_long_input(findings)
     save_dropped(store, run.dropped)

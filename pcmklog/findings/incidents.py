@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from pcmklog.database.rows import ordered
 from pcmklog.findings import causes
 from pcmklog.findings.impact import impact_of
-from pcmklog.model import SEVERITIES, Finding
+from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
@@ -62,7 +62,7 @@ def incidents(
     findings: Sequence[Finding], outages: Sequence[Row] = (), returns: Mapping[str, float] | None = None
 ) -> list[Incident]:
     """The incidents, the gravest first and the latest of equals; `findings` have their causes."""
-    groups = [group for group in _merged(_trees(findings)) if not _is_remark(group)]
+    groups = [group for group in _with_undated_states(_merged(_trees(findings))) if not _is_remark(group)]
     groups.sort(key=lambda group: (-_grave(group), -max((f.at or 0.0 for f in group), default=0.0), group[0].id))
     down = _outages(outages, groups)
     return [_incident(number, group, down[number - 1], returns or {}) for number, group in enumerate(groups, 1)]
@@ -138,12 +138,33 @@ def _merged(trees: list[list[Finding]]) -> list[list[Finding]]:
     return [*done, *(whole for _, _, whole in open_), *apart]
 
 
+def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
+    """Add what undated status output says of a node to its latest incident; of resources, only to one about them."""
+    dated = [group for group in groups if _begin(group) is not None and not _is_remark(group)]
+    latest = {node: group for group in sorted(dated, key=lambda one: _end(one) or 0.0) for node in _nodes(group)}
+    kept = []
+    for group in groups:
+        first = group[0]
+        home = latest.get(first.node or "") if len(group) == 1 and _is_undated_state(first) else None
+        if home is not None and {*first.resources} <= {name for one in home for name in one.resources}:
+            home.append(first)
+        else:
+            kept.append(group)
+    return kept
+
+
+def _is_undated_state(finding: Finding) -> bool:
+    is_from_files = all(isinstance(proof, Line) for proof in finding.evidence)
+    is_old = finding.variant in causes.graph().of_any_age
+    return finding.at is None and is_from_files and not (is_old or causes.is_setting(finding))
+
+
 def _first_faults(tree: Iterable[Finding]) -> set[tuple[str, str]]:
-    return {(f.code, f.daemon) for f in tree if f.daemon and not f.caused_by}
+    return {(f.code, name) for f in tree if not f.caused_by for name in (f.daemon, *f.resources) if name}
 
 
 def _began_alike(faults: set[tuple[str, str]], begin: float, group: Iterable[Finding]) -> bool:
-    """Return whether the same daemon had the same fault on another node within seconds."""
+    """Return whether the same daemon or resource had the same fault on another node within seconds."""
     return bool(faults) and not faults.isdisjoint(_first_faults(f for f in group if abs((f.at or 0) - begin) <= BEFORE))
 
 

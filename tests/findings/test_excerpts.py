@@ -263,7 +263,7 @@ def test_the_log_of_a_quorum_device_server_names_the_node_that_fell_silent(tmp_p
                 "a pacemaker-controld[41]:  notice: Node b state is now lost",
             ],
             "SYS955",
-            "sbd on a had heard nothing from Corosync for 12 min 10 s at 10:00:05.",
+            "sbd on a no longer considered Corosync healthy at 10:00:05.",
         ),
         (
             ["a corosync[9]: [MAIN  ] Corosync Cluster Engine exiting with status 8"],

@@ -3,7 +3,8 @@
 ## What it finds
 `Out of memory: Kill(ed) process` of the kernel and `killed by the OOM killer` of systemd. Kills within a minute on
 one node are one finding; cluster daemons are named first. Another program that reached the limit of its own control
-group is a warning: the node itself had memory left.
+group is a warning: the node itself had memory left. Where no cluster daemon was killed and the node's cluster logs
+have no fault around that time, it is only information.
 
 ## Why it matters
 If a cluster daemon was killed, the node may be fenced or its services are recovered elsewhere. Even if another

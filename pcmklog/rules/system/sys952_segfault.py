@@ -2,7 +2,9 @@
 
 ## What it finds
 The kernel's `segfault at` and `general protection` lines. Crashes of other programs than the cluster's own are
-warnings. Crashes of three or more programs in one library, at most a minute apart, are one finding.
+warnings, and only information where no resource failed around that time. Crashes of one program with at most an hour
+between them are one finding. Crashes of three or more programs in one library, at most a minute
+apart, are one finding too.
 
 ## Why it matters
 If a cluster daemon crashes, services or the whole node go down, and the same bug can cause it again.
@@ -29,6 +31,7 @@ from pcmklog.words import clock, times
 PROOFS = 12
 MANY_PROGRAMS = 3  # two may well misuse the C library each in its own way
 BURST_S = 60.0
+EPISODE_S = 3600.0
 MAX_LOOKUPS = 200
 LIBRARY = re.compile(r"[\w.+-]+\.so[\d.]*")
 OTHER = "The cluster itself is not affected, unless one of its resources needs this program."
@@ -42,11 +45,12 @@ def segfault(store: Store) -> Iterator[Finding]:
     for library, group in _group_by_library(store, crashes):
         told.update(event.id for event in group)
         yield _describe_library(library, group)
-    groups: dict[tuple[str | None, str], list[Event]] = {}
+    by_program: dict[str, list[Event]] = {}
     for event in crashes:
         if event.id not in told:
-            groups.setdefault((event.node, _name_program(event)), []).append(event)
-    for (node, program), group in groups.items():
+            by_program.setdefault(_name_program(event), []).append(event)
+    for node, group in (episode for events in by_program.values() for episode in episodes(events, EPISODE_S)):
+        program = _name_program(group[0])
         count = f" {times(len(group))}, first" if len(group) > 1 else ""
         ours = _is_ours(program)
         yield Finding(

@@ -4,8 +4,8 @@
 - Corosync's watchdog service that found a resource failed (`NOT tickling the watchdog!`).
 - A watchdog whose owner died while the timer runs on (`Unexpected close, not stopping watchdog!`, `watchdog did not
   stop!`), or that sbd could not write to. At the end of an orderly reboot these lines are normal.
-- As a warning: sbd that reported no liveness and came close to a reset, or that heard nothing from Corosync or
-  Pacemaker while a member was lost.
+- As a warning: sbd that reported no liveness and came close to a reset, or that had no sign of health from
+  Corosync or Pacemaker while a member was lost. In a two-node cluster that is normal when the peer leaves.
 - A hardware watchdog that the kernel names as the reason of a panic.
 - Proxmox VE's `watchdog-mux` that gave up (`watchdog expired - disable watchdog updates`).
 
@@ -29,7 +29,7 @@ from pcmklog.database.near import Near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.store import Row, Store, once
-from pcmklog.words import clock, duration
+from pcmklog.words import clock
 
 EPISODE = 120.0
 PROOFS = 12
@@ -57,16 +57,20 @@ where s.kind = 'sbd.latency' and s.text like '%No liveness%' and s.node is not n
 group by s.node
 order by s.node
 """
-# Corosync or Pacemaker that was silent for sbd while members were lost; sbd lived on by its disks
+# Corosync or Pacemaker that did not report health to sbd while members were lost; sbd lived on by its disks.  The age
+# in the line is no time of silence: after `UNHEALTHY` it is the uptime of the machine (sbd-inquisitor.c).
 SILENT = """
 -- needs sbd.servant_outdated
-select s.node, s.ts, s.id, s.fields->>'servant' as servant, (s.fields->>'age')::int as age from event s
+select s.node, s.ts, s.id, s.fields->>'servant' as servant from event s
 where s.kind = 'sbd.servant_outdated' and s.fields->>'servant' in ('cluster', 'pcmk') and exists (
   select 1 from event l where l.node = s.node and abs(l.ts - s.ts) < 60
     and (l.kind = 'dc.left' or (l.kind = 'node.state' and l.fields->>'state' = 'lost'))
 ) and not exists (
   select 1 from event b where b.node = s.node and b.ts between s.ts and s.ts + 180
     and b.kind in ('kernel.booted', 'sbd.rebooting', 'sbd.reset_requested', 'sbd.latency')
+) and not exists (
+  select 1 from event t where t.node = s.node and t.ts between s.ts - 2 and s.ts
+    and t.role = 'sbd' and contains(t.text, 'requires both nodes present')
 ) and not exists (select 1 from boot b where b.node = s.node and b.ts between s.ts and s.ts + 180)
 order by s.ts, s.id
 """
@@ -144,8 +148,7 @@ def _near(store: Store) -> Iterator[Finding]:
         told.add(row.node)
         yield Finding(
             row.node,
-            f"sbd on {row.node} had heard nothing from {SERVANTS[row.servant]} for {duration(row.age)} at "
-            f"{clock(row.ts)}.",
+            f"sbd on {row.node} no longer considered {SERVANTS[row.servant]} healthy at {clock(row.ts)}.",
             at=row.ts,
             evidence=(row.id,),
             severity="warning",
