@@ -41,6 +41,7 @@ class LineEntry(NamedTuple):
     daemon: str
     node_field: str
     witness: bool
+    peer_only: bool
     ignore_near: tuple[Context, ...]
     info_near: tuple[Context, ...]
     transient: bool
@@ -216,6 +217,7 @@ def _read_line(code: str, entry: Section) -> LineEntry:
         daemon=entry.template("daemon"),
         node_field=entry.get("node_field", ""),
         witness=entry.flag("witness"),
+        peer_only=entry.flag("peer_only"),
         ignore_near=read_contexts(entry, "ignore_near", () if scope == "any" else RESTART),
         info_near=read_contexts(entry, "info_near"),
         transient=entry.flag("transient"),

@@ -12,6 +12,7 @@ from pcmklog.detectors.strict_toml import Section, read_section
 from pcmklog.detectors.tables import RESTART, LineEntry
 from pcmklog.model import Event
 from pcmklog.state.complaints import ended_well
+from pcmklog.state.members import names
 from pcmklog.store import Store
 
 DEFAULT_WINDOW_S = 60.0  # between a line and the one that explains it
@@ -46,6 +47,8 @@ class _HarmlessTable(NamedTuple):
 
 def find_excuse(store: Store, entry: LineEntry, event: Event, subject: str | None, *, in_paste: bool) -> str:
     """Return why an entry must not report an event about the node `subject`; an empty string if it may."""
+    if entry.peer_only and _is_writer(store, entry, event):
+        return "it is about the node that wrote it"
     if entry.scope != "any" and (reason := why_harmless(store, event)):
         return reason
     # Only in an excerpt is a line beside a startup or shutdown known to have been chosen.
@@ -54,6 +57,12 @@ def find_excuse(store: Store, entry: LineEntry, event: Event, subject: str | Non
         if context.surrounds(store, event, subject=subject):
             return f"it is normal near {context.name}"
     return ""
+
+
+def _is_writer(store: Store, entry: LineEntry, event: Event) -> bool:
+    """Return whether the line names its own node, by name or by id."""
+    name = (entry.match(event) or {}).get(entry.node_field, "")
+    return bool(name) and names(store).get(name, name).casefold() == (event.node or "").casefold()
 
 
 def why_harmless(store: Store, event: Event) -> str:

@@ -11,9 +11,12 @@ from typing import NamedTuple
 from pcmklog.database.near import Near, within
 from pcmklog.database.rows import hole
 from pcmklog.model import Event
+from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.state.departures import departures
 from pcmklog.state.heartbeat import ping_nodes
+from pcmklog.state.intervals import during, spells
 from pcmklog.state.members import NAMELESS, listed, names
+from pcmklog.state.process_index import messaging
 from pcmklog.state.undated import dated, moment
 from pcmklog.store import Row, Store, once
 
@@ -122,8 +125,49 @@ def all_losses(store: Store) -> list[Loss]:
         Loss(gone.observer, gone.peer, gone.ts, tuple(gone.events), gone.back, gone.unexpected)
         for gone in departures(store, known, formed, abrupt)
         if not within(times.get((gone.observer, gone.peer), ()), gone.ts - ECHO, gone.ts + ECHO)
+        and not _never_joined(store, gone.observer, gone.peer, gone.ts)
     ]
     return sorted(found, key=lambda loss: (loss.ts, loss.observer, loss.peer))
+
+
+def _never_joined(store: Store, observer: str, peer: str, ts: float) -> bool:
+    """Return whether the observer logged its members since its Corosync started, and the peer was never among them.
+
+    A node that does not show up is fenced, and called unclean, in the same words as one that was lost.
+    """
+    life = next(messaging(store).running(observer, ts), None)
+    if life is None or life.began is None:
+        return False
+    lists = during(_member_lists(store)[observer], life.began, ts + LATER)
+    members = {name for spell in lists for name in spell.value.split(", ")}
+    is_complete = bool(lists) and lists[0].since - life.began <= ECHO
+    return is_complete and peer not in members and members <= {row.name for row in store.table("node")}
+
+
+_member_lists = once(lambda store: spells(store, "members"))
+
+
+@once
+def partitions(store: Store) -> list[list[Loss]]:
+    """Return the splits; nodes that lost each other need no line which says that the loss was unexpected."""
+    stops = Stops(store, member_names(store))
+    unsure = (loss for loss in (*all_losses(store), *_plugin_losses(store)) if not loss.unexpected)
+    dated_ = [loss for loss in unsure if loss.observer and moment(loss.ts) is not None]
+    unplanned = [loss for loss in dated_ if not any(stops.ordered(node, loss.ts) for node in loss[:2])]
+    return splits([*losses(store), *unplanned])
+
+
+def _plugin_losses(store: Store) -> Iterator[Loss]:
+    """Yield the members that the Pacemaker plugin of an excerpt lists as lost, without a line about the token."""
+    told = {event for loss in all_losses(store) for event in loss.events}
+    events = store.events("plugin.member_lost", "plugin.member_new") if is_excerpt(store) else ()
+    back: dict[tuple[str, str], float] = {}
+    for event, ts in reversed([*dated(events)]):
+        observer, peer = event.node or "", event.fields.get("node", "")
+        if event.kind == "plugin.member_new":
+            back[observer, peer] = ts
+        elif event.id not in told and peer != observer and peer not in NAMELESS:
+            yield Loss(observer, peer, ts, (event.id,), back.get((observer, peer), FOREVER), unexpected=False)
 
 
 class Observer:

@@ -37,11 +37,17 @@ join setting n on n.source = i.source and n.path = replace(i.path, '.id', '.unam
 where i.file = 'cib.xml' and i.path like 'node[%].id' group by all
 """,
 )
+# Status output that has a node's id in place of its name: `1`, or `node 1`.
+STATUS_IDS = """
+update snapshot_fact set name = m.name from member_name m
+where subject in ('node', 'fencing') and snapshot_fact.name in (m.nodeid, 'node ' || m.nodeid);
+update snapshot_fact set node = m.name from member_name m where node in (m.nodeid, 'node ' || m.nodeid)
+"""
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 
 
 def name_members(store: Store) -> None:
-    """Fills `member_name`."""
+    """Fill `member_name`, and put the names in place of the ids in status output."""
     votes: dict[str, Counter[str]] = defaultdict(Counter)
     alias = dict(store.table("node_alias"))
     for nodeid, name, trust, n in _said(store, alias):
@@ -50,6 +56,8 @@ def name_members(store: Store) -> None:
     known = {nodeid: max(sorted(count), key=count.__getitem__) for nodeid, count in sorted(votes.items())}
     names = [alias.get(name, name) for name in known.values()]
     store.insert("member_name", {"nodeid": [*known], "name": names})
+    if known and store.has("snapshot_fact"):
+        store.execute(STATUS_IDS)
 
 
 def names(store: Store) -> dict[str, str]:

@@ -33,7 +33,7 @@ from pcmklog.database.rows import record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.state.member_losses import Loss, losses, splits
+from pcmklog.state.member_losses import Loss, losses, partitions
 from pcmklog.state.status_facts import Stated, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -49,7 +49,7 @@ EPISODE = 60.0
 )
 def partition(store: Store) -> Iterator[Finding]:
     """Losses that two members saw of each other."""
-    found = list(splits(losses(store)))
+    found = partitions(store)
     if not found:
         yield from _unnoticed(store)
         yield from _shown(store)

@@ -13,7 +13,7 @@ continues, but the next failure may separate the nodes.
 
 ## What to do
 1. Check which links are down:
-   @show-links on='both nodes'
+   @show-links on=each
 2. Look at the interface that has the address of that link, at its cable, switch port and bond:
    @show-interface-counters
    @show-interface

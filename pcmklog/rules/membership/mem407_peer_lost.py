@@ -38,7 +38,7 @@ from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.departures import VICTIMS
 from pcmklog.state.heartbeat import never_heard, took_over
-from pcmklog.state.member_losses import FOREVER, Loss, Stops, all_losses, losses, member_names, splits
+from pcmklog.state.member_losses import FOREVER, Loss, Stops, all_losses, member_names, partitions
 from pcmklog.state.undated import moment
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
@@ -94,8 +94,8 @@ WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955"
 def peer_lost(store: Store) -> Iterator[Finding]:
     """Losses that no stop and no partition explains, by the lost node."""
     stops = Stops(store, member_names(store))
-    divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in splits(losses(store))]
-    apart = {(loss.observer, loss.peer, loss.ts) for group in splits(losses(store)) for loss in group}
+    divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in partitions(store)]
+    apart = {(loss.observer, loss.peer, loss.ts) for group in partitions(store) for loss in group}
     groups: dict[str, list[list[Loss]]] = defaultdict(list)
     for loss in all_losses(store):
         if (loss.observer, loss.peer, loss.ts) in apart or loss.back <= loss.ts or stops.ordered(loss.peer, loss.ts):
@@ -123,7 +123,7 @@ def _missed(store: Store) -> Iterator[Finding]:
     """Nodes that the scheduler wants to fence as lost, where a few lines show neither the loss nor the fencing."""
     told: set[str] = set()
     for row in store.rows(MISSED):
-        if row.target in told:
+        if row.target in told or row.target == row.node:
             continue
         told.add(row.target)
         when = f" at {clock(row.ts)}" if row.ts is not None else ""
