@@ -56,6 +56,7 @@ select a.value, n.value from setting a join setting n on n.source = a.source
 where a.path like 'nodelist.node[%].ring%!_addr' escape '!'
 """
 Secauth = dict[str, tuple[bool, tuple[Line, ...]]]
+OFF = ("off", "no", "0")
 CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
 
 
@@ -124,20 +125,23 @@ def _secauth(store: Store) -> Secauth:
     """Whether each node authenticates its packets, where that differs; without a setting it does."""
     found = {
         file.node: (
-            file.get("totem.secauth", "on").lower() not in ("off", "no", "0"),
+            file.get("totem.secauth", "on").lower() not in OFF,
             tuple(file.lines("totem.secauth")),
         )
         for file in config_files.files(store, "corosync.conf")
         if file.node is not None
     }
+    for node in (row.name for row in store.rows(STACKS) if row.stack == "cman"):  # it reads cluster.conf only
+        rows = store.settings("cluster.conf", "%totem%secauth", node)[:1]
+        found[node] = all(row.value.lower() not in OFF for row in rows), tuple(Line(r.source, r.line) for r in rows)
     return found if len({on for on, _ in found.values()}) > 1 else {}
 
 
 def _mutual(store: Store, unread: list[Row], secauth: Secauth) -> bool:
-    """Both sides suffer, with one stack and one setting of the encryption."""
+    """Both sides suffer, with one format of packets and one setting of the encryption."""
     logged = [row for row in store.rows(STACKS) if row.has_logs]
     stacks = {(row.stack or "").removesuffix("-v0").removesuffix("-v1") for row in logged if row.stack}
-    if not unread or len(stacks) > 1:
+    if not unread or (len(stacks) > 1 and stacks != {"cman", "plugin"}):  # these two are both Corosync 1.x
         return False
     if any(row.old for row in unread):
         return True  # without `secauth` Corosync 1.x says nothing of what it cannot read

@@ -3,7 +3,8 @@
 ## What it finds
 A cib.xml that does not match its checksum, was edited while the cluster ran, is not valid XML or cannot be read; a
 startup from a backup; and a daemon that found no configuration although it had written one on this node before. The
-first startup of a node without a configuration is normal and not reported.
+first startup of a node without a configuration is normal and not reported; one after `crm cluster init` or `join`,
+which remove the CIB, is information.
 
 ## Why it matters
 Pacemaker ignores a cib.xml that it cannot trust and continues with a backup or an empty configuration. If this node
@@ -26,7 +27,9 @@ starts first, the whole cluster runs with that: resources stop, constraints and 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
@@ -34,6 +37,8 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.status_facts import by_snapshot
 from pcmklog.store import Row, Store
+from pcmklog.surroundings.records import LogLine
+from pcmklog.surroundings.service_logs import select_service_logs
 from pcmklog.words import clock
 
 # What a first start says as well: there is no file, and no checksum.
@@ -60,6 +65,10 @@ where e.kind = 'cib.emptied' and w.ts < e.ts - 1
 order by e.node, e.ts, e.id
 """
 EPISODE = 60.0  # seconds: what one start of the CIB daemon says
+SETUP_LOG = re.compile(r"(?:ha-cluster-bootstrap|crmsh)\.log")
+# A join runs `init csync2_remote NODE` on the node that it joins.
+SETUP = re.compile(r"\bcrm cluster (?:init csync2_remote (?P<joining>\S+)|(?:init|join)\b(?! \w+_remote))")
+SETUP_S = 900.0  # it asks questions before it starts the cluster
 STRONGEST = (
     "cib.modified_by_hand", "cib.digest_wrong", "cib.corrupt", "cib.emptied", "cib.not_found", "cib.not_used",
     "cib.backup_used",
@@ -86,13 +95,26 @@ def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
             groups.append([row])
     for group in groups:
         first, until = min(group, key=_strength), group[-1].ts
-        yield Finding(
+        found = Finding(
             first.node,
             _title(first, group[0].ts),
             at=group[0].ts,
             until=until if until != group[0].ts else None,
             evidence=tuple(dict.fromkeys((first.id, *(row.id for row in group[:12])))),
         )
+        if first.kind == "cib.emptied" and (setup := _find_setup(store, first)):
+            title = f"{first.node} started with an empty CIB at {clock(found.at)}, after the cluster was set up anew."
+            found = replace(found, title=title, severity="info", evidence=(*found.evidence, setup.proof))
+        yield found
+
+
+def _find_setup(store: Store, emptied: Row) -> LogLine | None:
+    """Return the line of a command that set the node up anew shortly before."""
+    for log in select_service_logs(store, SETUP_LOG):
+        for line in log.read(store, emptied.ts - SETUP_S, emptied.ts):
+            if (found := SETUP.search(line.message)) and (found["joining"] or line.node) == emptied.node:
+                return line
+    return None
 
 
 def _strength(row: Row) -> tuple[int, float]:

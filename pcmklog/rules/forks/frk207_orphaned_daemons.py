@@ -4,6 +4,7 @@
 Daemons that continue after pacemakerd (or Corosync with the plugin's `ver: 0`) died. They still log, or a later line
 shows them: systemd's `remains running after unit stopped` and `Found left-over process`, a new pacemakerd's `Tracking
 existing <name> process`, `Terminating previous PE instance`, `is already active`, `Blocked by foreign process`.
+Daemons that remain in a restart by a package upgrade are VER311.
 
 ## Why it matters
 Nothing supervises these daemons: they are not restarted if they fail, and not stopped in a shutdown. Before Pacemaker
@@ -27,14 +28,17 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog import daemons
-from pcmklog.model import Finding
+from pcmklog.database.near import near
+from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes
+from pcmklog.state.upgrades import upgrade_restarts
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 EPISODE = 600.0
+HELPER = 10.0  # seconds for which a child may outlive its daemon
 PROOFS = 24
 ROLES = (*daemons.PACEMAKER_CHILDREN, "mgmtd")
 FOUND = (
@@ -120,12 +124,13 @@ def _names(group: list[Orphan]) -> list[str]:
 
 def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
     """What systemd, a new parent or a new daemon found alive."""
+    upgraded = {event.id for restart in upgrade_restarts(store) for event in restart.adopted}
     for event in store.events(*FOUND):
-        if event.node is None or event.ts is None:
+        if event.node is None or event.ts is None or event.id in upgraded:
             continue
         fields = event.fields
         name = fields.get("child") or (of_program(fields["program"]) if "program" in fields else event.daemon)
-        if event.kind.startswith("unit.") and "pid" not in fields:
+        if event.kind.startswith("unit.") and ("pid" not in fields or _is_helper(store, event, name)):
             continue
         if event.kind == "child.adopt_failed" and "foreign process" in event.text:
             name = "A process that blocks a daemon's socket" if not fields.get("child") else name
@@ -136,6 +141,17 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
                 event.node,
                 Orphan(f"{name}[{pid}]" if pid else name, event.ts, (event.id,), name, int(pid) if pid else None),
             )
+
+
+def _is_helper(store: Store, event: Event, name: str) -> bool:
+    """Return whether the process is a child with the name of a daemon that stopped in order, such as its CIB writer."""
+    at, role = event.ts or 0.0, daemons.role(name)
+    stopped = _stopped(store).between([event.node or ""], at - HELPER, at + 1)
+    pids = {str(life.pid) for life in stopped if life.role == role and life.pid is not None}
+    return bool(pids) and event.fields["pid"] not in pids
+
+
+_stopped = near("select id, node, ended as ts, role, pid from life where how = 'stopped'")
 
 
 def _heard(store: Store) -> Iterator[tuple[str, Orphan]]:

@@ -3,7 +3,7 @@
 ## What it finds
 `is unresponsive to ipc after <n> tries` of pacemakerd (2.1.3 and later), which checks its daemons over IPC. The first
 try may fail in the first second of a daemon; it is reported from the second try on. After the fifth pacemakerd kills
-the daemon.
+the daemon. One that was still starting, and was not killed, is only information.
 
 ## Why it matters
 Until it responds or is restarted, the node may have no monitors, configuration or vote in elections. pacemakerd kills
@@ -27,6 +27,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog import daemons
+from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import Ending, number
@@ -36,6 +37,7 @@ from pcmklog.store import Store, once
 from pcmklog.words import clock, times
 
 EPISODE = 120.0
+STARTUP = 30.0  # seconds in which a daemon may wait for Corosync and for the other daemons
 PROOFS = 15
 KILLED = "child.killed_unresponsive"
 
@@ -57,6 +59,8 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
             end = (
                 f" and was killed{f' {times(len(kills))}' if len(kills) > 1 else ''}" if kills else f" ({tries} tries)"
             )
+            is_starting = not kills and _is_starting(store, node, role, first)
+            end = f" while it was starting{end}" if is_starting else end
             yield Finding(
                 node,
                 f"{first.fields.get('child')} on {node} did not respond to pacemakerd "
@@ -64,9 +68,19 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
                 at=first.ts,
                 until=last.ts if last is not first else None,
                 evidence=tuple(event.id for event in (*kills, *group))[:PROOFS] + _deaths(store, node, role, group),
-                severity=None if kills else "warning",
+                severity=None if kills else "info" if is_starting else "warning",
                 daemon=first.fields.get("child", ""),
             )
+
+
+def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
+    """Return whether the daemon had just been started and had not yet said that it accepts connections."""
+    at = first.ts or 0.0
+    own = [event for event in _progress(store).between([node], at - STARTUP, at) if daemons.role(event.daemon) == role]
+    return bool(own) and own[-1].kind == "daemon.started"
+
+
+_progress = once(lambda store: Near(store.events("daemon.started", "daemon.ready", "controller.operational")))
 
 
 def _in_a_loop(store: Store, node: str, role: str, group: list[Event]) -> bool:

@@ -34,6 +34,11 @@ where not has_logs and exists (select 1 from node where has_logs)  -- a configur
     join setting b on b.source = br.source and b.path = replace(br.path, '.ring0_addr', '.name') and b.value <> a.value
     join node l on l.name = b.value and l.has_logs
     where a.value = n.name and a.path like 'nodelist.node[%].name')
+  and not exists (  -- whom pacemakerd calls a member while its node is alone is that node, under a former name
+    select 1 from event e
+    join state s on s.node = e.node and s.aspect = 'members' and s.value = e.node
+      and e.ts between s.since + 2 and s.until - 2
+    where e.kind = 'node.state' and e.role = 'mcp' and (e.fields->>'state') = 'member' and (e.fields->>'node') = n.name)
 order by name
 """
 SETTINGS = """

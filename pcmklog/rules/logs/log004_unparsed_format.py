@@ -31,6 +31,7 @@ ALIKE = 0.9  # the part of the lines that has one shape
 SHOWN = 40
 NOT_LOGS = re.compile(
     r"(?:^|[/!])(?:etc|proc|sys|usr|lib|boot|sos_(?:commands|logs|reports)|pengine|cib|cores)/"
+    r"|ha-cluster-bootstrap\.log$"  # crmsh's record of a setup
     r"|\.(?:txt|conf|xml|info|bz2|gz|dot|html|json|js|css|out|service|socket|target|rules|cfg|cf|sh|py|md|csv|key|pem|sum)$",
     re.IGNORECASE,
 )

@@ -3,8 +3,8 @@
 ## What it finds
 A pacemakerd that could not connect to Corosync or CMAN: it gave up after five tries (15 seconds), it waited for more
 than two seconds before Corosync began to start, or, up to Pacemaker 1.1.7, it logged `Invoked: pacemakerd` and
-nothing more. Not reported: a single retry while Corosync is starting, and a running pacemakerd that has lost
-Corosync.
+nothing more, although the logs go on or status output of the node shows that nothing runs there. Not reported: a
+single retry while Corosync is starting, and a running pacemakerd that has lost Corosync.
 
 ## Why it matters
 The node runs no resources. Pacemaker gives up after its last try and does not start by itself when Corosync is up
@@ -25,12 +25,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
-from pcmklog.model import Event, Finding
+from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import unserved
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.episodes import episodes
 from pcmklog.state.process_index import messaging
+from pcmklog.state.status_facts import stated
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -72,6 +73,7 @@ order by ts, id
 """
 _attempts = near(ATTEMPT)
 MOST_ATTEMPTS = 6
+LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 
 
 @rule(
@@ -94,14 +96,35 @@ def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
         if found is not None:
             yield found
     for row in store.rows(SILENT):
-        if coverage(store).shows(row.began, ANSWER) and _up(store, row.node, row.began, row.began) is None:
+        down = _find_status_down(store, row.node, row.began)
+        if (down or coverage(store).shows(row.began, ANSWER)) and _up(store, row.node, row.began, row.began) is None:
             more = _told(store, row.node, row.began - 0.5, row.began + 1.5)
+            layer = _name_layer(store, row.node)
             yield Finding(
                 row.node,
-                f"Pacemaker was started on {row.node} at {clock(row.began)} while Corosync was not running.",
+                f"Pacemaker was started on {row.node} at {clock(row.began)} while {layer} was not running.",
                 at=row.began,
-                evidence=tuple(dict.fromkeys((row.began_event, *more))),
+                evidence=tuple(dict.fromkeys((row.began_event, *more, *down))),
             )
+
+
+def _find_status_down(store: Store, node: str, began: float) -> list[Line]:
+    """Return the first line of status output in which the node finds no cluster, if that is not from before."""
+    down = (
+        fact.proof
+        for fact in stated(store)
+        if fact.host == node
+        and (fact.taken is None or fact.taken >= began)
+        and (fact.name == "not running" or (fact.subject == "unit" and fact.name in LAYERS and fact.state in DOWN))
+    )
+    return [*down][:1]
+
+
+def _name_layer(store: Store, node: str) -> str:
+    """Return what Pacemaker needs on the node; where nothing else ran, only its configuration tells."""
+    stack = next((row.stack for row in store.table("node") if row.name == node), None)
+    has_cman = stack == "cman" or (stack is None and bool(store.settings("cluster.conf", node=node)))
+    return "CMAN" if has_cman else "Corosync"
 
 
 def _episodes(store: Store) -> list[list[Event]]:

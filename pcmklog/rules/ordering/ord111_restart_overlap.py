@@ -24,9 +24,10 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock
 
 PATIENCE = 1800.0  # seconds: systemd's time limit for a stop of Pacemaker
@@ -93,7 +94,7 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
 
 def _told(store: Store) -> Iterator[Finding]:
     """A controller that is told to stop though its node has just been started: an older request is still in force."""
-    starts = _by_node(store.events("pacemakerd.started", "daemon.started"))
+    starts = _by_node(store.events("pacemakerd.started", "daemon.started", "attrd.erased"))
     stops = _by_node(store.events("pacemakerd.stopping"))
     for told in store.events("controller.stop_unexpected"):
         if told.node is None or told.ts is None or told.text.startswith("Ignoring"):
@@ -102,12 +103,27 @@ def _told(store: Store) -> Iterator[Finding]:
         start = max(recent, key=lambda event: event.id, default=None)
         if start is None or _between(stops.get(told.node, []), start.ts or 0.0, told.ts):
             continue
+        asked = _requests(store).last(told.node, start.ts or 0.0)
+        why = f": apparently the shutdown attribute of {clock(asked.ts)} was still set" if asked else ""
         yield Finding(
             told.node,
-            f"The DC shut down Pacemaker on {told.node} at {clock(told.ts)}, just after its startup.",
+            f"The DC shut down Pacemaker on {told.node} at {clock(told.ts)}, just after its startup{why}.",
             at=told.ts,
-            evidence=(told.id, start.id),
+            evidence=(told.id, start.id, *([asked.id] if asked else [])),
+            severity="error",
+            variant="old-request",
         )
+
+
+@once
+def _requests(store: Store) -> Near:
+    """Return the requests to shut down by the node that is to stop; the value of the attribute is their time."""
+    events = (event for event in store.events("attrd.set", "attrd.sent") if event.fields.get("name") == "shutdown")
+    return Near(
+        event._replace(node=event.fields.get("node") or event.node)
+        for event in events
+        if event.fields.get("new", "").lstrip("0").isdigit()
+    )
 
 
 def _by_node(events: Iterable[Event]) -> dict[str, list[Event]]:

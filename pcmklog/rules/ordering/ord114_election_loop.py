@@ -6,7 +6,7 @@
 - A single election that took a minute or longer.
 - `Election storm detected` of Pacemaker.
 
-Elections after a change of the membership are normal.
+Elections after a change of the membership, or after a command has replaced the CIB or its nodes, are normal.
 
 ## Why it matters
 Without a DC no resource is started, moved or recovered, and no node is fenced.
@@ -47,7 +47,8 @@ order by ts, id
 ANY = """
 select ts from event
 where kind in ('child.exited', 'child.signalled', 'child.forked', 'pacemakerd.stopping', 'controller.stop_requested',
-               'corosync.started')
+               'corosync.started', 'election.wanted')
+  or (kind = 'controller.state' and regexp_matches(text, 'origin=do_cib_(?:replaced|updated)'))
 order by ts, id
 """
 STARTS = (

@@ -3,7 +3,7 @@
 ## What it finds
 Nodes that were up at the same time with different releases, according to the daemons' first lines, or to the package
 lists if no startup is logged. If all nodes had the same release in the end, it was a rolling upgrade and is only
-information.
+information. So are different builds of one release in the package lists.
 
 ## Why it matters
 Different releases are supported only for the hours of a rolling upgrade. A node with an older feature set cannot
@@ -84,6 +84,25 @@ def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
             evidence=tuple(Line(row.source, row.line) for row in packages.values()),
             nodes=tuple(releases),
             confidence=0.7,
+        )
+    elif not found:
+        yield from _builds(store)
+
+
+def _builds(store: Store) -> Iterator[Finding]:
+    """Yield a finding if the nodes have one release in different packages; the last of a node's list counts."""
+    rows = store.settings("packages", "pacemaker")
+    packages = {row.node: row for row in rows if row.node and "-" in row.value and version_key(row.value)}
+    builds = {row.value for row in packages.values()}
+    if len(builds) > 1 and len({*map(_release, builds)}) == 1:
+        each = ", ".join(f"{packages[node].value} on {node}" for node in sorted(packages))
+        yield Finding(
+            None,
+            f"The nodes have different builds of Pacemaker installed: {each}.",
+            evidence=tuple(Line(row.source, row.line) for row in packages.values()),
+            nodes=tuple(sorted(packages)),
+            severity="info",
+            variant="builds",
         )
 
 

@@ -3,7 +3,8 @@
 ## What it finds
 A node whose Pacemaker or Corosync has another release after a restart while another node stayed up; a Pacemaker
 plugin of another release than the daemons that connect to it; and an installed package whose release is not the
-running one.
+running one. Also Corosync or Pacemaker being stopped or restarted within five minutes of an upgrade of its package,
+according to the history of the package manager or to yum's line in the system log.
 
 ## Why it matters
 A daemon that is restarted after an update runs the new release together with the old ones, and may fail. If no
@@ -34,6 +35,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.sequences.model import version_key
 from pcmklog.state.process_index import messaging
+from pcmklog.state.upgrades import Restart, upgrade_restarts
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -62,9 +64,27 @@ NAMES = {"pacemakerd.started": "Pacemaker", "corosync.started": "Corosync"}
 def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
     """Changes from one start to the next, plugin against daemons, packages against daemons."""
     starts = store.rows(STARTS)
-    yield from _changed(store, starts)
+    restarts = upgrade_restarts(store)
+    yield from map(_describe_restart, restarts)
+    told = {restart.start.id for restart in restarts if restart.start}
+    yield from (finding for finding in _changed(store, starts) if finding.evidence[0] not in told)
     yield from _plugin(store, starts)
     yield from _installed(store, starts)
+
+
+def _describe_restart(restart: Restart) -> Finding:
+    change, sign, start, adopted = restart
+    what = "restarted" if start or adopted else "stopped"
+    kept = "; its daemons of the old release kept running" if adopted else ""
+    return Finding(
+        change.node,
+        f"The cluster on {change.node} was {what} at {clock(sign.ts)} during an upgrade ({change.text}){kept}.",
+        at=min(change.ts, sign.ts or change.ts),
+        until=start.ts if start and start.ts != sign.ts else None,
+        evidence=tuple(dict.fromkeys((change.proof, sign.id, *(event.id for event in (start, *adopted) if event)))),
+        confidence=0.8,
+        variant="restart",
+    )
 
 
 def _changed(store: Store, starts: list[Row]) -> Iterator[Finding]:
