@@ -12,11 +12,12 @@ from pcmklog import daemons
 from pcmklog.findings.causes import Bystander, graph, is_fault
 from pcmklog.model import Finding, Line
 from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.sequences.coverage import coverage
 from pcmklog.state.process_index import Lives, started
 from pcmklog.store import Store
 
 BEFORE_S = 120.0  # memory is short for a while before the kernel kills a process
-AFTER_S = 600.0  # until a monitor notices
+DUMP_S = 900.0  # from a crash until its dump is saved
 PARENTS = ("messaging", "mcp", "controller", "heartbeat", "remote", "cluster_fs")
 UNNOTICED = "No fault of the cluster is logged around that time."
 
@@ -41,18 +42,19 @@ def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: Lives, fau
     """Return whether the node has logs of the cluster, and nothing ties the finding to it."""
     if finding.at is None or finding.node not in lives.nodes or _names_cluster_daemon(store, finding):
         return False
-    since, end = finding.at - BEFORE_S, finding.until or finding.at
-    if not kind.while_running and any(lives.running(finding.node, since, end)):
+    since = finding.at - (DUMP_S if finding.variant in graph().of_any_age else BEFORE_S)
+    end = finding.until or finding.at
+    was_running = any(lives.running(finding.node, since, end))
+    if was_running and kind.quiet_s and not coverage(store).shows(end, kind.quiet_s, finding.node):
         return False
-    return not any(_may_follow(fault, finding, kind, since, end + AFTER_S) for fault in faults)
+    return not any(_may_follow(fault, finding, kind, since, end) for fault in faults)
 
 
-def _may_follow(fault: Finding, cause: Finding, kind: Bystander, since: float, until: float) -> bool:
-    if kind.effects and not fault.code.startswith(kind.effects):
+def _may_follow(fault: Finding, cause: Finding, kind: Bystander, since: float, end: float) -> bool:
+    if fault.at is None or (fault.node not in (None, cause.node) and cause.node not in fault.nodes):
         return False
-    if fault.node not in (None, cause.node) and cause.node not in fault.nodes:
-        return False
-    return fault.at is not None and fault.at <= until and since <= (fault.until or fault.at)
+    within = next((seconds for prefix, seconds in kind.effects.items() if fault.code.startswith(prefix)), None)
+    return within is not None and fault.at <= end + within and since <= (fault.until or fault.at)
 
 
 def _names_cluster_daemon(store: Store, finding: Finding) -> bool:

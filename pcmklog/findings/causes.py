@@ -52,8 +52,8 @@ class Edge:
 class Bystander(NamedTuple):
     """An entry `[[bystander]]` of `causes.toml`: when a fault of the machine is none of the cluster."""
 
-    while_running: bool
-    effects: tuple[str, ...]
+    quiet_s: float
+    effects: Mapping[str, float]
 
 
 class Graph(NamedTuple):
@@ -86,11 +86,14 @@ def graph() -> Graph:
             for cause, effect in product(entry.strings("cause"), entry.strings("effect")):
                 if cause != effect or terms[-1]:
                     by_effect[effect].append(Edge(cause, effect, *terms))
-        bystanders = {
-            code: Bystander(entry.flag("while_running"), entry.strings("effects"))
-            for entry in table.entries("bystander")
-            for code in entry.strings("codes")
-        }
+        bystanders: dict[str, Bystander] = {}
+        for entry in table.entries("bystander"):
+            effects = {
+                prefix: effect.get("within", 0.0)
+                for effect in entry.entries("effect")
+                for prefix in effect.strings("codes") or ("",)
+            }
+            bystanders |= dict.fromkeys(entry.strings("codes"), Bystander(entry.get("quiet", 0.0), effects))
         return Graph(dict(by_effect), bystanders, *map(table.strings, Graph._fields[2:]))
 
 

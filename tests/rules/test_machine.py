@@ -110,3 +110,12 @@ def test_a_new_setup_empties_the_cib_on_purpose(tmp_path):
     assert "CFG710" in faults(analyse(tmp_path, lines))
     setup = {"node1/ha-cluster-bootstrap.log": "====\n2026-11-22 10:01:00+00:00 /usr/sbin/crm cluster init\n----\n"}
     assert "CFG710" not in faults(analyse(tmp_path, lines, setup))
+
+
+def test_an_error_of_a_disk_is_information_once_a_day_has_passed_without_trouble(tmp_path):
+    lines = [*RUNNING, *FILLER, system(40, "kernel", "blk_update_request: I/O error, dev sdz, sector 8")]
+    assert faults(analyse(tmp_path, lines)) == {"SYS961"}
+    later = {
+        "node1/syslog": "Nov 24 10:00:00 node1 pacemaker-controld[55]: notice: State transition S_IDLE -> S_IDLE\n"
+    }
+    assert faults(analyse(tmp_path, lines, later)) <= {"LOG005"}
