@@ -18,8 +18,9 @@ PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retrie
 PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope -rfEs
 
 LOWEST := .venv-lowest
+OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
 
-.PHONY: demo test quick lowest lint format score golden gallery docs clean
+.PHONY: demo test quick lowest lint format score golden gallery docs offline clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
@@ -69,8 +70,12 @@ gallery: .venv/.dev  ## make the pictures of the README anew from a golden repor
 docs: .venv/.dev  ## write the pages that are made from the rules: docs/rules.md, docs/faults.md
 	$(BIN)/python -m tools.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
 
+offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba
+	@$(PIP) $(OFFLINE_TOOLS)
+	$(BIN)/python -m tools.offline dist
+
 clean:  ## remove what the other targets made
-	rm -rf .venv $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis
+	rm -rf .venv dist $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis
 
 # Editable: a change of the code needs no new installation, a change of the dependencies does.
 .venv/.installed: pyproject.toml

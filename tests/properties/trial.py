@@ -55,7 +55,8 @@ def list_differences(bundle, variation, seed=0):
     ended = MOMENTS[variation][0] if variation in MOMENTS else datetime.fromisoformat(before["bundle"]["span"][1])
     after = _analyze(changed, ended.timestamp())
     if variation in CUTS:
-        known = _accusations(before)
+        covered = {(row["code"], row["node"]) for row in before["dropped"] if row["reason"] == "duplicate"}
+        known = covered.union(_accusations(before))
         added = {f"new: {key[0]} {title}" for key, title in _accusations(after).items() if key[1] and key not in known}
         return sorted(added) + list_contradictions(after)
     was, now = _summarize(before, names), _summarize(after, {})

@@ -1,0 +1,1 @@
+"""Build the archive that runs without root, network or a system Python: `python -m tools.offline FOLDER`."""

@@ -1,0 +1,148 @@
+"""Build the offline archive for this machine's architecture.
+
+Python comes from conda-forge, whose builds can be moved and run on an old glibc; the libraries are PyPI's manylinux
+wheels.  conda-pack takes the build folder's path out of the files.
+"""
+
+from __future__ import annotations
+
+import os
+import platform
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+import conda_pack
+
+import pcmklog
+from tools.offline.licences import list_conda_packages, list_wheels, write_licences
+from tools.offline.symbols import find_unmet_needs
+
+HERE = Path(__file__).parent
+ROOT = HERE.parent.parent
+SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
+PYTHON = "3.11"
+GLIBC = (2, 28)
+"""That of RHEL 8."""
+UNUSED_PACKAGES = ("ld_impl_linux-*", "readline-*", "ncurses-*", "tk-*", "tzdata-*", "libnsl-*", "libxcrypt-*")
+"""Python depends on these and pcmklog does not.  The linker and readline are under the GPL, without an exception."""
+UNUSED_MODULES = ("readline", "_curses*", "_tkinter", "nis", "_crypt")
+UNUSED_FILES = (
+    *("include/*", "share/*", "lib/libpython*"),  # the program `python` is linked statically
+    *("*/idlelib/*", "*/tkinter/*", "*/ensurepip/*", "*/site-packages/*/tests/*"),
+)
+COMPILED_IN_PREFIX = "/opt/pcmklog/python"
+"""Where OpenSSL and the like look for their settings: a place that only root can write to."""
+
+
+def run(*command: str | Path, **variables: str) -> None:
+    """Run a step of the build."""
+    subprocess.run([str(part) for part in command], check=True, env=os.environ | variables)  # noqa: S603
+
+
+def create_python(prefix: Path) -> None:
+    """Create a conda environment with Python and the C++ runtime that the wheels expect."""
+    options = ("--quiet", "--yes", "--prefix", prefix)
+    channel = ("--override-channels", "--channel", "conda-forge")
+    glibc = ".".join(map(str, GLIBC))
+    run("micromamba", "create", *options, *channel, f"python={PYTHON}", "libstdcxx", CONDA_OVERRIDE_GLIBC=glibc)
+    patterns = (*UNUSED_PACKAGES, "pip-*", "setuptools-*", "wheel-*", "packaging-*")
+    records = [path for pattern in patterns for path in (prefix / "conda-meta").glob(pattern)]
+    run("micromamba", "remove", *options, "--force", *(path.stem.rsplit("-", 2)[0] for path in records))
+
+
+def install_wheels(site_packages: Path, scratch: Path) -> None:
+    """Install pcmklog and its dependencies as wheels for the oldest glibc."""
+    pip = (sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check")
+    run(*pip, "wheel", "--no-deps", "--wheel-dir", scratch / "wheel", ROOT)
+    tags = ["manylinux2014", *(f"manylinux_2_{minor}" for minor in range(17, GLIBC[1] + 1))]
+    run(
+        *(*pip, "install", "--target", site_packages, "--no-compile", "--only-binary", ":all:"),
+        *("--python-version", PYTHON, *(f"--platform={tag}_{platform.machine()}" for tag in tags)),
+        *("--find-links", scratch / "wheel", *(scratch / "wheel").glob("*.whl")),
+        "tzdata",  # conda's Python looks for zones only where it was installed, and then in this package
+    )
+    for outside in ("bin", "share"):  # scripts that name the Python of the build; plotly's extension for Jupyter
+        shutil.rmtree(site_packages / outside)
+    for record in site_packages.glob("*.dist-info/direct_url.json"):
+        record.unlink()
+
+
+def assemble_folder(folder: Path, scratch: Path) -> None:
+    """Fill the folder that users unpack."""
+    prefix = scratch / "environment"
+    site_packages = prefix / f"lib/python{PYTHON}/site-packages"
+    create_python(prefix)
+    install_wheels(site_packages, scratch)
+    folder.mkdir()
+    write_licences([*list_conda_packages(prefix), *list_wheels(site_packages)], folder / "licences")
+    unused = [*UNUSED_FILES, "conda-meta/*", *(f"*/lib-dynload/{module}.*" for module in UNUSED_MODULES)]
+    conda_pack.pack(
+        prefix=str(prefix),
+        output=str(folder / "python"),
+        format="no-archive",
+        dest_prefix=COMPILED_IN_PREFIX,
+        filters=[("exclude", pattern) for pattern in unused],
+    )
+    # Users may not be able to write here, and copying changes the times that ordinary bytecode is checked by.
+    library = folder / f"python/lib/python{PYTHON}"
+    compile_all = ("-m", "compileall", "-qq", "-f", "--invalidation-mode", "unchecked-hash", "-s", folder)
+    run(folder / "python/bin/python3", "-I", *compile_all, "-x", "/(test|lib2to3)/", library)
+    for name in ("pcmklog", "README.txt"):
+        shutil.copy(HERE / name, folder)
+    shutil.copytree(ROOT / "docs", folder / "docs", ignore=shutil.ignore_patterns("*.toml", "*.json"))
+
+
+def _owned_by_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    member.uid = member.gid = 0
+    member.uname = member.gname = "root"
+    member.mode = 0o755 if member.mode & 0o100 else 0o644
+    return member
+
+
+def try_archive(archive: Path, scratch: Path) -> None:
+    """Unpack the archive elsewhere and analyse a sample with it; ValueError if the fault is not found."""
+    run("tar", "--extract", "--file", archive, "--directory", scratch)
+    (launcher,) = scratch.glob("*/pcmklog")
+    command = [launcher, "analyze", SAMPLE, "--output", scratch / "reports"]
+    done = subprocess.run(command, check=False, capture_output=True, text=True, cwd=scratch)  # noqa: S603
+    if done.returncode != 1 or "was fenced" not in done.stdout:
+        raise ValueError(f"The archive does not analyse the sample: {done.stderr.strip()}")
+
+
+def build_archive(output: Path) -> Path:
+    """Build the archive, check it, and only then put it into the output folder."""
+    name = f"pcmklog-{pcmklog.__version__}-linux-{platform.machine()}"
+    with tempfile.TemporaryDirectory() as temporary:
+        scratch = Path(temporary)
+        assemble_folder(scratch / name, scratch)
+        if unmet := list(find_unmet_needs(scratch / name, GLIBC)):
+            raise ValueError(" ".join(unmet))
+        archive = scratch / f"{name}.tar.gz"
+        with tarfile.open(archive, "w:gz", compresslevel=6) as tar:
+            tar.add(scratch / name, name, filter=_owned_by_root)
+        (scratch / "trial").mkdir()
+        try_archive(archive, scratch / "trial")
+        output.mkdir(parents=True, exist_ok=True)
+        return Path(shutil.move(archive, output / archive.name))
+
+
+def main(arguments: list[str]) -> str | None:
+    """Build the archive; return the sentence to exit with if that fails."""
+    if len(arguments) != 1:
+        return "Usage: python -m tools.offline FOLDER"
+    if sys.platform != "linux" or not shutil.which("micromamba"):
+        return "The offline archive is built on Linux, with micromamba on the PATH."
+    try:
+        archive = build_archive(Path(arguments[0]))
+    except (subprocess.CalledProcessError, conda_pack.CondaPackException, ValueError) as error:
+        return f"No archive was written. {error}"
+    print(f"{archive}: {archive.stat().st_size / 1e6:.0f} MB")  # noqa: T201
+    return None
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
