@@ -25,7 +25,7 @@ with said as (
   select r.source, r.host, coalesce(a.node, r.host) as node
   from (select distinct source, host from raw_event where host <> '') r left join node_alias a on a.host = r.host
 )
-select s.source, s.host, s.node, coalesce(z.utc_offset, 0) as utc_offset, coalesce(k.zone_s, 0) as zone_s,
+select s.source, s.host, s.node, z.zone, coalesce(z.utc_offset, 0) as utc_offset, coalesce(k.zone_s, 0) as zone_s,
   coalesce(k.offset_s, 0) as offset_s, coalesce(k.given, false) as given,
   u.swing is not null as unsteady, coalesce(u.swing, 0) as swing
 from said s left join node_zone z on z.node = s.node left join clock k on k.node = s.node

@@ -16,6 +16,7 @@ import numpy as np
 
 from pcmklog.clock.offsets import load_unsteady_clocks
 from pcmklog.clock.owners import hosts, named, spread
+from pcmklog.clock.seasons import compute_utc_offsets
 from pcmklog.clock.spans import spans
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
@@ -37,13 +38,6 @@ MONTH_CODES = np.zeros(1 << 16, np.int64)  # by the second and third letter of t
 for _name, _number in MONTHS.items():
     MONTH_CODES[_name[1] << 8 | _name[2]] = _number
 DAY = 86400.0
-# Of the events of a source, from which the lines behind each have what cannot be read from a line itself.
-ZONES = """
-select f.line, coalesce(x.utc_offset, z.utc_offset, 0) as value
-from fact f join source s on s.id = f.source left join node_zone z on z.node = s.node
-left join zone_shift x on x.source = f.source and x.line = f.line
-where f.source = ? order by f.line
-"""
 
 
 Parts = Callable[[bytes], Iterable[tuple[int, int]]]
@@ -62,6 +56,14 @@ class RawLine(NamedTuple):
     text: str
     origin: str = ""
     zone: Zone = IN_UTC
+
+
+class Timestamps(NamedTuple):
+    """Numbers of lines, what the clock showed at each, and the offset from UTC that it names (nan for none)."""
+
+    lines: np.ndarray
+    faces: np.ndarray
+    zones: np.ndarray
 
 
 class Columns(NamedTuple):
@@ -243,11 +245,9 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"") -> Lines:
     if shown.count(b"\n") != len(ends):
         shown = plain(text)  # line for line the same
     grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))
-    logged = _logged(shown, grid, chunk)
-    if chunk.seasons and chunk.first_zone is None:
-        logged += chunk.utc_offset - _carried(store.rows(ZONES, chunk.source), chunk, len(starts))
-    numbers = np.arange(len(logged)) + chunk.first_line
-    ts = np.asarray(logged - _shift(store, chunk, chunk.source, numbers, logged))
+    faces, zones = _read_timestamps(shown, grid, chunk)
+    numbers = np.arange(len(faces)) + chunk.first_line
+    ts = _convert(store, chunk, chunk.source, Timestamps(numbers, faces, zones))
     known = hosts(store).get(chunk.source)
     if known is None:
         return Lines(chunk, text, starts, ends, ts, readable=shown)
@@ -255,26 +255,22 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"") -> Lines:
     for number, name in enumerate(names):
         if host := known.get(name):  # else its clock is not known
             mine = owners == number
-            own = logged[mine] + (chunk.utc_offset - host.utc_offset if chunk.first_zone is None else 0.0)
-            ts[mine] = own - _shift(store, host, chunk.source, numbers[mine], own)
+            ts[mine] = _convert(store, host, chunk.source, Timestamps(numbers[mine], faces[mine], zones[mine]))
     nodes = [known[name].node if name in known else name for name in names]
     return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
 
 
-def _shift(store: Store, clock: Row, source: int, lines: np.ndarray, logged: np.ndarray) -> np.ndarray | float:
-    """Seconds that the clock of a node is ahead at each line; as in `aligned.sql`, whole seconds tell no less."""
+def _convert(store: Store, clock: Row, source: int, written: Timestamps) -> np.ndarray:
+    """Return the cluster's time of lines of one node; as in `aligned.sql`, whole seconds tell no smaller offset."""
+    lines, faces, zones = written
+    if (is_bare := np.isnan(zones)).any():
+        zones = np.where(is_bare, compute_utc_offsets(store, clock, source, lines, faces), zones)
+    logged = faces - zones
     if clock.unsteady:
-        offsets = load_unsteady_clocks(store)[clock.node].compute_offsets(store, source, lines, logged)
-        return np.asarray(offsets + float(clock.zone_s))
+        ahead = load_unsteady_clocks(store)[clock.node].compute_offsets(store, source, lines, logged)
+        return np.asarray(logged - ahead - clock.zone_s)
     least = LEAST_PRECISE if (logged % 1).any() else LEAST_WHOLE
-    return float(clock.zone_s + (clock.offset_s if clock.given or abs(clock.offset_s) >= least else 0.0))
-
-
-def _carried(known: Sequence[Row], chunk: Row, count: int) -> np.ndarray:
-    """For each line of the chunk the value of the last event before it, or of the first."""
-    lines, values = np.array([row.line for row in known]), np.array([row.value for row in known], float)
-    before = np.searchsorted(lines, np.arange(chunk.first_line, chunk.first_line + count), "right") - 1
-    return np.asarray(values[np.maximum(before, 0)])
+    return np.asarray(logged - clock.zone_s - (clock.offset_s if clock.given or abs(clock.offset_s) >= least else 0.0))
 
 
 def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
@@ -283,25 +279,36 @@ def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     return np.concatenate(([0], ends[:-1] + 1)), ends
 
 
-def _logged(text: bytes, grid: tuple[np.ndarray, np.ndarray], chunk: Row) -> np.ndarray:
-    """Seconds since 1970 UTC as the node wrote them, for each line."""
+def _read_timestamps(text: bytes, grid: tuple[np.ndarray, np.ndarray], chunk: Row) -> tuple[np.ndarray, np.ndarray]:
+    """Return the `faces` and `zones` of `Timestamps`; a line without a timestamp has that of the line before."""
     block, (starts, ends) = np.frombuffer(text, np.uint8), grid
-    zone = float(chunk.utc_offset if chunk.first_zone is None else chunk.first_zone)
+    first_zone = np.nan if chunk.first_zone is None else float(chunk.first_zone)
     year = (chunk.base_year or 2000) + chunk.first_year if chunk.first_year < YEARLESS else 0
     month = int(np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int) % 12) + 1
-    logged = np.full(len(starts), np.nan)
+    faces, zones = np.full(len(starts), np.nan), np.full(len(starts), first_zone)
     room = ends - starts > 18  # so that a stamp is inside the line
     at = starts[room]
     columns = np.stack([block[at + n] for n in range(19)]) if len(at) else np.zeros((19, 0), np.uint8)
     times = _bsd(columns, year, month)
-    times = np.where(np.isnan(times), _iso(columns), times) if np.isnan(times).any() else times
-    times += _fraction(block, at, ends[room], np.where(columns[4] == ord("-"), 19, 15))
-    logged[room] = times - zone
-    for index in np.flatnonzero(np.isnan(logged)).tolist():
-        logged[index] = _parsed(text, (int(starts[index]), int(ends[index])), year, month, zone)
-    known = ~np.isnan(logged)
-    before = np.maximum.accumulate(np.where(known, np.arange(len(logged)), -1))
-    return np.where(before >= 0, logged[before], chunk.first_ts + chunk.zone_s + chunk.offset_s)
+    is_iso = np.isnan(times)
+    fraction, behind = _fraction(block, at + np.where(is_iso, 19, 15), ends[room])
+    if is_iso.any():
+        times = np.where(is_iso, _iso(columns), times)
+        zones[room] = np.where(is_iso, _read_zones(block, behind, ends[room], first_zone), first_zone)
+    faces[room] = times + fraction
+    for index in np.flatnonzero(np.isnan(faces)).tolist():
+        faces[index], zones[index] = _parsed(text, (int(starts[index]), int(ends[index])), year, month)
+    before = np.maximum.accumulate(np.where(np.isnan(faces), -1, np.arange(len(faces))))
+    return np.where(before >= 0, faces[before], chunk.first_face), np.where(before >= 0, zones[before], first_zone)
+
+
+def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: float) -> np.ndarray:
+    """Return the seconds east of Greenwich that stand at these places as `Z`, `+02:00` or `+0200`."""
+    c = np.stack([block[np.minimum(at + n, ends)] for n in range(6)]).astype(np.int64)
+    digits = np.stack([c[1], c[2], *np.where(c[3] == ord(":"), c[4:6], c[3:5])])
+    fits = ((c[0] == ord("+")) | (c[0] == ord("-"))) & ((digits >= ord("0")) & (digits <= ord("9"))).all(axis=0)
+    east = (_number_of(digits[:2]) * 3600 + _number_of(digits[2:]) * 60) * np.where(c[0] == ord("-"), -1, 1)
+    return np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
 
 
 def _bsd(columns: np.ndarray, year: int, month: int) -> np.ndarray:
@@ -340,39 +347,38 @@ def _seconds(years: np.ndarray, months: np.ndarray, days: np.ndarray, clock: np.
     return np.asarray((firsts + days - 1) * DAY + clock)
 
 
-def _fraction(block: np.ndarray, at: np.ndarray, ends: np.ndarray, places: np.ndarray) -> np.ndarray:
-    """What stands behind the whole seconds: `.123` or `,123456`."""
+def _fraction(block: np.ndarray, at: np.ndarray, ends: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return the value of `.123` or `,123456` at these places, and the places behind it."""
     value = np.zeros(len(at))
-    if not len(at):
-        return value
-    dot = block[at + places]
+    dot = block[at]
     more = (dot == ord(".")) | (dot == ord(","))
-    for n in range(1, 7):
+    behind = at + more
+    for n in range(1, 10):
         if not more.any():
             break
-        digit = block[np.minimum(at + places + n, ends)].astype(np.int64) - 48
+        digit = block[np.minimum(at + n, ends)].astype(np.int64) - 48
         more &= (digit >= 0) & (digit <= 9)
         value += np.where(more, digit * 10.0**-n, 0)
-    return value
+        behind += more
+    return value, behind
 
 
-def _parsed(text: bytes, span: tuple[int, int], year: int, month: int, zone: float) -> float:
-    """A line whose stamp does not stand at its beginning, by the expressions of the formats; nan without a stamp."""
+def _parsed(text: bytes, span: tuple[int, int], year: int, month: int) -> tuple[float, float]:
+    """Return face and zone of a line whose stamp is not at its beginning, by the expressions of the formats."""
     for form in formats():
         found = form.HEADER.match(text, *span)
-        if found and (stamp := found.groupdict().get("ts")):
-            read = FACES[form.STAMP](stamp)
-            return _of(read, year, month, zone) if read else np.nan
+        if found and (stamp := found.groupdict().get("ts")) and (read := FACES[form.STAMP](stamp)):
+            return _of(read, year, month), np.nan if read.offset is None else read.offset
         if found:
             break
-    return np.nan
+    return np.nan, np.nan
 
 
-def _of(stamp: Stamp, year: int, month: int, zone: float) -> float:
+def _of(stamp: Stamp, year: int, month: int) -> float:
     step = stamp.month - month
     turned = year + (step <= -2) - (step >= 10)
     days = np.datetime64(f"{stamp.year or turned:04d}-{stamp.month:02d}-01", "D").astype(int) + stamp.day - 1
-    return float(days * DAY + stamp.seconds - (zone if stamp.offset is None else stamp.offset))
+    return float(days * DAY + stamp.seconds)
 
 
 @once

@@ -348,6 +348,17 @@ def _changes(rules: tzinfo, first: int, last: int) -> Iterator[Change]:
         at += 86400
 
 
+def get_rules(name: str) -> tzinfo:
+    """Return the rules of a zone in `node_zone`; UTC if this machine does not know it."""
+    return _known(name) or UTC
+
+
+@cache
+def find_changes(name: str, first_year: int, last_year: int) -> tuple[Change, ...]:
+    """Return the daylight-saving changes of a named zone in some years."""
+    return tuple(_changes(get_rules(name), first_year, last_year))
+
+
 def _shift(store: Store, node: str, changes: list[Change]) -> float | None:
     """Fills `zone_shift` where the lines of a node are in several offsets; the last of them, None without lines."""
     if not changes:

@@ -2,9 +2,12 @@
 
 import pytest
 
+from pcmklog.analyze import load
 from pcmklog.clock.raw_lines import between
+from pcmklog.model import Given
 from pcmklog.rule import rules
-from tests.support.logs import loaded
+from pcmklog.store import Store
+from tests.support.logs import bundle, loaded
 
 STARTED = "corosync[7]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up"
 BOOTED = "kernel: Linux version 5.14.0 (mockbuild@x) (gcc) #1 SMP"
@@ -73,3 +76,24 @@ def test_an_equal_ring_id_aligns_only_nodes_of_one_cluster(tmp_path, named_by_a,
     second = log("b", [(610, ring(9)), *([(611, joined(named_by_b))] if named_by_b else [])], day)
     store = loaded(tmp_path, {"a/messages": "".join(first), "b/messages": "".join(second)})
     assert [row.offset_s + row.zone_s for row in store.table("clock") if row.node == "b"] == [offset]
+
+
+@pytest.mark.parametrize(
+    ("stamps", "minutes"),
+    [
+        (
+            ["2026-03-29T01:58:00.5+01:00", "2026-03-29T01:59:00+0100", "2026-03-29T03:01:00.1234567+02:00"],
+            [58, 59, 61],
+        ),
+        (["Mar 29 01:58:00", "Mar 29 01:59:00", "Mar 29 03:01:00"], [58, 59, 61]),
+        (["Oct 25 02:58:00", "Oct 25 02:59:00", "Oct 25 02:01:00"], [58, 59, 61]),
+    ],
+)
+def test_lines_that_are_no_events_follow_a_change_of_daylight_saving(tmp_path, stamps, minutes):
+    texts = [STARTED, "cron[1]: before", "cron[1]: after"]
+    lines = "".join(f"{stamp} a {text}\n" for stamp, text in zip(stamps, texts, strict=True))
+    store = Store()
+    load([bundle(tmp_path, {"a/messages": lines})], store, given=Given(2026, {"": "Europe/Berlin"}))
+    found = list(between(store, 0, 2e9))
+    assert [line.ts % 86400 // 60 for line in found] == minutes
+    assert [line.line for line in between(store, found[2].ts - 1, found[2].ts + 1)] == [3]
