@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.findings.aftermath import find_aftermath
 from pcmklog.findings.suppress import usual_errors, why_harmless
 from pcmklog.findings.window import Window
 from pcmklog.model import Finding
@@ -26,12 +27,13 @@ with said as (
   where (e.level in ('emerg', 'alert', 'crit', 'error') or (list_contains(?::varchar[], e.kind)
     and (e.kind <> 'ipc.fencer_lost' or e.level <> 'info')
     and (e.kind <> 'transition.ended' or e.text like '%): Terminated%'))) and not list_contains(?::varchar[], e.kind)
+    and not regexp_full_match(e.text, 'Failed: [0-9]+ units')  -- the head of `systemctl status`, and no fence agent
 )
 select daemon, level, arg_min(text, id) as text, count(*) as often, min(id) as event, min(ts) as ts,
   list_sort(list_distinct(list(node))) as nodes,
   case when bool_and(kind <> 'log.unexplained') then list(id order by id) end as events
 from said s
-where (?::double is null or ts between ? and ?) and not exists (
+where (?::double is null or ts between ? and ?) and id not in (select unnest(?::bigint[])) and not exists (
   select 1 from said u where u.used and u.words = s.words and u.daemon = s.daemon
     and u.node is not distinct from s.node
 )
@@ -53,10 +55,11 @@ class OpenLine(NamedTuple):
 
 
 def open_lines(store: Store, findings: Sequence[Finding], window: Window | None = None) -> list[OpenLine]:
-    """The errors that no finding has among its evidence, the gravest first; with a window those in it."""
+    """The errors that are neither evidence nor aftermath of a finding, the gravest first; with a window, its own."""
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
-    rows = store.rows(OPEN, used, [] if findings else [*LEFT], sorted(usual_errors()), since, since, until)
+    aftermath = sorted({*find_aftermath(store, findings)})
+    rows = store.rows(OPEN, used, [] if findings else [*LEFT], sorted(usual_errors()), since, since, until, aftermath)
     first = store.known([row.event for row in rows if row.events])
     return [
         OpenLine(row.daemon, row.level, row.text, row.often, row.event, row.ts, tuple(n for n in row.nodes if n))

@@ -3,7 +3,10 @@
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.findings.aftermath import load_aftermaths
 from pcmklog.report import text
+from pcmklog.rule import rules
+from tests.support.catalog import CATALOG
 
 HEALTHY = (
     "Nov 22 07:00:0{} node1 corosync[40]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up\n"
@@ -107,3 +110,23 @@ def test_errors_beyond_those_that_are_listed_are_counted(report):
     )
     assert (len(found["open_lines"]), found["open_lines_left_out"]) == (20, 5)
     assert "25 errors" in found["verdict"]["summary"]
+
+
+def test_the_errors_that_come_with_a_fault_belong_to_it_but_not_those_of_another_node(report):
+    result = "node1 pacemaker-fenced[5]:  error: Operation 'reboot' [17] targeting {} using pdu returned 1"
+    found = report(
+        "Nov 22 07:00:10 node1 pacemaker-fenced[5]:  error: Operation 'reboot' targeting node2 by node1 for c@node1: "
+        "Error occurred (Done)",
+        f"Nov 22 07:00:10 {result.format('node2')}",
+        "Nov 22 07:00:20 node1 pacemakerd[4]:  warning: pacemaker-based[6] terminated with signal 9 (Killed)",
+        "Nov 22 07:00:20 node1 pacemaker-attrd[7]:  error: Connection to cib_rw closed",
+        "Nov 22 07:00:20 node3 pacemaker-attrd[7]:  error: Connection to cib_shm closed",
+        "Nov 22 07:30:00 node1 pacemakerd[4]:  error: Could not get executable for PID 120: No such file or directory",
+    )
+    assert {row["text"].split()[2] for row in found["open_lines"]} == {"cib_shm", "get"}
+
+
+def test_the_table_of_aftermaths_names_codes_and_kinds_that_exist():
+    for entry in load_aftermaths():
+        assert {*entry.codes} <= {rule.code for rule in rules()}
+        assert entry.pattern.kinds <= {template.kind for template in CATALOG.templates}
