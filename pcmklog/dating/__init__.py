@@ -26,8 +26,9 @@ YEAR_PROOFS = {
     "epoch": "proved by {n} with seconds since 1970",
     "stamps": "from dated files of the same days",
     "part": "from other parts of the same log",
-    "near": "from the other files of the node",
-    "files": "from the names and times of the files",
+    "written": "from the name or time of a file that fits its last line",
+    "near": "assumed from the other files of the node",
+    "files": "assumed from the times of the files",
 }
 """Proof -> its words; the strongest stands first."""
 

@@ -87,6 +87,13 @@ def years_of_neighbours(rows: Iterable[Row]) -> dict[int, int]:
     return years
 
 
+def read_date_in_name(path: str) -> float | None:
+    """Return the day that logrotate put into the name of a file, as seconds since 1970."""
+    match = ROTATED.fullmatch(path)
+    date = _date(match["date"]) if match and match["date"] else None
+    return date.timestamp() if date else None
+
+
 def _new_year(year: int) -> float:
     return datetime(year, 1, 1, tzinfo=UTC).timestamp()
 

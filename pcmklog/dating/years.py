@@ -4,7 +4,10 @@ epoch     lines of the file in which a daemon tells the seconds since 1970
 stamps    other files of the node, or of its peers, or the dates of failed operations tell the year of the same days
 near      the other files of the node, or of all nodes, are of that year; this one was copied long after
 part      the same log, rotated, goes on in a file whose year is proved
-files     the names and times of the files (`pcmklog.dating.rotation`)
+written   the file was last written, or has a date in its name, within days of its last line
+files     nothing but that it is no younger than the file (`pcmklog.dating.rotation`)
+
+`near` and `files` are assumptions.
 """
 
 from __future__ import annotations
@@ -13,15 +16,17 @@ from calendar import isleap
 from collections import Counter
 from datetime import UTC, datetime
 
+from pcmklog.dating.rotation import read_date_in_name
 from pcmklog.model import Note
 from pcmklog.store import Query, Row, Store
 
 YEARLESS = 1000
 SLACK = 2 * 86400.0  # zones, and stamps written after the time that limits them
+COLLECTED = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
 COPIED = 330 * 86400.0
 HALF_ZONE = 15 * 3600.0  # no zone is further from UTC
 SOURCES = """
-select id, node, mtime, base_year, first_year, first_local, last_year, last_local from source
+select id, node, path, mtime, base_year, first_year, first_local, last_year, last_local from source
 where last_local is not null order by id
 """
 DATES = Query(
@@ -80,12 +85,21 @@ def find(store: Store, given: int | None) -> None:
         if year is not None:
             found[source.id] = year
     _parts(store, found)
+    written = [s.id for s in yearless if s.id in found and found[s.id][1] == "files" and _is_fresh(s, found[s.id][0])]
+    found |= {source: (found[source][0], "written", 1) for source in written}
+    _parts(store, found)
     if given is not None:
         newest = max((found[s.id][0] + s.last_year for s in yearless if s.id in found), default=given)
         first = {s.id: found[s.id][0] + given - newest if s.id in found else given - s.last_year for s in yearless}
         found = {source: (year, "given", 0) for source, year in first.items()}
     _keep(store, found)
     _leap_days(store)
+
+
+def _is_fresh(source: Row, first_year: int) -> bool:
+    """Return whether the time of a file or the date in its name lies just behind its last line."""
+    last = in_year(source.last_local, first_year + source.last_year)
+    return any(at and -SLACK <= at - last <= COLLECTED for at in (source.mtime, read_date_in_name(source.path)))
 
 
 def _leap_days(store: Store) -> None:
@@ -143,9 +157,10 @@ def _parts(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
     before = {row.id: row.base_year for row in store.table("source") if row.base_year is not None}
     pairs = [(row.older, row.newer) for row in store.table("rotation")]
     for near, far in [*pairs, *((newer, older) for older, newer in pairs)]:
-        if found.get(near, (0, "files"))[1] != "files" and found.get(far, (0, ""))[1] in ("files", "near"):
+        proof = found.get(near, (0, "files"))[1]
+        if proof != "files" and found.get(far, (0, ""))[1] in ("files", "near"):
             by = before.get(far, found[far][0]) - before.get(near, found[near][0])
-            found[far] = (found[near][0] + by, "part", 1)
+            found[far] = (found[near][0] + by, "near" if proof == "near" else "part", 1)
 
 
 def _votes(store: Store) -> dict[int, Counter[int]]:

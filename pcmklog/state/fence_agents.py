@@ -18,19 +18,23 @@ HARMLESS = re.compile(
     r"(?i)ignoring unknown option|unknown option|deprecat|please use '-h'|insecurerequestwarning|\b(?:debug|info)\b *:|"
     r"errors?=0|retry"
 )
+# What the operating system or the device answered, which says more than that the agent failed.
+SPECIFIC = re.compile(r"(?i)no such file|permission denied|connection refused|no route to host")
 # What logging of the agent puts before its own sentence.
 LEAD = re.compile(
     r"(?:\d{4}-\d\d-\d\d[ T][\d:.,]+ *)?(?:(?:ERROR|CRITICAL|WARNING|Error)\b *:? *)?(?:Failed: *)?(?:Message: *)?"
 )
 SAID = """
--- needs fencing.agent_failed, fencing.agent_said
+-- needs fencing.agent_failed, fencing.agent_said, log.unexplained
 select id, ts, node, coalesce(fields->>'agent', daemon) as agent, coalesce(fields->>'text', text) as said,
-  kind = 'fencing.agent_failed' and (starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')) as failed
+  kind <> 'fencing.agent_said' and (starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')) as failed
 from event
 -- without a program in front only what no other program says
 where kind = 'fencing.agent_said' and contains(text, 'stderr') or kind = 'fencing.agent_failed' and (
   starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')
   or regexp_matches(text, '^(ERROR: )?(Failed: |Unable to connect/login|Connection (timed|lost))'))
+  -- the plugins of cluster-glue log their errors themselves
+  or kind = 'log.unexplained' and level <> 'warning' and starts_with(daemon, 'external/')
 order by ts nulls first, id
 """
 
@@ -84,8 +88,9 @@ def between(store: Store, first: float, last: float) -> list[Complaint]:
 
 
 def reason(said: list[Complaint]) -> str:
-    """What was said most often, the first of equals; empty if nothing was said."""
-    return next((text for text, _ in Counter(one.text for one in said).most_common(1)), "")
+    """What was said most often; of equals the fullest answer of the system, else the first.  Empty for nothing."""
+    counts = Counter(one.text for one in said)
+    return max(counts, key=lambda text: (counts[text], len(text) if SPECIFIC.search(text) else 0), default="")
 
 
 def _time(one: Complaint) -> float:

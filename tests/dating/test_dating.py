@@ -162,7 +162,7 @@ def test_a_date_in_the_name_tells_the_year(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log-20130105": text(corosync(0, COROSYNC_START)).replace("Nov", "Dec")})
     done = analyze.examine([folder])
     assert datetime.fromtimestamp(done.store.one("select min(ts) as ts from event").ts, UTC).year == 2012
-    assert year_proof(done.store, "node1") == "from the names and times of the files"
+    assert year_proof(done.store, "node1") == "assumed from the times of the files"
 
 
 def test_a_leap_day_is_in_a_leap_year(tmp_path):

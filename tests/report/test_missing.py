@@ -1,5 +1,6 @@
 """What the customer is asked to send: each thing once, one command a line, with the node to run it on."""
 
+import os
 import re
 
 import pytest
@@ -9,6 +10,7 @@ from pcmklog.report import facts
 from pcmklog.report.content.collecting import spell_requests
 from pcmklog.report.content.missing_files import lacks
 from pcmklog.state.answers import LogRequest, report_of
+from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
 AT = 1793613600.0  # 2026-11-02 10:00:00 UTC
@@ -26,12 +28,14 @@ def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
     store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
     asked = open_questions(report_of("<DC>", AT), report_of("<other nodes>", AT), report_of("node2", AT))
     (row,) = lacks(store, [], asked)
-    assert row["what"] == "the logs of all nodes from 2026-11-02 09:50:00 to 10:05:00"
+    assert row["what"] == "the logs of all nodes from Nov 2 09:50:00 to 10:05:00"
     assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"
     assert spell_requests(store, [row], [], ["node1", "node2"])["collect_steps"] == [
         {
             "on": "any node",
-            "commands": ['crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 10:05:00" --nodes "node1 node2"'],
+            "commands": [
+                'crm_report --from "<year>-11-02 09:50:00" --to "<year>-11-02 10:05:00" --nodes "node1 node2"'
+            ],
         }
     ]
 
@@ -77,6 +81,48 @@ def test_crm_report_is_given_the_times_that_the_clocks_of_the_nodes_show(tmp_pat
 def test_where_the_clocks_differ_the_node_that_is_asked_works_the_times_out(tmp_path):
     command = collected(tmp_path, node1="2026-11-02T10:00:00+05:30", node2="2026-11-02T04:30:00+00:00")
     assert command.startswith("""crm_report --from "$(date -d '2026-11-02 04:20:00 UTC' '+%F %T')" --to "$(date """)
+
+
+@pytest.mark.parametrize(
+    ("name", "days_later", "year"),
+    [("messages", 1, "2026"), ("messages", 40, "<year>"), ("messages-20261103", 40, "2026")],
+)
+def test_a_year_enters_a_command_only_if_the_file_bears_it_out(tmp_path, name, days_later, year):
+    (tmp_path / name).write_text(
+        "Nov  2 10:00:00 a pacemaker-fenced[1]:  notice: Operation reboot of b by a for c@a.1: OK\n"
+    )
+    os.utime(tmp_path / name, (AT + days_later * 86400,) * 2)
+    report = analyze([tmp_path], page=False)
+    assert report["collect"].startswith(f'crm_report --from "{year}-11-02 09:50:00" --to "{year}-11-02 10:05:00"')
+    assert report["nodes"][0]["clock"]["year_proof"].startswith("assumed") == (year == "<year>")
+
+
+def test_an_assumed_zone_enters_no_command(tmp_path):
+    (tmp_path / "date").write_text(
+        "Last updated: Mon Nov  2 10:00:00 2026\nCurrent DC: node1 - partition with quorum\n"
+    )
+    command = collected(tmp_path, node1="Nov  2 10:00:00", node2="Nov  2 12:00:00")
+    assert command.startswith('crm_report --from "2026-11-02 09:50:00" --to "2026-11-02 12:05:00"')
+
+
+def test_the_log_of_a_quiet_node_is_not_asked_for_again(tmp_path):
+    logs = {"node1/messages": "2026-11-02T10:00:00Z node1 corosync[1]: [QUORUM] Members[2]: 1 2\n"}
+    logs |= {"node2/messages": "2026-11-02T10:00:00Z node2 cron[1]: session opened\n", "node1/corosync.conf": CONF}
+    (row,) = lacks(loaded(tmp_path, logs), [], [])
+    assert (row["what"], row["collect"]) == ("the logs of node3", LogRequest(("node3",), AT - 600, AT + 300))
+
+
+def test_the_error_of_a_fence_plugin_is_quoted_and_not_asked_for(tmp_path):
+    lines = (
+        "stonith-ng: [4]: info: stonith_device_register: Added 'power' to the device list (1 active devices)",
+        "external/libvirt(power)[7]: [8]: ERROR: Failed to get status for xen+ssh://host",
+        "external/libvirt(power)[7]: [9]: error: Identity file /root/key not accessible: No such file or directory.",
+        "crmd: [5]: info: LRM operation power_monitor_5000 (call=5, rc=1, cib-update=7, confirmed=false) unknown error",
+    )
+    (tmp_path / "log").write_text("".join(f"Dec 14 20:07:36 a {line}\n" for line in lines))
+    report = analyze([tmp_path / "log"], page=False)
+    assert any("Identity file" in one["title"] for one in report["findings"] if one["code"] == "RSC803")
+    assert "output of the agent" not in str(report["lacks"])
 
 
 def test_a_node_without_a_name_is_not_asked_for(tmp_path):

@@ -14,6 +14,7 @@ from pcmklog.advice.environment import Environment, detect_environment
 from pcmklog.advice.render import describe_place, fill_command
 from pcmklog.advice.table import load_commands
 from pcmklog.clock.local_time import LocalTimes
+from pcmklog.dating.assumed import are_zones_known, is_year_assumed
 from pcmklog.state.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import natural
@@ -66,17 +67,19 @@ def merge_requests(requests: Sequence[Request], members: Sequence[str]) -> list[
 
 
 def _resolve_nodes(request: LogRequest, members: Sequence[str]) -> Sequence[str]:
-    """Return the nodes of a request; all members where it cannot name them."""
-    return request.nodes if request.names_all_nodes else members
+    """Return the nodes of a request; all members where it cannot name them, or has only a node id."""
+    is_named = request.names_all_nodes and not any(name.isdigit() and name not in members for name in request.nodes)
+    return request.nodes if is_named else members
 
 
 def _spell(
-    request: Request, environment: Environment, times: Mapping[float, str], members: Sequence[str]
+    request: Request, environment: Environment, times: Mapping[tuple[str, float], str], members: Sequence[str]
 ) -> Step | None:
     """Return the commands of a request; None if the nodes have none for it."""
     if isinstance(request, LogRequest):
         names = sorted({name for name in _resolve_nodes(request, members) if is_valid("node", name)}, key=natural)
-        span = {"from": times[request.since], "until": times[request.until]} if request.since and request.until else {}
+        since, until = request.since, request.until
+        span = {"from": times["from", since], "until": times["until", until]} if since and until else {}
         request = CommandRequest("collect-report", {"nodes": " ".join(names), **(span or ANY_TIME)})
     choice = load_commands()[request.command].choose(environment)
     if choice is None:
@@ -85,17 +88,27 @@ def _spell(
     return Step(place, tuple(fill_command(command, request.arguments.get) for command in choice.spelling.run))
 
 
-def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[float, str]:
-    """Return what the clocks of the nodes showed at the times of the requests; where they differ, `date` converts."""
-    times = sorted({at for one in requests if isinstance(one, LogRequest) for at in (one.since, one.until) if at})
+def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[tuple[str, float], str]:
+    """Return what the clocks of the nodes showed at the times of the requests, by placeholder and time.
+
+    Where the clocks differ, `date` converts from UTC on the node.  If UTC or the year is only assumed, the range is so
+    wide that it fits any of the clocks, and the year stays a placeholder.
+    """
+    logs = (one for one in requests if isinstance(one, LogRequest))
+    times = sorted({(end, at) for one in logs for end, at in (("from", one.since), ("until", one.until)) if at})
     if not times:
         return {}
     names = [row.name for row in store.rows("select name from node where has_logs order by name")]
-    faces = iter(LocalTimes(store).at([(name, int(at)) for at in times for name in names]))
+    faces = iter(LocalTimes(store).at([(name, int(at)) for _, at in times for name in names]))
     shown = {}
-    for at in times:
-        utc = f"{datetime.fromtimestamp(at, UTC):%F %T}"
-        there = [datetime.fromisoformat(face).replace(tzinfo=None) for _ in names if (face := next(faces))]
-        apart = bool(there) and max(there) - min(there) > MAX_CLOCK_DIFFERENCE
-        shown[at] = f"$(date -d '{utc} UTC' '+%F %T')" if apart else f"{min(there):%F %T}" if there else utc
+    for end, at in times:
+        utc = datetime.fromtimestamp(at, UTC).replace(tzinfo=None)
+        known = [next(faces) for _ in names]
+        there = [datetime.fromisoformat(face).replace(tzinfo=None) if face else utc for face in known] or [utc]
+        is_apart, is_assumed = max(there) - min(there) > MAX_CLOCK_DIFFERENCE, is_year_assumed(store, at)
+        if is_apart and not is_assumed and are_zones_known(store):
+            shown[end, at] = f"$(date -d '{utc:%F %T} UTC' '+%F %T')"
+        else:
+            face = max(there) if is_apart and end == "until" else min(there)
+            shown[end, at] = f"{'<year>' if is_assumed else face.year}-{face:%m-%d %T}"
     return shown

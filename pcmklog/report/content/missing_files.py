@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.dating.assumed import is_year_assumed
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
 from pcmklog.state.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
 from pcmklog.store import Store
-from pcmklog.words import clock, day, listing, natural
+from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
+WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
 GRAVE = ("critical", "error")
 
 ALL = "the logs of all nodes from "
@@ -25,7 +27,7 @@ def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section
     """The key `lacks`: `what` is missing, `why` it matters, and the request to `collect` it."""
     found: dict[str, Section] = {}
     for row in (
-        *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(questions)
+        *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(store, questions)
     ):  # fmt: skip
         found.setdefault(row["what"], row)
     covered = {what.removeprefix(ALL) for what in found if what.startswith(ALL)}
@@ -40,19 +42,33 @@ def _lack(what: str, why: str, collect: Request) -> Section:
 
 
 def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
-    """Members without logs: one command for all of them."""
+    """Members without logs: one command for all of them.
+
+    A node whose log has no line of the cluster software was quiet; more of it is needed only if there was a fault.
+    """
     known = {row.name: row.has_logs for row in store.rows("select name, has_logs from node")}
     told = [finding for finding in findings if finding.severity in GRAVE]
     named = {one.node: False for one in told if known and one.node and " " not in one.node}  # but no `node 3`
     mute = sorted((name for name, logs in (named | known).items() if not logs and name != "localhost"), key=natural)
-    if not mute:
-        return
-    grave = [finding.at for finding in told if finding.at is not None]
-    yield _lack(
-        f"the logs of {listing(mute)}",
-        "what happened on these nodes is known only from the logs of others",
-        LogRequest(tuple(mute), min(grave) - LEAD, max(grave) + TRAIL) if grave else LogRequest(tuple(mute)),
-    )
+    logs = [row for row in store.table("source") if row.role == "log"]
+    quiet = [name for name in mute if any(row.node == name for row in logs)]
+    times = [finding.at for finding in told if finding.at is not None]
+    dated = [row for row in logs if row.first_ts is not None and row.last_ts is not None]
+    if not times and dated:
+        end = max(row.last_ts for row in dated)
+        times = [max(min(row.first_ts for row in dated), end - WEEK), end]
+    span = (min(times) - LEAD, max(times) + TRAIL) if times else ()
+    if missing := [name for name in mute if name not in quiet]:
+        why = "what happened on these nodes is known only from the logs of others"
+        yield _lack(f"the logs of {listing(missing)}", why, LogRequest(tuple(missing), *span))
+    if quiet and told:
+        why = "the logs of these nodes in the bundle have no known line of the cluster software"
+        yield _lack(f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
+
+
+def _format_day(store: Store, ts: float) -> str:
+    """Format a date; without its year if that is only assumed."""
+    return f"{local(ts):%b} {local(ts).day}" if is_year_assumed(store, ts) else day(ts)
 
 
 def _holes(store: Store) -> Iterator[Section]:
@@ -61,9 +77,10 @@ def _holes(store: Store) -> Iterator[Section]:
         "join source o on o.id = h.older join source n on n.id = h.newer order by h.began, h.older"
     ):
         files = "the rotated file" if row.missing == 1 else f"{row.missing} rotated files"
+        since = f"{_format_day(store, row.began)} {clock(row.began)}"
         yield _lack(
             f"{files} between {row.older_path} and {row.newer_path}",
-            f"nothing shows what happened on {row.node} from {day(row.began)} {clock(row.began)} to {clock(row.until)}",
+            f"nothing shows what happened on {row.node} from {since} to {clock(row.until)}",
             LogRequest((row.node,), row.began, row.until),
         )
 
@@ -90,20 +107,20 @@ def _clocks(store: Store) -> Iterator[Section]:
         )
 
 
-def _answers(questions: Sequence[Section]) -> Iterator[Section]:
+def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Section]:
     """What would answer the open questions: one entry for all of a case that the same logs answer."""
     for case in questions:
         asked: dict[str, list[Section]] = {}
         for answer in case["answers"]:
             if answer["verdict"] == "unknown" and answer["collect"]:
-                asked.setdefault(_source(answer), []).append(answer)
+                asked.setdefault(_source(store, answer), []).append(answer)
         for source, answers in asked.items():
             what = source if source.startswith("the logs") else f"{source} ({case['title']})"
             open_ = " ".join(str(answer["question"]) for answer in answers)
             yield _lack(what, f"{case['title']}, and this is open: {open_}", answers[0]["collect"])
 
 
-def _source(answer: Section) -> str:
+def _source(store: Store, answer: Section) -> str:
     """Name what answers a question: the logs that its command collects, else what the answer misses."""
     asked = answer["collect"]
     if not isinstance(asked, LogRequest):
@@ -112,4 +129,4 @@ def _source(answer: Section) -> str:
     whose = " ".join(asked.nodes) if asked.names_all_nodes else "all nodes"
     if asked.since is None:
         return f"the logs of {whose}"
-    return f"the logs of {whose} from {day(asked.since)} {clock(asked.since)} to {clock(asked.until)}"
+    return f"the logs of {whose} from {_format_day(store, asked.since)} {clock(asked.since)} to {clock(asked.until)}"
