@@ -108,6 +108,8 @@ class Report(TypedDict, total=False):
     questions: list[Section]
     questions_left_out: int
     services: list[Section]
+    impact: list[Section]
+    present: Section
     settings: list[Section]
     changes: list[Section]
     snapshots: list[Section]

@@ -7,25 +7,20 @@ and logs that led to nothing belong to none.
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.database.rows import ordered
 from pcmklog.findings import causes
+from pcmklog.findings.downtime import OUTAGES, assign_outages
 from pcmklog.findings.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
+from pcmklog.state.presence import Absence, find_absences
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
-BEFORE, AFTER = 10.0, 120.0  # seconds before and after an incident in which a service that goes down belongs to it
-OUTAGES = """
-select resource, role, cause, began, ended, seconds, source, target from outage
-where form not in ('fencing', 'connection') and cause <> 'stopped' and began is not null
-order by began, resource, role
-"""
+BEFORE = 10.0  # seconds within which the same fault on several nodes is one
 
 
 @dataclass(frozen=True)
@@ -45,6 +40,13 @@ class Incident:
     nodes: tuple[str, ...]
     outages: tuple[Row, ...] = ()
     returned: Mapping[str, float] = field(default_factory=dict)  # when fenced nodes were seen again
+    absences: tuple[Absence, ...] = ()
+
+    def covers(self, *times: float | None) -> bool:
+        """Return whether one of the times lies in the incident, or within seconds of it."""
+        if self.began is None or self.ended is None:
+            return False
+        return any(at is not None and self.began - BEFORE <= at <= self.ended + NEAR for at in times)
 
     def renamed(self, names: Mapping[str, str]) -> Incident:
         """The incident with other ids of its findings."""
@@ -54,18 +56,23 @@ class Incident:
 
 def known_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """The incidents with what the store knows of services and fenced nodes."""
-    returns = {row.target: row.returned for row in ordered(store.table("fencing"), "returned") if row.returned}
-    return incidents(findings, store.rows(OUTAGES), returns)
+    found = incidents(findings, store.rows(OUTAGES))
+    return [_add_absences(incident, find_absences(store)) for incident in found]
 
 
-def incidents(
-    findings: Sequence[Finding], outages: Sequence[Row] = (), returns: Mapping[str, float] | None = None
-) -> list[Incident]:
+def _add_absences(incident: Incident, absences: Sequence[Absence]) -> Incident:
+    near = (one for one in absences if one.node in incident.nodes and incident.covers(one.left, one.fenced))
+    own = tuple(one for one in near if not one.is_planned or one.left <= (incident.ended or 0.0) + 1)
+    signs = ((one.node, min(filter(None, (one.booted, one.rejoined)), default=None)) for one in own if one.fenced)
+    return replace(incident, absences=own, returned={node: at for node, at in signs if at is not None})
+
+
+def incidents(findings: Sequence[Finding], outages: Sequence[Row] = ()) -> list[Incident]:
     """The incidents, the gravest first and the latest of equals; `findings` have their causes."""
     groups = [group for group in _with_undated_states(_merged(_trees(findings))) if not _is_remark(group)]
     groups.sort(key=lambda group: (-_grave(group), -max((f.at or 0.0 for f in group), default=0.0), group[0].id))
-    down = _outages(outages, groups)
-    return [_incident(number, group, down[number - 1], returns or {}) for number, group in enumerate(groups, 1)]
+    down = assign_outages(outages, groups, [(_begin(group), _end(group)) for group in groups])
+    return [_incident(number, group, down[number - 1]) for number, group in enumerate(groups, 1)]
 
 
 def renumbered(findings: Sequence[Finding], told: Sequence[Incident]) -> tuple[list[Finding], list[Incident]]:
@@ -189,21 +196,7 @@ def _is_remark(group: Sequence[Finding]) -> bool:
     return all(map(causes.is_remark, group))
 
 
-def _outages(outages: Sequence[Row], groups: Sequence[Sequence[Finding]]) -> list[tuple[Row, ...]]:
-    """For each group the services that went down with it: those of the latest incident that had begun."""
-    found: list[list[Row]] = [[] for _ in groups]
-    spans = sorted((begin, at) for at, group in enumerate(groups) if (begin := _begin(group)) is not None)
-    starts = [begin - BEFORE for begin, _ in spans]
-    for row in outages:
-        place = bisect_right(starts, row.began) - 1
-        if place >= 0 and row.began <= (_end(groups[spans[place][1]]) or 0.0) + AFTER:
-            found[spans[place][1]].append(row)
-    return [tuple(rows) for rows in found]
-
-
-def _incident(
-    number: int, group: Sequence[Finding], outages: tuple[Row, ...], returns: Mapping[str, float]
-) -> Incident:
+def _incident(number: int, group: Sequence[Finding], outages: tuple[Row, ...]) -> Incident:
     by_id = {f.id: f for f in group}
     headline = min(
         group, key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id)
@@ -214,14 +207,13 @@ def _incident(
     return Incident(
         id=f"i{number}",
         severity=SEVERITIES[_grave(group)],
-        began=min([began, *(row.began for row in outages)]) if began is not None else None,
+        began=min([began, *(row.latest for row in outages)]) if began is not None else None,
         ended=max([ended, *(row.ended for row in outages if row.ended is not None)]) if ended is not None else None,
         findings=tuple(_told(root, by_id)),
         headline=headline.id,
         root=root.id,
         nodes=tuple(sorted(nodes)),
         outages=outages,
-        returned={name: at for name, at in returns.items() if name in nodes and began is not None and at >= began},
     )
 
 

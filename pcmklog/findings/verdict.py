@@ -9,12 +9,12 @@ from typing import Any
 
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.findings import causes
+from pcmklog.findings.downtime import describe_outages, describe_returns
 from pcmklog.findings.impact import happened, impact_of, phrase
 from pcmklog.findings.incidents import Incident, incidents
 from pcmklog.findings.open_lines import OpenLine
 from pcmklog.model import Finding
-from pcmklog.store import Row
-from pcmklog.words import NOBODY, clock, day, duration, full_stop, listing, natural
+from pcmklog.words import NOBODY, clock, day, full_stop, listing
 
 Section = Mapping[str, Any]
 EFFECTS = 4  # consequences that are named; the rest is counted
@@ -22,10 +22,7 @@ OTHERS = 2  # further incidents that are named
 UNKNOWNS = 4
 REMARKS = 2
 CASES = 2  # of one open question that are named
-SERVICES = 4  # that are named
 NODES = 3  # that are named in a title
-SHORTEST = 0.1  # seconds that are told exactly
-MOMENT = 2.0  # seconds; what is shorter has one time
 LOCAL = re.compile(r"`(?:journalctl|dmesg|last|ps|free|ip|fuser|coredumpctl|systemctl|corosync-cfgtool|multipath) ")
 """A command that shows what is so on the node where it runs."""
 OPEN = {
@@ -131,17 +128,13 @@ def account(incident: Incident, by_id: Mapping[str, Finding], *, followed: bool 
     where = listing(each.node or "" for each in alike) if len(alike) <= NODES else f"{len(alike)} nodes"
     title = headline.title.replace(headline.node or "", where, 1) if len(alike) > 1 else headline.title
     yield f"{_when(headline)}{full_stop(title)}"
-    yield from services(incident.outages)
+    yield from describe_outages(incident.outages)
     if root is not headline:
         led = root in causes.ancestors(headline, by_id)
         yield f"{'It began with this' if led else 'Around the same time'}: {full_stop(root.title)}"
     if followed:
         yield from _followed([each for each in map(by_id.__getitem__, incident.findings) if each not in (root, *alike)])
-    back: dict[str, list[str]] = {}
-    for name, at in sorted(incident.returned.items(), key=lambda item: (item[1], natural(item[0]))):
-        back.setdefault(clock(at), []).append(name)
-    for at_, names in back.items():
-        yield f"{listing(names)} {'was' if len(names) == 1 else 'were'} back at {at_}."
+    yield from describe_returns(incident.absences)
 
 
 def _alike(finding: Finding, others: Sequence[Finding]) -> list[Finding]:
@@ -150,30 +143,6 @@ def _alike(finding: Finding, others: Sequence[Finding]) -> list[Finding]:
     if happened == finding.title or happened.startswith((" is ", " was ", " has ", "'s ")):
         return [finding]
     return [each for each in others if each.node and each.title == each.node + happened]
-
-
-def services(outages: Sequence[Row]) -> Iterator[str]:
-    """Which services were down, from when to when, and where they run since; those of one time range together."""
-    together: dict[tuple[str, str | None, str | None, str], list[Row]] = {}
-    for row in outages:
-        key = row.role, clock(row.began), clock(row.ended) if row.ended is not None else None, row.target or ""
-        together.setdefault(key, []).append(row)
-    lengths = {key: max(row.seconds or 0.0 for row in rows) for key, rows in together.items()}
-    groups = sorted(together.items(), key=lambda item: (item[0][2] is not None, -lengths[item[0]]))
-    for (role, began, ended, target), rows in groups[:SERVICES]:
-        names = listing(row.resource for row in rows)
-        was, verb = ("was", "runs") if len(rows) == 1 else ("were", "run")
-        what = "not promoted anywhere" if role == "promoted" else "unavailable"
-        if ended is None:
-            yield f"{names} {was} {what} since {began}; no later start in this log."
-        else:
-            seconds = lengths[role, began, ended, target]
-            lasted = duration(seconds) if seconds >= SHORTEST else f"less than {duration(SHORTEST)}"
-            where = f"; since then {'it' if len(rows) == 1 else 'they'} {verb} on {target}" if target else ""
-            when = f", from {began} to {ended}" if seconds >= MOMENT else f" at {began}"
-            yield f"{names} {was} {what} for {lasted}{when}{where}."
-    if len(groups) > SERVICES:
-        yield f"{sum(len(rows) for _, rows in groups[SERVICES:])} more services were down."
 
 
 def _when(finding: Finding) -> str:

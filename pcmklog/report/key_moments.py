@@ -101,7 +101,7 @@ def _fencing(report: Report) -> Iterator[Moment]:
 
 def _changes(report: Report) -> Iterator[Moment]:
     for row in config_changes.by_hand(report):
-        what = f"configuration changed by {config_changes.who(row)}: {config_changes.what(row)}"
+        what = f"configuration {config_changes.describe_author(row)}: {config_changes.what(row)}"
         yield Moment(row["at"], None, str(row.get("node") or "cluster"), what, row.get("evidence"), "change:")
 
 

@@ -5,7 +5,13 @@ from __future__ import annotations
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 
-CAUSES = {"failed": "it failed", "node lost": "its node was lost", "stopped": "stopped or moved on request"}
+CAUSES = {
+    "failed": "it failed",
+    "node lost": "its node was lost",
+    "stopped": "stopped or moved on request",
+    "no quorum": "its node had no quorum",
+    "recovery": "stopped during a recovery",
+}
 
 
 def down(report: Report) -> list[Row]:
@@ -50,6 +56,8 @@ def length(outage: Row) -> str:
     because = f" ({why})" if why else ""
     what = "not promoted, " if outage.get("role") == "promoted" else ""
     since = wording.stamp(began).split(".")[0]
+    if words := outage.get("length"):  # a report of an earlier release has only the times
+        return f"{what}{str(words).removeprefix('for ')}{'' if ended else '; no later start in this log'}{because}"
     if not ended:
         return f"{what}since {since}; no later start in this log{because}"
     seconds = wording.duration(wording.seconds(began, ended))

@@ -1,27 +1,33 @@
 """Which service was down from when to when, where it ran before and after, and where it runs at the end of the logs.
 
 Results of operations say where a copy of a resource runs; the loss of a node ends all copies on it.  A service is down
-while no copy runs anywhere.  Before its first result and behind the end of the logs nothing is known, and nothing said.
+while no copy runs anywhere, from the first sign that it was gone rather than from the moment the cluster noticed.
+Before its first result and after the end of the logs nothing is known.
 """
 
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.database.rows import coalesce, extended, record
+from pcmklog.state.intervals import during, spells
+from pcmklog.state.node_losses import NodeLoss, find_node_losses, list_departures
+from pcmklog.state.onset import Onset, read_timeout
+from pcmklog.state.transitions import move
 from pcmklog.store import Query, Row, Store
 
 # Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
 RESULTS = r"""
 with told as (
-  select id, ts, kind, node as observer, coalesce(fields->>'node', node) as node, fields->>'op_key' as op_key,
+  select id, ts, digits, kind, node as observer, coalesce(fields->>'node', node) as node, fields->>'op_key' as op_key,
     fields->>'rsc' as rsc, fields->>'task' as task, coalesce(fields->>'rc', '') as rc,
-    lower(coalesce(fields->>'result', '')) as result
+    lower(coalesce(fields->>'result', '')) as result, fields->>'ms' as ms, fields->>'after' as waited
   from event
   where kind in (
     'resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result',
@@ -31,7 +37,8 @@ with told as (
   select distinct node from told
   where kind in ('resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result')
 )
-select id, ts, kind, node, rc, result,
+select id, ts, digits <= 0 as is_coarse, kind, node, rc, result, ms, waited,
+  try_cast(regexp_extract(op_key, '_monitor_(\d+)$', 1) as double) / 1000 as interval,
   coalesce(rsc, regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as rsc,
   case when op_key like '%!_monitor!_0' escape '!' then 'probe'
     else coalesce(task, regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) end as task
@@ -41,36 +48,60 @@ where node is not null
 order by ts, id
 """
 FORMS = """
-select fields->>'device' as name, 'fencing' as form from event where kind = 'fencing.device_added'
-union select i.value, 'fencing' from setting i join setting c
-  on c.source = i.source and c.path = replace(i.path, '.id', '.class') and c.value = 'stonith'
-  where i.file = 'cib.xml' and i.path like 'primitive[%].id'
-union select fields->>'node', 'connection' from event where kind in ('controller.remote_lost', 'remote.announced')
-union select split_part(fields->>'rsc', ':', 1), 'clone' from event
+select fields->>'device' as name, 'fencing' as form, 1 as rank from event where kind = 'fencing.device_added'
+union select name, 'fencing', 1 from snapshot_fact where subject = 'resource' and starts_with(action, 'stonith:')
+union select fields->>'node', 'connection', 1 from event where kind in ('controller.remote_lost', 'remote.announced')
+union select split_part(fields->>'rsc', ':', 1), 'clone', 0 from event
   where kind like 'resource.%!_planned' escape '!' and contains(fields->>'rsc', ':')
+order by rank
 """
-PARENTS = Query(
+PRIMITIVES = Query(
     requires="setting:cib.xml",
     sql="""
-select i.value as name, w.value as parent, regexp_extract(w.path, '[a-z]+$') as wrapper
+select i.value as name, regexp_extract(w.path, '[a-z]+$') as key, w.value
 from setting i join setting w on w.source = i.source and split_part(w.path, '.', 1) = split_part(i.path, '.', 1)
-where i.file = 'cib.xml' and i.path like 'primitive[%].id'
-  and regexp_matches(w.path, '\\]\\.(group|clone|master|bundle)$')
+where i.file = 'cib.xml' and regexp_full_match(i.path, 'primitive\\[\\d+\\]\\.id')
+  and regexp_matches(w.path, '\\]\\.(group|clone|master|bundle|class|type)$')
 order by i.source, w.path
 """,
 )
+PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
 REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
+WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
 PROMOTED = {"promoted", "master"}
 NEITHER = {"cancelled", "pending", "done", "not installed"}
-STARTS = {"start", "migrate_from"}
+WRAPPERS = ("master", "clone", "bundle")
 MOVE_SECONDS = 120  # a start that follows a stop so soon belongs to the same move or restart
+REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
+PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
+MAX_SEARCHED = 20
+"""For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
+MAX_SEARCH_S = 600.0
 
 
 class Moment(NamedTuple):
     """When something happened, and the event that says so."""
 
     ts: float
-    event: int
+    event: int | None
+    is_coarse: bool = False
+
+    def to_onset(self) -> Onset:
+        return Onset.seen(self.ts, "operation", self.event, is_coarse=self.is_coarse)
+
+
+@dataclass
+class Outage:
+    """A time in which no copy had a role; `stopped` is when the stop of the last copy had ended or failed."""
+
+    role: str
+    onset: Onset
+    source: str
+    cause: str
+    stopped: float | None = None
+    ended: Moment | None = None
+    target: str | None = None
+    is_end_seen: bool = True
 
 
 @dataclass
@@ -80,8 +111,9 @@ class Role:
     name: str
     nodes: dict[str, Moment] = field(default_factory=dict)
     known: bool = False
-    down: tuple[Moment, str | None, str] | None = None  # since when, where the last one was, why
+    down: Outage | None = None
     changed: Moment | None = None
+    found: set[str] = field(default_factory=set)  # the nodes where it began to have the role at an unknown time
 
 
 @dataclass
@@ -89,96 +121,212 @@ class Service:
     """One resource, all its copies together."""
 
     name: str
-    form: str = "primitive"
     running: Role = field(default_factory=lambda: Role("started"))
     promoted: Role = field(default_factory=lambda: Role("promoted"))
-    stopping: dict[str, Moment] = field(default_factory=dict)  # when its stop on a node began
-    failed: dict[str, Moment] = field(default_factory=dict)  # ... and an operation that made the cluster stop it
-    outages: list[dict[str, object]] = field(default_factory=list)
+    stopping: dict[str, tuple[Moment, str]] = field(default_factory=dict)  # when its stop on a node began, and why
+    failed: dict[str, Onset] = field(default_factory=dict)  # by the node where a monitor failed
+    intervals: dict[str, float] = field(default_factory=dict)  # of its monitor, by node
+    outages: list[Outage] = field(default_factory=list)
+    runs: list[Row] = field(default_factory=list)
 
-    def up(self, role: Role, node: str, at: Moment) -> None:
-        """A copy has the role there."""
-        if role.down is not None:
-            self._outage(role, node, at)
+    def up(self, role: Role, node: str, at: Moment, *, is_found: bool = False) -> None:
+        """Note that a copy got the role there, or `is_found` to have it since an unknown time."""
+        if down := role.down:
+            down.ended, down.target, down.is_end_seen = at, node, not is_found
+            if is_found and down.cause == "stopped":  # a move to a node whose log is missing
+                self.outages.remove(down)
             role.down = None
         if node not in role.nodes:
             role.nodes[node] = role.changed = at
+            (role.found.add if is_found else role.found.discard)(node)
         role.known = True
 
-    def off(self, role: Role, node: str, at: Moment, cause: str) -> None:
-        """No copy has the role there any more, or it should and could not get it."""
-        had = role.nodes.pop(node, None)
-        if (had is not None or not role.known) and not role.nodes and role.down is None:
-            role.down = at, node, cause
+    def off(self, role: Role, node: str, onset: Onset, cause: str) -> None:
+        """Note that no copy has the role there any more, or that it should and could not get it."""
+        had = role.nodes.get(node)
         if had is not None or not role.known:
-            role.changed = at
+            at = Moment(max(onset.ts, had.ts if had else -inf), onset.event)
+            self.end_run(role, node, at, cause)
+            if not role.nodes and role.down is None:
+                role.down = Outage(role.name, onset, node, cause)
+                self.outages.append(role.down)
         role.known = True
 
-    def _outage(self, role: Role, target: str | None, at: Moment | None) -> None:
-        if role.down is None:
-            return
-        began, source, cause = role.down
-        self.outages.append({
-            "resource": self.name, "form": self.form, "role": role.name, "cause": cause, "began": began.ts,
-            "ended": at.ts if at else None, "seconds": max(0.0, at.ts - began.ts) if at else None,
-            "source": source, "target": target, "began_event": began.event, "ended_event": at.event if at else None,
-        })  # fmt: skip
+    def end_run(self, role: Role, node: str, at: Moment | None, ending: str | None) -> None:
+        """Close the run of a copy on a node, if there is one; without `at` it lasts to the end of the logs."""
+        role.changed = at or role.changed
+        if began := role.nodes.pop(node, None):
+            since = None if node in role.found else began.ts
+            self.runs.append(
+                record(
+                    resource=self.name, role=role.name, node=node, since=since, until=at and at.ts, ending=ending,
+                    since_event=began.event, until_event=at and at.event,
+                )
+            )  # fmt: skip
 
-    def close(self) -> None:
-        """What is still down at the end of the logs; a copy that is not promoted counts only where others are there."""
-        for role in (self.running, self.promoted):
-            if role is self.running or self.running.nodes:
-                self._outage(role, None, None)
+
+class _Tracker:
+    """Follows all services through the results of operations and the losses of nodes, in order of time."""
+
+    def __init__(self, store: Store) -> None:
+        self.services: dict[str, Service] = {}
+        self._store = store
+        self._quorum = spells(store, "quorum")
+        self._recovering_until = -inf
+        self._departures = Near(
+            record(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
+            for row in list_departures(store)
+        )
+        lives = (life for life in store.table("life") if life.role == "mcp")
+        self._shutdowns = Near(
+            record(id=life.id, node=life.node, ts=life.stopping, until=coalesce(life.ended, inf)) for life in lives
+        )
+        plans = (record(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
+                 for e in (store.events(*PLANS) if find_node_losses(store) else ()))  # fmt: skip
+        self._plans = Near(extended(row, node=move(row).source) for row in plans if row.resource)
+
+    def follow(self) -> None:
+        losses = find_node_losses(self._store)
+        reactions = [row.ended for row in self._store.table("fencing") if row.ended]
+        reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
+        at = 0
+        for row in self._store.rows(RESULTS):
+            while at < len(losses) and _precedes(losses[at], row):
+                self._lose(losses[at])
+                at += 1
+            if place := bisect_left(reactions, row.ts):
+                self._recover_from(reactions[place - 1])
+            if row.rsc and row.task:
+                self._apply(self._get_service(row.rsc), row)
+        for loss in losses[at:]:
+            self._lose(loss)
+
+    def _get_service(self, rsc: str) -> Service:
+        """Return the service of a resource: the copies of a clone are one, and so are the containers of a bundle."""
+        replica = REPLICA.fullmatch(rsc)
+        name = replica["bundle"] if replica else rsc.split(":", maxsplit=1)[0]
+        return self.services.get(name) or self.services.setdefault(name, Service(name))
+
+    def _recover_from(self, ts: float) -> None:
+        self._recovering_until = max(self._recovering_until, ts + REACTION_S)
+
+    def _lose(self, loss: NodeLoss) -> None:
+        if loss.onset:
+            self._place_as_planned(loss, coalesce(loss.onset.noticed, loss.onset.latest))
+        for service in self.services.values():
+            stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
+            for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
+                if loss.onset is None:
+                    service.end_run(role, loss.node, Moment(loss.since, loss.event), "unknown")
+                else:  # a stop that never ended, or a monitor that hung, came first
+                    service.off(
+                        role, loss.node, failed or (stopping[0].to_onset() if stopping else loss.onset), "node lost"
+                    )
+
+    def _place_as_planned(self, loss: NodeLoss, noticed: float) -> None:
+        """Learn from the scheduler what ran on a lost node whose log does not show it."""
+        for plan in self._plans.between([loss.node], noticed - REACTION_S, noticed + PLANNING_S):
+            service = self._get_service(plan.resource)
+            is_copy = plan.resource != service.name  # the other copies may be missing in the logs as well
+            roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
+            for role in roles:
+                is_known_down = role.down is not None and role.down.source == loss.node
+                if not role.nodes and not is_known_down:
+                    service.up(role, loss.node, Moment(loss.since, plan.id), is_found=True)
+
+    def _apply(self, service: Service, row: Row) -> None:
+        """Apply one result, or the request for an operation."""
+        at = Moment(row.ts, row.id, row.is_coarse)
+        if row.interval:
+            service.intervals[row.node] = row.interval
+        if row.kind in ("resource.execution_requested", "resource.action_sent"):
+            run = service.running.nodes.get(row.node)
+            # With whole seconds, the DC's request may be sorted behind the restart that it led to.
+            is_running = run.ts < row.ts or not row.is_coarse if run else not service.running.known
+            if row.task in ("stop", "demote") and is_running and row.node not in service.stopping:
+                service.stopping[row.node] = at, self._explain_stop(row)
+            return
+        result = _result(row)
+        if result == "neither":
+            return
+        match row.task:
+            case "start" | "migrate_from" | "promote":
+                self._started(service, row, at, ok=result == "ok")
+            case "stop" | "demote":
+                self._stopped(service, row, at, ok=result in ("ok", "off"))
+            case "monitor" | "probe":
+                self._watched(service, row, at, result)
+
+    def _explain_stop(self, row: Row) -> str:
+        """Return the cause of an outage that begins with a stop."""
+        shutdown = self._shutdowns.last(row.node, row.ts)
+        if shutdown and row.ts <= shutdown.until:
+            return "stopped"
+        quorum = during(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
+        if quorum and quorum[0].value == "no":
+            departure = self._departures.first(row.node, quorum[0].since - REACTION_S, quorum[0].since + REACTION_S)
+            return "stopped" if departure and departure.is_planned else "no quorum"
+        return "recovery" if row.ts <= self._recovering_until else "stopped"
+
+    def _started(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+        role = service.promoted if row.task == "promote" else service.running
+        if ok:
+            service.failed.pop(row.node, None)
+            service.stopping.pop(row.node, None)
+            service.up(role, row.node, at)
+            return
+        self._recover_from(row.ts)
+        if not role.nodes and not (role is service.promoted and not role.known):
+            service.off(role, row.node, at.to_onset(), "failed")
+            if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_SECONDS:
+                role.down.cause = "failed"  # a planned move that became an outage
+
+    def _stopped(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+        """The service is down since its stop began, or since it failed."""
+        asked, cause = service.stopping.get(row.node) or (at, self._explain_stop(row))
+        failed = service.failed.get(row.node)
+        cause = cause if ok and failed is None else "failed"
+        onset = failed.no_later_than(asked.ts) if failed else asked.to_onset()
+        if cause != "stopped":
+            self._recover_from(row.ts)
+        roles = [service.promoted] * service.promoted.known + [service.running] * (row.task == "stop")
+        for role in roles:
+            service.off(role, row.node, onset, cause)
+            if role.down and role.down.source == row.node and role.down.stopped is None:
+                role.down.stopped = row.ts
+        if row.task == "stop":
+            service.failed.pop(row.node, None)
+        if row.task == "stop" or failed is None:  # after a demotion it runs on
+            service.stopping.pop(row.node, None)
+
+    def _watched(self, service: Service, row: Row, at: Moment, result: str) -> None:
+        """A probe that finds nothing is no failure; after a monitor that timed out the service may still run."""
+        if result in ("ok", "promoted"):
+            service.failed.pop(row.node, None)
+            service.stopping.pop(row.node, None)
+            is_found = row.task == "probe" or not service.running.known
+            service.up(service.running, row.node, at, is_found=is_found)
+            if result == "promoted":
+                service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
+        elif row.task == "monitor" or row.node in service.running.nodes:
+            onset = service.failed.setdefault(row.node, _bound_failure(service, row, is_late=result == "late"))
+            self._recover_from(row.ts)
+            if row.task == "probe" or result != "late":
+                for role in [service.promoted] * service.promoted.known + [service.running]:
+                    service.off(role, row.node, onset, "failed")
 
 
 def note_services(store: Store) -> None:
-    """Fills `service` and `outage`."""
-    services: dict[str, Service] = {}
-    lost = _lost(store)
-    at = 0
-    for row in store.rows(RESULTS):
-        while at < len(lost) and lost[at].ts < row.ts:
-            _lose(services, lost[at])
-            at += 1
-        if row.rsc and row.task:
-            name = _name(row.rsc)
-            _apply(services.setdefault(name, Service(name)), row)
-    for row in lost[at:]:
-        _lose(services, row)
-    _write(store, services)
+    """Fill `service`, `outage` and `resource_run`."""
+    tracker = _Tracker(store)
+    tracker.follow()
+    if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
+        _write(store, services)
 
 
-def _name(rsc: str) -> str:
-    """The copies of a clone are one service, and so are the containers of a bundle."""
-    replica = REPLICA.fullmatch(rsc)
-    return replica["bundle"] if replica else rsc.split(":", maxsplit=1)[0]
-
-
-def _lose(services: dict[str, Service], row: Row) -> None:
-    at = Moment(row.ts, row.event)
-    for service in services.values():
-        for role in (service.promoted, service.running):
-            if row.node in role.nodes:
-                service.off(role, row.node, at, "node lost")
-
-
-def _apply(service: Service, row: Row) -> None:
-    """What one result, or the request for a stop, says of where the service runs."""
-    at = Moment(row.ts, row.id)
-    if row.kind in ("resource.execution_requested", "resource.action_sent"):
-        if row.task in ("stop", "demote") and row.node in service.running.nodes:
-            service.stopping.setdefault(row.node, at)
-        return
-    result = _result(row)
-    if result == "neither":
-        return
-    match row.task:
-        case "start" | "migrate_from" | "promote":
-            _started(service, row, at, ok=result == "ok")
-        case "stop" | "demote":
-            _stopped(service, row, at, ok=result in ("ok", "off"))
-        case "monitor" | "probe":
-            _watched(service, row, at, result)
+def _precedes(loss: NodeLoss, result: Row) -> bool:
+    """Return whether a loss came before a result; of one second, the node's own results are first."""
+    return bool(loss.since < result.ts or (loss.since == result.ts and loss.node != result.node))
 
 
 def _result(row: Row) -> str:
@@ -195,106 +343,113 @@ def _result(row: Row) -> str:
     return "neither" if word in NEITHER else "failed"
 
 
-def _started(service: Service, row: Row, at: Moment, *, ok: bool) -> None:
-    role = service.promoted if row.task == "promote" else service.running
-    if ok:
-        service.failed.pop(row.node, None)
-        service.stopping.pop(row.node, None)
-        service.up(role, row.node, at)
-    elif not role.nodes and not (role is service.promoted and not role.known):
-        service.off(role, row.node, at, "failed")
-        if role.down is not None:
-            began, source, cause = role.down
-            if cause == "stopped" and at.ts - began.ts <= MOVE_SECONDS:  # a planned move that became an outage
-                role.down = began, source, "failed"
+def _bound_failure(service: Service, row: Row, *, is_late: bool) -> Onset:
+    """Return when a service failed: after its last good monitor, which ran one interval before this one."""
+    interval = service.intervals.get(row.node) if row.task == "monitor" else None
+    timeout = read_timeout(row.ms, row.waited) if is_late else None
+    began = row.ts - (timeout or 0.0)
+    since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
+    if interval is None or (is_late and not timeout):
+        onset = Onset(max(began, since), None, row.ts, "monitor", row.id)
+    elif is_late:
+        onset = Onset(max(began, since), max(began - interval, since), row.ts, "monitor", row.id)
+    else:
+        onset = Onset.between(max(began - interval, since), row.ts, "monitor", row.id)
+    return onset._replace(noticed=row.ts, is_coarse=row.is_coarse)
 
 
-def _stopped(service: Service, row: Row, at: Moment, *, ok: bool) -> None:
-    """The service is down since its stop began, or since it failed."""
-    failed = service.failed.get(row.node)
-    began = min(failed or at, service.stopping.get(row.node, at), at)
-    cause = "stopped" if ok and failed is None else "failed"
-    if service.promoted.known:
-        service.off(service.promoted, row.node, began, cause)
-    if row.task == "stop":
-        service.off(service.running, row.node, began, cause)
-        service.failed.pop(row.node, None)
-        service.stopping.pop(row.node, None)
-
-
-def _watched(service: Service, row: Row, at: Moment, result: str) -> None:
-    """A probe that finds nothing is no failure; a monitor that was late leaves open whether the service was down."""
-    if result in ("ok", "promoted"):
-        service.failed.pop(row.node, None)
-        service.up(service.running, row.node, at)
-        if result == "promoted":
-            service.up(service.promoted, row.node, at)
-    elif row.task == "monitor" and result == "late":
-        service.failed.setdefault(row.node, at)
-    elif row.node in service.running.nodes or row.task == "monitor":
-        service.failed.setdefault(row.node, at)
-        for role in (service.promoted, service.running):
-            if role.known or role is service.running:
-                service.off(role, row.node, at, "failed")
-
-
-def _write(store: Store, services: dict[str, Service]) -> None:
-    parents = {row.name: row for row in store.rows(PARENTS)}
+def _write(store: Store, services: list[Service]) -> None:
+    config: dict[str, dict[str, str]] = {}
+    for row in store.rows(PRIMITIVES):
+        config.setdefault(row.name, {})[row.key] = row.value
     forms = {row.name: row.form for row in store.rows(FORMS)}
-    known = [service for service in services.values() if service.running.known]
-    for service in known:
-        wrapper = parents[service.name].wrapper if service.name in parents else ""
-        copies = wrapper in ("clone", "master", "bundle") or len(service.running.nodes) > 1
-        service.form = (
-            "promotable" if service.promoted.known else forms.get(service.name, "clone" if copies else "primitive")
+    forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
+    _date_by_last_words(store, services, config)
+    done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
+    fencings = Near(record(id=row.id, node=row.target, ts=row.ended) for row in done)
+    unlogged = {node.name for node in store.table("node") if not node.has_logs}
+    rows: list[Row] = []
+    outages: list[Row] = []
+    for service in services:
+        keys = config.get(service.name, {})
+        has_copies = any(key in keys for key in WRAPPERS) if keys else len(service.running.nodes) > 1
+        form = (
+            "promotable" if service.promoted.known else forms.get(service.name, "clone" if has_copies else "primitive")
         )
-        service.close()
-    rows = [_service(service, parents[service.name].parent if service.name in parents else None) for service in known]
-    _insert(store, "service", rows)
-    _insert(store, "outage", sorted(
-        ({**row, "form": service.form} for service in known for row in service.outages),
-        key=lambda row: (row["began"], row["resource"]),
-    ))  # fmt: skip
+        is_partial = form in ("clone", "promotable") and bool(
+            unlogged - {run.node for run in service.runs} - {*service.running.nodes}
+        )
+        own = [
+            {"resource": service.name, "form": form, "parent": keys.get("group"), **_describe_outage(one, fencings),
+             "is_partial": is_partial and one.role == "started"}
+            for one in _list_outages(service)
+        ]  # fmt: skip
+        parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
+        downtime = sum(one["seconds"] or 0.0 for one in own if one["role"] == "started" and one["is_end_seen"])
+        rows.append(
+            record(resource=service.name, form=form, parent=parent, downtime=downtime, **_describe_end(service))
+        )
+        outages += (record(**one) for one in own)
+        for role in (service.running, service.promoted):
+            for node in sorted(role.nodes):
+                service.end_run(role, node, None, None)
+    store.add("service", rows)
+    store.add("outage", sorted(outages, key=lambda row: (row.began, row.resource)))
+    store.add("resource_run", [run for service in services for run in service.runs])
 
 
-def _service(service: Service, parent: str | None) -> dict[str, object]:
-    changed = max(filter(None, (service.running.changed, service.promoted.changed)), default=None)
+def _date_by_last_words(store: Store, services: list[Service], config: dict[str, dict[str, str]]) -> None:
+    """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
+    found = [(one, service.name) for service in services for one in service.outages if one.onset.sign == "monitor"]
+    for outage, name in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
+        onset = outage.onset
+        noticed = coalesce(onset.noticed, onset.latest)
+        from pcmklog.state.last_words import find_last_words  # noqa: PLC0415 - only where a monitor failed
+
+        # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
+        since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
+        since = max([since, *(run.since for run in _list_runs(services, name, outage.source, noticed))])
+        names = name, config.get(name, {}).get("type", "")
+        if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
+            seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
+            outage.onset = seen._replace(noticed=noticed)
+
+
+def _list_runs(services: list[Service], name: str, node: str, until: float) -> Iterator[Row]:
+    """Yield the runs of a service on a node that had begun by a time."""
+    runs = next(service.runs for service in services if service.name == name)
+    return (run for run in runs if run.node == node and run.since is not None and run.since <= until)
+
+
+def _list_outages(service: Service) -> Iterator[Outage]:
+    """Yield the outages; that no copy is promoted at the end of the logs counts only where a copy may run."""
+    for outage in service.outages:
+        if outage.ended or outage.role == "started" or service.running.down is None:
+            yield outage
+
+
+def _describe_outage(outage: Outage, fencings: Near) -> dict[str, Any]:
+    ended = outage.ended
+    onset = outage.onset.no_later_than(ended.ts) if ended else outage.onset
+    is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)
+    fencing = fencings.first(outage.source, onset.ts, ended.ts + is_coarse if ended else inf)
+    seconds = None if ended is None else float(round(ended.ts - onset.ts)) if is_coarse else ended.ts - onset.ts
     return {
-        "resource": service.name, "form": service.form, "parent": parent, "nodes": sorted(service.running.nodes),
-        "promoted": sorted(service.promoted.nodes) if service.promoted.known else None,
-        "since": changed.ts if changed else None, "event": changed.event if changed else None,
-        "downtime": sum(_seconds(service)),
+        "role": outage.role, "cause": outage.cause, "began": onset.ts, "ended": ended and ended.ts, "seconds": seconds,
+        "source": outage.source, "target": outage.target, "began_event": onset.event,
+        "ended_event": ended and ended.event, "earliest": onset.earliest, "latest": onset.latest, "basis": onset.basis,
+        "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "fenced": fencing and fencing.ts,
+        "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen,
     }  # fmt: skip
 
 
-def _seconds(service: Service) -> Iterator[float]:
-    for row in service.outages:
-        if row["role"] == "started" and isinstance(row["seconds"], float):
-            yield row["seconds"]
-
-
-def _insert(store: Store, table: str, rows: list[dict[str, object]]) -> None:
-    if rows:
-        store.insert(table, {name: [row[name] for row in rows] for name in rows[0]})
-
-
-def _lost(store: Store) -> list[Row]:
-    """When nodes ceased to run their resources; one that was lost and whose daemons worked on, when it was fenced."""
-    left = [(row.node, row.ts, row.event, coalesce(row.back, inf)) for row in store.table("departure") if row.heeded]
-    left += [(hole(e, "node"), e.ts, e.id, inf) for e in store.events("controller.remote_lost") if e.ts is not None]
-    minders = (life for life in store.table("life") if life.role in ("controller", "executor", "remote"))
-    lives = Near(record(id=life.id, node=life.node, ts=life.last, began=life.began or 0.0) for life in minders)
-    found = [
-        (node, ts, event)
-        for node, ts, event, back in left
-        if not any(life.began <= ts and ts + 2 < life.ts < back for life in lives.between([node], ts, back))
-    ]
-    fenced = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
-    found += [(row.target, row.ended, row.events[0]) for row in fenced]
-    # The last line of a node that came up again is when it went down, if its peers missed it soon after.
-    missed = Near(record(id=event, node=node, ts=ts) for node, ts, event, _ in left)
-    for boot in store.table("boot"):
-        if boot.last is not None and not missed.has(boot.node, boot.last + 15, boot.ts + 60):
-            found.append((boot.node, boot.last, boot.last_event))
-    rows = [record(node=node, ts=ts, event=event) for node, ts, event in found if ts is not None]
-    return sorted(rows, key=lambda row: (row.ts, coalesce(row.event, inf)))
+def _describe_end(service: Service) -> dict[str, Any]:
+    """Return where a service runs at the end of the logs, and since when."""
+    running, promoted = service.running, service.promoted
+    changed = max(filter(None, (running.changed, promoted.changed)), key=lambda moment: moment.ts, default=None)
+    return {
+        "nodes": sorted(running.nodes) if running.nodes or running.down else None,
+        "promoted": sorted(promoted.nodes) if promoted.nodes or promoted.down else None,
+        "since": changed and changed.ts,
+        "event": changed and changed.event,
+    }

@@ -1,28 +1,14 @@
 """Findings that belong together are one incident; the gravest stands first, and numbers follow the order of telling."""
 
-from typing import NamedTuple
-
 from pcmklog.findings import causes
 from pcmklog.findings.incidents import incidents, renumbered
-from pcmklog.findings.verdict import account, services
 from pcmklog.words import first_step, laid_out, listing
 from tests.support.findings import NOON, finding
 
 
-class Outage(NamedTuple):
-    resource: str
-    role: str
-    cause: str
-    began: float
-    ended: float | None
-    seconds: float | None
-    source: str
-    target: str | None
-
-
-def found(*findings, outages=(), returns=None):
+def found(*findings):
     linked = causes.link(causes.number(findings))
-    return renumbered(linked, incidents(linked, outages, returns))
+    return renumbered(linked, incidents(linked))
 
 
 def codes(findings, incident):
@@ -60,21 +46,6 @@ def test_a_remark_about_configuration_is_no_incident_and_heads_none():
     findings, known = found(finding("CFG707", severity="warning"), finding("RSC803", 3.0))
     assert [codes(findings, incident) for incident in known] == [["RSC803"]]
     assert {one.code: one.id for one in findings} == {"RSC803": "f1", "CFG707": "f2"}
-
-
-def test_a_service_that_went_down_belongs_to_the_incident():
-    down = Outage("vip", "started", "node lost", NOON + 1, NOON + 21, 20.0, "node1", "node2")
-    findings, (incident,) = found(finding("FEN601"), outages=[down], returns={"node1": NOON + 60})
-    told = [*account(incident, {one.id: one for one in findings})]
-    assert told[1:] == [
-        "vip was unavailable for 20 s, from 12:00:01 to 12:00:21; since then it runs on node2.",
-        "node1 was back at 12:01:00.",
-    ]
-
-
-def test_a_service_whose_start_is_not_logged_is_not_said_to_be_down_for_ever():
-    row = Outage("db", "promoted", "failed", NOON, None, None, "node1", None)
-    assert [*services([row])] == ["db was not promoted anywhere since 12:00:00; no later start in this log."]
 
 
 def test_advice_keeps_its_steps_and_commands():

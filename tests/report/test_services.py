@@ -38,9 +38,9 @@ def test_a_service_that_failed_is_down_until_it_is_started_elsewhere(tmp_path):
         result(21, "stop", "vip", "node1"),
         result(25, "start", "vip", "node2"),
     )
-    assert outages == [("vip", "started", "failed", 20.0, 25.0, "node1", "node2")]
+    assert outages == [("vip", "started", "failed", 15.0, 25.0, "node1", "node2")]  # the monitor runs every 10 s
     assert services["vip"].nodes == ["node2"]
-    assert round(services["vip"].downtime) == 5
+    assert round(services["vip"].downtime) == 10
 
 
 def test_probes_are_no_downtime(tmp_path):

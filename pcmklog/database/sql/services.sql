@@ -18,11 +18,36 @@ create table outage (
   resource varchar,
   form varchar,           -- as in service
   role varchar,           -- started, or promoted where only the promoted copy was missing
-  cause varchar,          -- failed (an operation or the service itself), node lost, stopped (on request, or to be moved)
-  began double,
+  cause varchar,          -- failed (an operation or the service itself), node lost, no quorum, recovery (stopped while
+                          -- the cluster recovered from a failure), stopped (on request, or to be moved)
+  began double,           -- the best estimate; see `basis`
   ended double,           -- null: no later start in this log
   seconds double,
   source varchar,         -- the node where it ran before
   target varchar,         -- the node where it ran after; null: no later start in this log
-  began_event bigint, ended_event bigint
+  began_event bigint, ended_event bigint,
+  parent varchar,         -- its group
+  earliest double,        -- the bounds of `began`; null: the logs give none
+  latest double,
+  basis varchar,          -- seen (a line dates the begin), assumed (estimated within the bounds)
+  sign varchar,           -- what dates the begin: operation (the request for its stop, a failed start), last words (of
+                          -- the service), monitor (it failed within an interval before), last line (of its node), no
+                          -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node)
+  noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it
+  stopped double,         -- when its stop had ended or failed
+  fenced double,          -- when the node where it ran had been fenced
+  is_coarse boolean,      -- the timestamps have whole seconds
+  is_end_seen boolean,    -- false: it was found running at `ended`, and its start is not in the logs
+  is_partial boolean      -- other copies may have run on nodes whose logs are missing
+);
+
+-- when a copy of a resource had a role on a node
+create table resource_run (
+  resource varchar,
+  role varchar,           -- started, promoted; a promoted copy has a row of each
+  node varchar,
+  since double,           -- null: its start is not in the logs
+  until double,           -- null: to the end of the logs
+  ending varchar,         -- as outage.cause; unknown: the node left the cluster without stopping it
+  since_event bigint, until_event bigint
 );

@@ -27,6 +27,7 @@ from pcmklog.report.content.collecting import spell_requests
 from pcmklog.report.content.coverage import coverage, releases
 from pcmklog.report.content.event_log import events
 from pcmklog.report.content.file_list import sources
+from pcmklog.report.content.impact import describe_impact
 from pcmklog.report.content.incidents import incidents
 from pcmklog.report.content.missing_files import lacks
 from pcmklog.report.content.processes import processes
@@ -92,6 +93,7 @@ def report(  # noqa: PLR0913 - all that was found
         "nodes": nodes,
         "sequences": _sequences(store),
         "incidents": incidents(store, told_as, findings, diagnoses),
+        **describe_impact(store, told_as, findings, parts),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),

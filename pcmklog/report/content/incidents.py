@@ -9,7 +9,7 @@ from pcmklog.findings.evidence import shown, time
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import account
 from pcmklog.model import Finding
-from pcmklog.report.content.services import outage
+from pcmklog.report.content.services import list_outages
 from pcmklog.report_types import IncidentRow, Section
 from pcmklog.store import Store
 from pcmklog.words import natural
@@ -40,7 +40,7 @@ def _incident(
         "headline": incident.headline,
         "root": incident.root,
         "findings": list(incident.findings),
-        "services": [outage(row) for row in incident.outages],
+        "services": list_outages(incident.outages),
         "returned": [{"node": name, "at": time(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": _describe_diagnosis(store, diagnosis) if diagnosis else None,
     }

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from pcmklog.database.rows import grouped
+from pcmklog.findings.downtime import describe_length, merge_outages, split_into_parts
 from pcmklog.findings.evidence import shown, time
 from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
@@ -20,6 +24,7 @@ def services(store: Store) -> list[Section]:
     outages: dict[str, list[Section]] = {}
     for row in store.rows(OUTAGES):
         outages.setdefault(row.resource, []).append(outage(row))
+    runs = grouped(sorted(store.table("resource_run"), key=lambda run: run.since or 0.0), "resource")
     rows = store.rows(SERVICES, MOST)
     proofs = store.evidences([row.event for row in rows], most=1)
     return [
@@ -32,10 +37,27 @@ def services(store: Store) -> list[Section]:
             "since": time(row.since),
             "downtime_s": None if row.downtime is None else round(row.downtime, 3),
             "outages": outages.get(row.resource, []),
+            "runs": [_describe_run(run) for run in runs[row.resource]],
             "evidence": [shown(line) for line in lines[:1]],
         }
         for row, lines in zip(rows, proofs, strict=True)
     ]
+
+
+def _describe_run(run: Row) -> Section:
+    return {
+        "node": run.node,
+        "role": run.role,
+        "since": time(run.since),
+        "until": time(run.until),
+        "ending": run.ending,
+    }
+
+
+def list_outages(rows: Sequence[Row]) -> list[Section]:
+    """Return the outages of an incident: those of its resources, then those of whole groups, with their `members`."""
+    groups = (row for row in merge_outages(rows) if len(row.resources) > 1)
+    return [*map(outage, rows), *(outage(row) | {"members": [*row.resources]} for row in groups)]
 
 
 def outage(row: Row) -> Section:
@@ -45,10 +67,16 @@ def outage(row: Row) -> Section:
         "role": row.role,
         "cause": row.cause,
         "down": time(row.began),
+        "down_earliest": time(row.earliest),
+        "down_latest": time(row.latest),
+        "down_basis": row.basis,
+        "down_sign": row.sign,
         "up": time(row.ended),
         "seconds": None if row.seconds is None else round(row.seconds, 3),
         "from": row.source,
         "to": row.target,
+        "parts": [part._asdict() for part in split_into_parts(row)],
+        "length": describe_length(row),
     }
 
 

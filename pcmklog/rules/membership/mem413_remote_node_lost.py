@@ -63,7 +63,8 @@ order by ts, id
 """
 _backs = near(BACK)
 SERVICES = """
-select row_number() over (order by resource, began) as id, source as node, began as ts, resource from outage
+select row_number() over (order by resource, began) as id, source as node, coalesce(noticed, began) as ts, resource
+from outage
 where cause = 'node lost' and form <> 'connection'
 order by id
 """

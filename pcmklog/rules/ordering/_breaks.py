@@ -10,6 +10,7 @@ from pcmklog import daemons
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
+from pcmklog.state.node_losses import find_node_losses
 from pcmklog.state.process_index import starts
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
@@ -18,6 +19,7 @@ OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", 
 PARENTS = ("messaging", "mcp", "remote")
 BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
 LONGEST_STOP = 1800.0  # seconds
+NEAR = 3.0  # seconds within which bounds are one time
 UNASKED = "went down uncleanly"
 
 
@@ -30,8 +32,14 @@ class Break(NamedTuple):
     back: float | None
     how: str
     proofs: tuple[int, ...]
-    when: str = "at"
+    when: str = ""  # `at` in words, which show whether it was seen or is assumed
     ended: str = UNASKED
+    last: float | None = None  # the last line before it, where `at` is later
+
+    @property
+    def since(self) -> float:
+        """When the cluster's daemons logged last."""
+        return self.at if self.last is None else self.last
 
 
 def nodes(store: Store) -> list[Break]:
@@ -41,13 +49,41 @@ def nodes(store: Store) -> list[Break]:
     stops = Near(extended(life, ts=life.stopping) for life in lost if life.stopping_event is not None)
     for (last, node), rows in sorted(grouped(_broken(store), "last", "node").items()):
         stop, back = stops.first(node, last - LONGEST_STOP, last), rows[0].ts  # one that was under way
-        how = f"it came back at {clock(back)}"
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
-        found.append(Break(node, f"Node {node}", last, back, how, proofs, ended=_ended(stop and stop.stopping)))
+        found.append(
+            _date_break(
+                store, Break(node, f"Node {node}", last, back, "", proofs, ended=_ended(stop and stop.stopping))
+            )
+        )
     for (last, node), rows in sorted(grouped(_vanished(store), "last", "node").items()):
-        how = f"its log ends there, and the other nodes lost it at {clock(rows[0].ts)}"
-        found.append(Break(node, f"Node {node}", last, max(rows[0].ts, last), how, tuple(row.id for row in rows[:10])))
+        how = f"the other nodes lost it at {clock(rows[0].ts)}"
+        proofs = tuple(row.id for row in rows[:10])
+        found.append(_date_break(store, Break(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
     return found
+
+
+def _date_break(store: Store, found: Break) -> Break:
+    """Return a break that is dated by the last line of the cluster's daemons with the time when the node went down."""
+    last, back, found = found.at, coalesce(found.back, inf), found._replace(last=found.at)
+    losses = (loss for loss in find_node_losses(store) if loss.node == found.node and loss.onset)
+    loss = next((loss for loss in losses if last - NEAR <= loss.since <= back + NEAR), None)
+    onset = loss.onset if loss else None
+    if loss is None or onset is None:
+        return found._replace(
+            when=f"at {clock(last)}" if back - last <= NEAR else f"after {clock(last)}, its last log line"
+        )
+    earliest = max(last, coalesce(loss.last_line, last))
+    if onset.basis == "seen":
+        at = max(last, min(onset.ts, back))
+        return found._replace(at=at, when=f"at {clock(at)}")
+    if onset.sign == "no response":
+        how = f"it stopped responding at about {clock(onset.ts)} (last log line: {clock(earliest)})"
+        return found._replace(at=onset.ts, when="", how=how)
+    if onset.earliest is not None and onset.earliest > earliest + NEAR:
+        return found._replace(at=onset.earliest, when=f"between {clock(onset.earliest)} and {clock(onset.latest)}")
+    if onset.latest - earliest <= NEAR:
+        return found._replace(at=earliest, when=f"at {clock(earliest)}")
+    return found._replace(at=earliest, when=f"between {clock(earliest)} (its last log line) and {clock(onset.latest)}")
 
 
 def _ended(stopping: float | None) -> str:
@@ -58,7 +94,8 @@ def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
     """Where pacemakerd alone was killed, or went without a word; not where the whole node was gone."""
     for row in _killed(store):
         covered = any(
-            n.node == row.node and n.at - 1 <= (row.back or row.moment) and row.moment <= (n.back or n.at) for n in gone
+            n.node == row.node and n.since - 1 <= (row.back or row.moment) and row.moment <= (n.back or n.at)
+            for n in gone
         )
         if not covered:
             back = (
@@ -66,17 +103,17 @@ def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
             )
             how = f"it was killed; {back}" if row.how == "killed" else back
             proofs = tuple(event for event in row.events if event is not None)
-            when = "at" if row.how == "killed" else "after"
+            when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             stopping = row.stopping if row.stopping is not None and row.stopping <= row.moment else None
             yield Break(
                 row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when, _ended(stopping)
             )
     for row in ordered(_speechless(store), "moment"):
-        if not any(n.node == row.node and n.at <= row.moment + 5 for n in gone):
+        if not any(n.node == row.node and n.since <= row.moment + 5 for n in gone):
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
             proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
-            yield Break(row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs)
+            yield Break(row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}")
 
 
 def _last_word(store: Store, node: str, before: float = inf) -> float | None:

@@ -3,7 +3,8 @@
 ## What it finds
 A node whose log breaks off without a shutdown while the cluster was running, and continues with a boot or a new
 Corosync, or not at all although the other nodes lost or fenced it; and a pacemakerd that was killed or crashed. A log
-that only ends because the logs were collected then is not reported. A crash of Corosync alone is ORD101.
+that only ends because the logs were collected then is not reported. A crash of Corosync alone is ORD101. The end of a
+quiet log is not the time of death: that is taken from the token timeout of the other nodes, or given as a range.
 
 ## Why it matters
 All services of the node were cut off: file systems and databases have to recover. The other nodes could take over
@@ -31,7 +32,6 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._breaks import Break, nodes, parents
 from pcmklog.store import Store
-from pcmklog.words import clock
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
    @start-pacemaker
@@ -80,7 +80,7 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
     for place, found in enumerate(ends):
         yield Finding(
             found.node,
-            f"{found.what} {found.ended} {found.when} {clock(found.at)}: {found.how}.",
+            f"{found.what} {found.ended}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
@@ -93,7 +93,7 @@ def _around(store: Store, ends: Sequence[Break]) -> dict[int, list[int]]:
     around: dict[int, list[int]] = {}
     if ends:
         backs = [end.at if end.back is None else end.back for end in ends]
-        asked = [*range(len(ends))], [end.node for end in ends], [end.at for end in ends], backs
+        asked = [*range(len(ends))], [end.node for end in ends], [end.since for end in ends], backs
         for row in store.rows(AROUND, *asked):
             around.setdefault(row.place, []).append(row.id)
     return around

@@ -1,0 +1,220 @@
+"""The keys `impact` and `present`: what the incidents did to services, and the state that services and nodes end in."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.rows import coalesce, grouped
+from pcmklog.database.stamps import stamps
+from pcmklog.findings.clusters import Cluster
+from pcmklog.findings.downtime import describe_outage, describe_parts, describe_return, merge_outages
+from pcmklog.findings.evidence import time
+from pcmklog.findings.incidents import Incident
+from pcmklog.model import Finding
+from pcmklog.report.content.services import outage
+from pcmklog.report_types import Section
+from pcmklog.state.presence import NodeState, find_node_states
+from pcmklog.state.status_facts import Stated, stated
+from pcmklog.store import Store
+from pcmklog.words import clock, listing, natural
+
+MAX_ROWS = 500
+RUNNING = ("started", "unmanaged")
+PROMOTED, UNPROMOTED = ("Promoted", "Master"), ("Unpromoted", "Slave")
+REACTION_S = 30.0  # a log that ends sooner after a stop leaves open whether a start followed
+NOT_RUNNING = ("stopped", "failed", "blocked", "disabled")
+WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "running")
+PLURALS = {"runs": "run", "is": "are", "has": "have", "was": "were", "its": "their"}
+
+
+class Place(NamedTuple):
+    """Where a resource runs at the end of the logs; `source` names the status output that shows it, if any."""
+
+    state: str
+    nodes: tuple[str, ...] = ()
+    promoted: tuple[str, ...] = ()
+    source: str = ""
+
+
+def describe_impact(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], clusters: Sequence[Cluster] = ()
+) -> Section:
+    """Return both keys; `clusters` are those of a bundle that has several."""
+    by_id = {finding.id: finding for finding in findings}
+    services: list[Section] = []
+    nodes: list[Section] = []
+    for own, ids in [(one.store, {finding.id for finding in one.findings}) for one in clusters] or [(store, {*by_id})]:
+        if known := [incident for incident in incidents if incident.root in ids]:
+            services += _list_services(own, known, by_id)
+            nodes += _list_nodes(own, known)
+    services.sort(key=lambda row: (WORST_FIRST.index(row["state"]), natural(row["service"])))
+    nodes.sort(key=lambda row: (row["well"], natural(row["node"])))
+    return {
+        "impact": _list_impact(incidents),
+        "present": {
+            "at": time(_find_end(store)),
+            "services": services[:MAX_ROWS],
+            "nodes": nodes,
+            "sentences": [*_summarize(services, "service"), *_summarize(nodes, "node")],
+        },
+    }
+
+
+def _find_end(store: Store) -> float | None:
+    """Return when the logs end."""
+    ends = [
+        *(own.last() for own in stamps(store).values()),
+        *(row.last_ts for row in store.table("source") if row.role == "log"),
+    ]
+    return max(filter(None, ends), default=None)
+
+
+def _list_impact(incidents: Sequence[Incident]) -> list[Section]:
+    """Return the outages of all incidents; one that several of them have is listed with the gravest."""
+    rows: dict[tuple[str, float], Section] = {}
+    for incident in incidents:
+        for row in merge_outages(incident.outages):
+            told = {"incident": incident.id, "service": row.resource, "resources": [*row.resources], **outage(row)}
+            words = {"text": describe_outage(row), "parts_text": describe_parts(row)}
+            rows.setdefault((row.resource, row.began), told | words)
+    return sorted(rows.values(), key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
+
+
+def _list_services(store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]) -> Iterator[Section]:
+    """Yield the state of the resources that were down or failed; members of a group in one state share a row."""
+    services = {row.resource: row for row in store.table("service")}
+    affected: dict[str, dict[str, None]] = {}
+    for incident in incidents:
+        failed = (name.partition(":")[0] for one in incident.findings for name in by_id[one].resources)
+        for name in (*(row.resource for row in incident.outages), *failed):
+            if name in services and services[name].form not in ("fencing", "connection"):
+                affected.setdefault(name, {})[incident.id] = None
+    places = _find_places(store, affected, {(row.resource, row.began) for one in incidents for row in one.outages})
+    alike: dict[tuple[str, Place], list[str]] = {}
+    for name in affected:
+        alike.setdefault((services[name].parent or name, places[name]), []).append(name)
+    members = grouped(services.values(), "parent")
+    for (parent, place), names in alike.items():
+        is_whole = len(names) > 1 and all(
+            row.resource in names or row.nodes == [*place.nodes] for row in members[parent]
+        )
+        for name, resources in [(parent, names)] if is_whole else [(name, [name]) for name in names]:
+            yield {
+                "service": name,
+                "resources": resources,
+                "state": place.state,
+                "nodes": [*place.nodes],
+                "promoted": [*place.promoted],
+                "well": place.state in ("running", "stopped"),
+                "incidents": [*dict.fromkeys(one for resource in resources for one in affected[resource])],
+                "text": f"{name} {_describe_place(place)}.",
+            }
+
+
+def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, float]]) -> dict[str, Place]:
+    """Return where resources run: by the latest status output that lists them, unless the logs have later results."""
+    services = {row.resource: row for row in store.table("service")}
+    open_outages = {(row.resource, row.role): row for row in store.table("outage") if row.ended is None}
+    shown: dict[str, list[Stated]] = {}
+    for fact in stated(store):
+        if fact.subject == "resource" and fact.taken is not None and fact.state in (*RUNNING, *NOT_RUNNING):
+            facts = shown.setdefault(fact.name.partition(":")[0], [])
+            facts[:] = [*(one for one in facts if one.snapshot == fact.snapshot), fact]
+    states = find_node_states(store)
+    unlogged = [node.name for node in store.table("node") if not node.has_logs]
+    end = _find_end(store)
+    is_complete = len(store.table("node")) > 1 and all(
+        name in states and states[name].state != "member" for name in unlogged
+    )
+    places = {}
+    for name in names:
+        service, down = services[name], open_outages.get((name, "started"))
+        if service.nodes:
+            is_unpromoted = (name, "promoted") in open_outages
+            place = Place("unpromoted" if is_unpromoted else "running", _sort(service.nodes), _sort(service.promoted))
+        elif down and down.cause == "stopped" and (name, down.began) not in faults:
+            place = Place("stopped")
+        elif down is None or not is_complete or coalesce(end, -inf) - coalesce(down.stopped, down.latest) < REACTION_S:
+            place = Place("unknown")
+        else:
+            place = Place("down")
+        facts = shown.get(name, [])
+        if facts and coalesce(facts[0].taken, -inf) >= coalesce(service.since, -inf):
+            place = _read_place(facts, place)
+        places[name] = place
+    return places
+
+
+def _read_place(facts: Sequence[Stated], logged: Place) -> Place:
+    """Return the place that status output shows; it is named as the source where the logs show another."""
+    nodes = _sort(fact.node for fact in facts if fact.node and fact.state in RUNNING)
+    promoted = _sort(fact.node for fact in facts if fact.node and fact.said.startswith(PROMOTED))
+    if not nodes:
+        state = "stopped" if logged.state == "stopped" or all(fact.state == "disabled" for fact in facts) else "down"
+    else:
+        state = "unpromoted" if not promoted and any(fact.said.startswith(UNPROMOTED) for fact in facts) else "running"
+    place = Place(state, nodes, promoted)
+    return (
+        place if place == logged or not nodes else place._replace(source=f"{facts[0].tool} at {clock(facts[0].taken)}")
+    )
+
+
+def _sort(nodes: Iterable[str] | None) -> tuple[str, ...]:
+    return tuple(sorted({*(nodes or ())}, key=natural))
+
+
+def _describe_place(place: Place) -> str:
+    if not place.nodes:
+        words = {"down": "is not running", "stopped": "was stopped on request"}
+        return words.get(place.state, "has no later start in these logs")
+    promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
+    role = ", with no instance promoted" if place.state == "unpromoted" else promoted
+    return f"runs on {listing(place.nodes)}{role}{place.source and f', according to {place.source}'}"
+
+
+def _list_nodes(store: Store, incidents: Sequence[Incident]) -> Iterator[Section]:
+    """Yield the state of the nodes that were absent during an incident, or whose Pacemaker has been down since one."""
+    for node, state in find_node_states(store).items():
+        own = [
+            incident.id
+            for incident in incidents
+            if any(absence.node == node for absence in incident.absences)
+            or (state.state == "no pacemaker" and node in incident.nodes and incident.covers(state.since))
+        ]
+        if own and state.state != "unknown":
+            absence = state.absence
+            yield {
+                "node": node,
+                "state": state.state,
+                "booted": time(absence and absence.booted),
+                "rejoined": time(absence and absence.rejoined),
+                "well": state.state == "member" or bool(absence and absence.is_planned and absence.rejoined is None),
+                "incidents": own,
+                "text": f"{node} {_describe_node(state)}.",
+            }
+
+
+def _describe_node(state: NodeState) -> str:
+    absence = state.absence
+    if state.state == "no pacemaker" or absence is None:
+        return f"has had no Pacemaker running since {clock(state.since)}"
+    return {
+        "member": "is a member again",
+        "booted": describe_return(absence),
+        "separated": "is running but has not rejoined the other nodes",
+        "stopped": f"stopped its cluster software at {clock(state.since)}",
+        "no corosync": f"has had no Corosync running since {clock(state.since)}",
+        "down": "has not rejoined the cluster in these logs",
+    }[state.state]
+
+
+def _summarize(rows: Sequence[Section], key: str) -> Iterator[str]:
+    """Yield the texts of the rows; those that differ only in the name share a sentence."""
+    alike: dict[str, list[Section]] = {}
+    for row in rows:
+        alike.setdefault(row["text"].removeprefix(f"{row[key]} "), []).append(row)
+    for words, same in alike.items():
+        plural = " ".join(PLURALS.get(word, word) for word in words.replace(" a member ", " members ").split(" "))
+        yield f"{listing(row[key] for row in same)} {words if len(same) == 1 else plural}"

@@ -1,0 +1,60 @@
+"""When something went down: the best estimate, its bounds, and the sign in the logs that it rests on."""
+
+from __future__ import annotations
+
+import re
+from typing import Literal, NamedTuple
+
+SPAN = re.compile(r"(\d{1,9}(?:\.\d+)?)(ms|s|m|h)")
+UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
+Sign = Literal["operation", "last words", "monitor", "last line", "no response", "fencing", "noticed"]
+"""What dates an onset; the column `outage.sign` in `services.sql` describes each."""
+
+
+class Onset(NamedTuple):
+    """The moment at which a service or node went down.
+
+    It lies between `earliest` (None: the logs give no bound) and `latest`; `ts` is the best estimate.  `noticed` is
+    when the cluster reacted, `event` the line that shows it, and `is_coarse` whether timestamps have whole seconds.
+    """
+
+    ts: float
+    earliest: float | None
+    latest: float
+    sign: Sign
+    event: int | None
+    noticed: float | None = None
+    is_coarse: bool = False
+
+    @classmethod
+    def seen(cls, ts: float, sign: Sign, event: int | None, *, is_coarse: bool = False) -> Onset:
+        """Return the onset that a line dates."""
+        return cls(ts, ts, ts, sign, event, is_coarse=is_coarse)
+
+    @classmethod
+    def between(cls, earliest: float, latest: float, sign: Sign, event: int | None) -> Onset:
+        """Return an onset of which only the bounds are known; the middle has the smallest possible error."""
+        return cls((earliest + latest) / 2, earliest, latest, sign, event)
+
+    @property
+    def basis(self) -> Literal["seen", "assumed"]:
+        """Whether a line dates it, or it is estimated."""
+        return "seen" if self.earliest == self.latest else "assumed"
+
+    def no_later_than(self, limit: float) -> Onset:
+        """Return the onset of something that is known to have been down by `limit`."""
+        if self.latest <= limit:
+            return self
+        earliest = None if self.earliest is None else min(self.earliest, limit)
+        ts = self.ts if self.ts <= limit else limit if earliest is None else (earliest + limit) / 2
+        return self._replace(ts=ts, earliest=earliest, latest=limit)
+
+
+def read_timeout(ms: str | None, after: str | None) -> float | None:
+    """Return the seconds after which an operation timed out, from `timeout=<ms>ms` or `after 1m30s`.
+
+    >>> read_timeout("20000", None), read_timeout(None, "1m30s"), read_timeout(None, None)
+    (20.0, 90.0, None)
+    """
+    spans = SPAN.findall(f"{ms}ms" if ms else after or "")
+    return sum(float(number) * UNITS[unit] for number, unit in spans) or None

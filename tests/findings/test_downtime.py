@@ -1,0 +1,215 @@
+"""Downtime as a client feels it, the time of a node's death, and the state in which services and nodes end."""
+
+import pytest
+
+from pcmklog.pipeline import assemble_report, examine
+from tests.support.consistency import list_contradictions
+from tests.support.logs import bundle
+
+CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
+<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
+<resources><group id="shop">
+<primitive id="db" class="ocf" provider="heartbeat" type="mysql"/>
+<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"/>
+</group></resources><constraints/></configuration></cib>"""
+RESULTS = {0: "OK", 1: "Error", 7: "Not running"}
+
+
+def controller(at, node, text):
+    return at, node, f"pacemaker-controld[65]:  notice: {text}"
+
+
+def corosync(at, node, text):
+    return at, node, f"corosync[40]:   {text}"
+
+
+def result(at, node, task, rsc, rc=0):
+    key = f"{rsc}_{task}_{20000 if task == 'monitor' else 0}"
+    said = f"Result of {task} operation for {rsc} on {node}: {RESULTS[rc]}"
+    return controller(at, node, f"{said} | graph action confirmed; call=7 key={key} rc={rc}")
+
+
+def stop(at, node, rsc, seconds=1, rc=0):
+    asked = f"Requesting local execution of stop operation for {rsc} on {node} | transition_key=1 op_key={rsc}_stop_0"
+    return [controller(at, node, asked), result(at + seconds, node, "stop", rsc, rc)]
+
+
+def startup(at, node):
+    return [
+        corosync(at, node, "[MAIN  ] Corosync Cluster Engine 3.1.7 starting up"),
+        (at + 0.5, node, "pacemakerd[50]:  notice: Starting Pacemaker 2.1.5"),
+    ]
+
+
+def join(at, ring):
+    formed = f"[TOTEM ] A new membership (1.{ring}) was formed. Members joined: 1"
+    return [corosync(at, node, text) for node in ("n1", "n2") for text in (formed, "[QUORUM] Members[2]: 1 2")]
+
+
+def boot(at):
+    return [(at, "n1", "kernel: Linux version 6.1.0 (gcc) #1 SMP"), *startup(at + 3, "n1")]
+
+
+def fence(at, seconds=1):
+    return [
+        controller(at, "n2", "Requesting fencing (reboot) of node n1"),
+        controller(at + seconds, "n2", "Peer n1 was terminated (reboot) by n2 on behalf of pacemaker-controld.65: OK"),
+    ]
+
+
+def start_shop(at, node):
+    return [result(at, node, "start", "db"), result(at + 2, node, "start", "vip")]
+
+
+RUNNING = [
+    *(line for node in ("n1", "n2") for line in startup(0, node)),
+    *join(2, 5),
+    *(controller(3, node, f"Node n{n} state is now member | nodeid={n} previous=unknown source=x")
+      for node in ("n1", "n2") for n in (1, 2)),
+    *start_shop(10, "n1"),
+    result(13, "n1", "monitor", "db"),
+]  # fmt: skip
+LOST = [
+    corosync(
+        310,
+        "n2",
+        "[TOTEM ] A processor failed, forming new configuration: "
+        "token timed out (10000ms), waiting 12000ms for consensus.",
+    ),
+    corosync(322, "n2", "[TOTEM ] A new membership (2.9) was formed. Members left: 1"),
+    corosync(322, "n2", "[TOTEM ] Failed to receive the leave message. failed: 1"),
+    corosync(322, "n2", "[QUORUM] Members[1]: 2"),
+    *fence(322.5, 1.5),
+]
+FAILED = [
+    result(100, "n1", "monitor", "db", 7),
+    *stop(100.5, "n1", "vip"),
+    *stop(102, "n1", "db"),
+    *start_shop(108, "n1"),
+]
+END = (500, "n2", "CRON[9]: (root) CMD (true)")
+
+
+@pytest.fixture
+def analyze(tmp_path):
+    def run(*lines, digits=3, nodes=("n1", "n2")):
+        files = {"n2/cib.xml": CIB}
+        for at, node, text in sorted([*RUNNING, *lines, END], key=lambda line: line[0]):
+            if node in nodes:
+                stamp = f"2026-11-02T10:{int(at // 60):02d}:{at % 60:06.3f}"[: 20 + digits].rstrip(".")
+                files[f"{node}/messages"] = files.get(f"{node}/messages", "") + f"{stamp}+00:00 {node} {text}\n"
+        report = assemble_report(examine([bundle(tmp_path, files)]), None)
+        assert list_contradictions(report) == []
+        return report
+
+    return run
+
+
+def texts(report):
+    return [row["text"] for row in report["impact"]]
+
+
+def title(report, code):
+    return next(row["title"] for row in report["findings"] if row["code"] == code)
+
+
+def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its_last_member(analyze):
+    report = analyze(*LOST, *start_shop(326, "n2"), *boot(340), *join(350, "d"))
+    assert texts(report) == [
+        (
+            "shop (db, vip) was unavailable for about 28 s, from about 10:05:00, when n1 stopped responding, "
+            "to 10:05:28 (4 s if only Corosync hung); recovered on n2."
+        )
+    ]
+    (row,) = report["impact"]
+    assert (row["down_basis"], row["down_latest"][11:19]) == ("assumed", "10:05:24")
+    assert [tuple(part.values()) for part in row["parts"]] == [("detection", 22), ("fencing", 2), ("restart", 4)]
+    assert title(report, "ORD109").endswith("it stopped responding at about 10:05:00 (last log line: 10:00:13).")
+    assert "n1 booted at 10:05:40 and rejoined the cluster at 10:05:50." in report["incidents"][0]["sentences"]
+    assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
+    runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")
+    assert [(run["node"], run["ending"]) for run in runs] == [("n1", "node lost"), ("n2", None)]
+
+
+def test_a_log_of_any_program_that_breaks_off_with_the_token_dates_the_death(analyze):
+    report = analyze((300.4, "n1", "shopd[7]: order 17 paid"), *LOST, *start_shop(326, "n2"), *boot(340))
+    assert "for 28 s, from 10:05:00 to 10:05:28" in texts(report)[0]
+    assert report["impact"][0]["down_basis"] == "seen"
+    assert title(report, "ORD109") == "Node n1 went down uncleanly at 10:05:00."
+    assert [(row["state"], row["rejoined"], row["well"]) for row in report["present"]["nodes"]] == [
+        ("booted", None, False)
+    ]
+
+
+def test_a_node_that_logged_after_its_loss_served_until_it_was_fenced(analyze):
+    report = analyze((318, "n1", "shopd[7]: order 17 paid"), *LOST, *start_shop(326, "n2"))
+    assert "for 5.5 s, from 10:05:22, when n1 was fenced, to 10:05:28" in texts(report)[0]
+
+
+def test_the_scheduler_tells_what_ran_on_a_node_without_logs(analyze):
+    plan = (322.2, "n2", "pacemaker-schedulerd[64]:  notice: Actions: Stop  db  ( n1 )  due to node availability")
+    report = analyze(*LOST, plan, nodes=("n2",))
+    assert texts(report) == [
+        "db has been unavailable since about 10:05:00, when n1 stopped responding; no later start in this log."
+    ]
+    assert report["present"]["sentences"] == ["db is not running.", "n1 has not rejoined the cluster in these logs."]
+
+
+def test_a_failed_monitor_bounds_the_begin_by_its_interval(analyze):
+    report = analyze((85, "n1", "sshd[3]: Received signal 15; terminating."), *FAILED)
+    assert texts(report) == [
+        (
+            "shop (db, vip) was unavailable for 10 to 30 s, until 10:01:50 (it went down between 10:01:20 and "
+            "10:01:40); recovered on n1."
+        )
+    ]
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        "systemd[1]: mysql.service: Main process exited, code=killed, status=9/KILL",
+        "mysqld[80]: Shutdown complete",
+        "runuser[79]: pam_unix(runuser-l:session): session closed for user mysql",
+    ],
+)
+def test_the_last_words_of_a_service_date_the_begin(analyze, said):
+    monitor = [
+        (81, "n1", f"runuser[90]: pam_unix(runuser:session): session {x} for user mysql") for x in ("opened", "closed")
+    ]
+    report = analyze(*monitor, (86.5, "n1", said), *FAILED)
+    assert "for 24 s, from 10:01:26 to 10:01:50" in texts(report)[0]
+
+
+def test_whole_seconds_give_no_tenths(analyze):
+    failed = [*stop(100, "n1", "vip", 0), result(100, "n2", "start", "vip", 1), result(100, "n1", "start", "vip")]
+    assert texts(analyze(*failed, digits=0)) == [
+        "vip was unavailable for about a second or less at 10:01:40; recovered on n1."
+    ]
+
+
+def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_node_has_not_rejoined(analyze):
+    stops = [*stop(280, "n1", "vip"), *stop(281, "n1", "db", 20, rc=1)]
+    rejected = [
+        corosync(320.5, "n1", "[MAIN  ] Corosync Cluster Engine exiting normally"),
+        corosync(320.6, "n2", "[QUORUM] Members[1]: 2"),
+    ]
+    report = analyze(*stops, *fence(302, 18), *boot(310), *join(319, "d"), *rejected, *start_shop(322, "n2"))
+    assert texts(report) == ["shop (vip, db) was unavailable for 44 s, from 10:04:40 to 10:05:24; recovered on n2."]
+    assert report["impact"][0]["parts_text"] == "Stop 21 s, fencing 19 s, restart 4.0 s."
+    assert report["present"]["sentences"][1] == "n1 booted at 10:05:10 and has not rejoined the cluster in these logs."
+    (whole,) = (row for row in report["incidents"][0]["services"] if row["resource"] == "shop")
+    assert whole["members"] == ["vip", "db"]
+
+
+def test_a_later_move_is_no_impact_but_the_present_state(analyze):
+    report = analyze(*FAILED, *stop(200, "n1", "vip"), *stop(201, "n1", "db"), *start_shop(203, "n2"))
+    assert [row["to"] for row in report["impact"]] == ["n1"]
+    assert report["present"]["sentences"] == ["shop runs on n2."]
+
+
+def test_a_later_stop_on_request_is_no_fault(analyze):
+    report = analyze(*FAILED, *stop(200, "n1", "vip"), *stop(201, "n1", "db"))
+    assert [(row["text"], row["well"]) for row in report["present"]["services"]] == [
+        ("shop was stopped on request.", True)
+    ]
