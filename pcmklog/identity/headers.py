@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 
 from pcmklog import daemons
@@ -12,10 +13,11 @@ from pcmklog.reading.scanner.headers import Heads
 from pcmklog.store import Store
 
 LINES = 400  # of one source
+AGENT = re.compile(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
 
 
 def hosts(store: Store) -> dict[int, Counter[str]]:
-    """By source the hosts under whose names cluster daemons speak, with how many lines say so."""
+    """By source the hosts under whose names cluster daemons or agents speak, with how many lines say so."""
     found: dict[int, Counter[str]] = {}
     known = {row.source for row in speakers(store)}
     sources = [row for row in store.table("source") if row.role == "log" and row.host is None and row.id not in known]
@@ -36,7 +38,7 @@ def _counted(heads: Heads, lines: list[str]) -> Counter[str]:
             parts = heads.parts(text, start, end)
             if parts.header is not None and parts.found is not None:
                 head, _ = parts.header.head(parts.found, parts.lead)
-                if head.host and daemons.family(head.daemon) not in ("", "system"):
+                if head.host and (daemons.family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)):
                     counted[head.host] += 1
             start = end + 1
     return counted

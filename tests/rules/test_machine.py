@@ -119,3 +119,8 @@ def test_an_error_of_a_disk_is_information_once_a_day_has_passed_without_trouble
         "node1/syslog": "Nov 24 10:00:00 node1 pacemaker-controld[55]: notice: State transition S_IDLE -> S_IDLE\n"
     }
     assert faults(analyse(tmp_path, lines, later)) <= {"LOG005"}
+
+
+def test_the_lines_of_an_agent_name_their_node(tmp_path):
+    (tmp_path / "paste.txt").write_text("2026-11-22T10:00:00+00:00 hn1 SAPHana(hana)[9]: INFO: RA: SRHOOK1=\n" * 2)
+    assert [node["name"] for node in analyze.analyze([tmp_path], jobs=1, page=False)["nodes"]] == ["hn1"]
