@@ -3,13 +3,16 @@
 /var/log/journal, /run/log/journal    the journal
 /var/log                              pacemaker, cluster, corosync, messages, syslog ... with their rotations
 /etc, /var/lib/pacemaker/cib          the configuration of Corosync, CMAN, Pacemaker, sbd, hosts, the time zone
+/var/lib/pacemaker/pengine            the inputs of the scheduler
 """
 
 from __future__ import annotations
 
+import errno
 import io
 import os
 import re
+import shutil
 import subprocess
 import time
 from collections.abc import Iterable, Iterator
@@ -46,10 +49,15 @@ PLACES = (
 # What tells the state of the cluster now; asked of this machine only.
 COMMANDS = (
     ("crm_mon", "-1", "-r", "-f"),
-    ("corosync-quorumtool", "-s"),
-    ("corosync-cfgtool", "-s"),
+    ("cibadmin", "--query"),
     ("stonith_admin", "--history", "*"),
 )
+# Corosync logs an error for each client that it turns away (exec/ipc_glue.c), and the next analysis would find that.
+COMMANDS_OF_ROOT = (
+    ("corosync-quorumtool", "-s"),
+    ("corosync-cfgtool", "-s"),
+)
+SCHEDULER_INPUTS = ("var/lib/pacemaker/pengine", r"pe-(?:input|warn|error)-\d+(?:\.bz2)?")
 PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
 # A root has programs; the folders that collectors lay out like one have none.
 OF_A_ROOT = ("etc", "var/log", "usr/bin")
@@ -73,8 +81,8 @@ def machine_entries(root: Path, count: Count, unreadable: Unreadable) -> Iterato
     """The files below a root that tell of its cluster, sorted by their places."""
     real = Path(os.path.realpath(root))
     if real == Path("/"):
-        yield from command_entries()
-    yield from _entries(real, PLACES, count, unreadable)
+        yield from command_entries(unreadable)
+    yield from _entries(real, (*PLACES, SCHEDULER_INPUTS), count, unreadable)
 
 
 def configuration(root: Path) -> Iterator[Entry]:
@@ -95,15 +103,19 @@ def _entries(real: Path, places: Iterable[tuple[str, str]], count: Count, unread
                     unreadable(path.relative_to(real).as_posix(), error)
 
 
-def command_entries() -> Iterator[Entry]:
+def command_entries(unreadable: Unreadable) -> Iterator[Entry]:
     """The output of the status commands that this machine has, where they have something to say."""
-    for command in COMMANDS:
+    for command in (*COMMANDS, *COMMANDS_OF_ROOT):
+        name = "status/" + "_".join(command).replace("*", "all")
+        if command in COMMANDS_OF_ROOT and os.geteuid() != 0:
+            if shutil.which(command[0]):
+                unreadable(name, PermissionError(errno.EACCES, os.strerror(errno.EACCES)))
+            continue
         try:
             done = subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=PATIENCE, check=False)  # noqa: S603 - ours
         except (OSError, subprocess.TimeoutExpired):
             continue
         if said := done.stdout:
-            name = "status/" + "_".join(command).replace("*", "all")
             yield Entry(name, "file", partial(_stream, said), len(said), time.time())
 
 

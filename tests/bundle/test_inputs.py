@@ -265,8 +265,18 @@ def test_the_state_of_this_machine_is_asked_of_the_tools_that_it_has(written, tm
     written("crm_mon", b"#!/bin/sh\necho 'Cluster Summary:' $*\n").chmod(0o755)
     written("corosync-cfgtool", b"#!/bin/sh\necho 'Could not initialize' >&2\nexit 1\n").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
-    found = {entry.name: entry.open().read() for entry in machine.command_entries()}
+    found = {entry.name: entry.open().read() for entry in machine.command_entries(lambda *_: None)}
     assert found == {"status/crm_mon_-1_-r_-f": b"Cluster Summary: -1 -r -f\n"}
+
+
+@pytest.mark.parametrize(("user", "read", "left_out"), [(0, 1, 0), (1001, 0, 1)])
+def test_only_root_asks_corosync_which_logs_an_error_for_others(written, tmp_path, monkeypatch, user, read, left_out):
+    written("corosync-cfgtool", b"#!/bin/sh\necho 'Local node ID 1'\n").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(os, "geteuid", lambda: user)
+    denied = []
+    found = list(machine.command_entries(lambda name, _error: denied.append(name)))
+    assert (len(found), denied) == (read, ["status/corosync-cfgtool_-s"] * left_out)
 
 
 def test_a_folder_with_too_many_files_is_refused_by_the_name_of_the_limit(written, tmp_path):
