@@ -9,7 +9,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.changes.commands import Command, commands
-from pcmklog.changes.edits import told
+from pcmklog.changes.edits import list_ids, told
 from pcmklog.changes.inputs import between_inputs
 from pcmklog.changes.logged import Logged, logged
 from pcmklog.model import Line
@@ -50,6 +50,7 @@ class Change(NamedTuple):
     """What one update of the CIB did: `edits` are its differences in words.
 
     `by_hand` says that no daemon of the cluster did it; `command` is what was typed, where a log has it.
+    `ids` are the CIB ids of the elements that it added or set.
     """
 
     ts: float
@@ -61,6 +62,7 @@ class Change(NamedTuple):
     by_hand: bool
     edits: tuple[str, ...]
     proof: Line
+    ids: tuple[str, ...] = ()
 
 
 @once
@@ -86,10 +88,12 @@ def _all(store: Store) -> list[Logged]:
     """Those of the logs, and between two inputs of the scheduler those that no log has."""
     known = [*logged(store)]
     times = sorted(change.ts for change in known)
-    for since, change in between_inputs(store):
+
+    def is_logged(since: float, until: float) -> bool:
         near = bisect_left(times, since - SLACK)
-        if near == len(times) or times[near] > change.ts + SLACK:
-            known.append(change)
+        return near < len(times) and times[near] <= until + SLACK
+
+    known += [change for _, change in between_inputs(store, is_logged)]
     return sorted(known, key=lambda change: change.ts)
 
 
@@ -101,7 +105,7 @@ def _change(each: Logged, by: Row | None, words: tuple[str, ...], typed: Sequenc
     command = _command(typed, each.ts, node) if by_hand else None
     return Change(
         each.ts, each.version, node, tool, (command.user if command else "") or user, command.text if command else "",
-        by_hand, words, Line(each.source, each.line),
+        by_hand, words, Line(each.source, each.line), tuple(name for edit in each.edits for name in list_ids(edit)),
     )  # fmt: skip
 
 

@@ -34,6 +34,14 @@ class Edit:
     inside: tuple[Element, ...] = ()
 
 
+def list_ids(edit: Edit) -> list[str]:
+    """Return the ids of the elements that an edit added or set."""
+    if edit.how not in ("added", "set"):
+        return []
+    own = [name for _, name in SEGMENT.findall(edit.path)[-1:]]
+    return [name for name in (*own, *(values.get("id") for _, values in edit.inside)) if name]
+
+
 def told(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) -> Iterator[str]:
     """The edit in words; `before` has the values that are known from earlier edits, and is brought up to date.
 

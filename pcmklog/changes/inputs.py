@@ -5,7 +5,8 @@ They tell of changes that no log has: the CIB's daemon logs its differences at l
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache, partial
 from itertools import pairwise
 
 from pcmklog.changes.edits import Edit, Element
@@ -39,10 +40,18 @@ group by i.admin, i.epoch having source is not null order by ts, try_cast(i.epoc
 Elements = dict[str, Element]
 
 
-def between_inputs(store: Store) -> Iterator[tuple[float, Logged]]:
-    """Each change with the time of the input before it: it was made between the two."""
-    inputs = ((row, _configuration(store, row.source)) for row in store.rows(INPUTS))
-    for (old, before), (new, now) in pairwise(inputs):
+def between_inputs(
+    store: Store, is_known: Callable[[float, float], bool] = lambda *_: False
+) -> Iterator[tuple[float, Logged]]:
+    """Yield each change with the time of the input before it: it was made between the two.
+
+    Two inputs are not parsed if `is_known` says that the change between their times is known from elsewhere.
+    """
+    parse = lru_cache(2)(partial(_configuration, store))
+    for old, new in pairwise(store.rows(INPUTS)):
+        if is_known(old.ts, new.ts):
+            continue
+        before, now = parse(old.source), parse(new.source)
         edits = [*_edits(before, now)] if before and now else []
         if edits:
             yield old.ts, Logged(

@@ -22,7 +22,7 @@ NOUNS = frozenset(("about", "diff", "host", "log", "node", "of", "resource", "sh
 FILE = re.compile(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
 OTHERS = {
     "whois BUNDLE NAME": "about describe node resource rsc who",
-    "transition BUNDLE": "latest peinputs scheduler transitions why",
+    "transition BUNDLE": "latest peinputs scheduler transitions",
     "transition BUNDLE 10 12": "diff wdiff",
     "timeline BUNDLE": "events history status when",
     "lines BUNDLE NAME": "cat ctx find grep journal less log logs search tail",

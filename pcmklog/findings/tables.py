@@ -122,6 +122,7 @@ def _incident(incident: Incident, titles: Mapping[str, str]) -> dict[str, Any]:
 def _change(change: Change) -> dict[str, Any]:
     told = change._asdict()
     proof = told.pop("proof")
+    del told["ids"]
     return told | {"edits": list(change.edits), "source": proof.source, "line": proof.line}
 
 

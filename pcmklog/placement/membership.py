@@ -22,6 +22,7 @@ class NodeState:
     is_in_maintenance: bool = False
     is_shutting_down: bool = False
     is_seen: bool = False  # a remote node that was not is clean again once its connection starts
+    is_guest_lost: bool = False  # a guest node that is down while resources are active there
     unclean_because: str = ""
     standby_after: str = ""  # the resource whose failure put it in standby
 

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections import defaultdict, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.placement.model import Cib, Colocation, Order, Resource
 from pcmklog.placement.reasons import Reason, Strikes
-from pcmklog.placement.status import Status
-from pcmklog.placement.values import INFINITY, PROMOTED, STARTED, UNPROMOTED
+from pcmklog.placement.status import Status, is_managed
+from pcmklog.placement.values import INFINITY, PROMOTED, STARTED, UNPROMOTED, parse_bool, parse_int
+from pcmklog.words import listing
 
+FIRST, LAST = slice(1), slice(-1, None)
 ROLES_OF_ACTIONS = {"start": STARTED, "promote": PROMOTED}
 
 
@@ -19,7 +21,8 @@ class Dependency(NamedTuple):
     """`resource` needs one of `primaries`; `text` says so, up to the relative clause about the primary.
 
     With an `attribute` it needs it on a node that has the same value of that node attribute, else on any `minimum`
-    nodes.  One that `spares_active` only keeps the resource from starting.
+    nodes.  One that `spares_active` only keeps the resource from starting.  Without `influence` the primary
+    does not move for its sake.
     """
 
     kind: str
@@ -32,6 +35,7 @@ class Dependency(NamedTuple):
     attribute: str = ""
     minimum: int = 1
     spares_active: bool = False
+    influence: bool = True
 
 
 def list_dependencies(cib: Cib) -> list[Dependency]:
@@ -64,14 +68,21 @@ def _depend_on_members(cib: Cib, group: Resource) -> Iterator[Dependency]:
     for previous, member in pairwise(members):
         text = f"in the group {group.id}, {member} comes after {previous}"
         for role in (STARTED, PROMOTED) if group.is_promotable else (STARTED,):
-            yield Dependency("group", member, (previous,), (group.id,), text, role, role, attribute)
+            influence = cib.resources[member].meta.flag("critical", default=True)
+            yield Dependency(
+                "group", member, (previous,), (group.id,), text, role, role, attribute, influence=influence
+            )
 
 
 def _select_units(cib: Cib, name: str, end: slice) -> tuple[str, ...]:
     """Return the first or last member of a group, which stands for the others, or else all units of a resource."""
     units = cib.units(name)
     parent = cib.resources.get(_get_resource(cib, units[0]).parent) if units else None
-    return units[end] if parent is None or _is_chained(parent) else units
+    if parent is None or not _is_chained(parent):
+        return units
+    if end == FIRST:  # what a group depends on passes by members that the cluster leaves alone
+        units = tuple(unit for unit in units if is_managed(cib, _get_resource(cib, unit))) or units
+    return units[end]
 
 
 def _name_role(name: str, role: str) -> str:
@@ -83,7 +94,7 @@ def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterato
     if colocation.role == UNPROMOTED:
         return
     role, primary_role = (each if each == PROMOTED else STARTED for each in (colocation.role, colocation.primary_role))
-    for unit in _select_units(cib, colocation.resource, slice(1)):
+    for unit in _select_units(cib, colocation.resource, FIRST):
         for primary in _select_units(cib, colocation.primary, primary_end):
             roles = ((unit, role), (primary, primary_role))
             if unit != primary and all(r == STARTED or _get_resource(cib, name).is_promotable for name, r in roles):
@@ -91,10 +102,15 @@ def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterato
 
 
 def _depend_by_colocation(cib: Cib, each: Colocation) -> Iterator[Dependency]:
-    for unit, primary, role, primary_role in _pair_units(cib, each, slice(-1, None)) if each.score >= INFINITY else ():
+    for unit, primary, role, primary_role in _pair_units(cib, each, LAST) if each.score >= INFINITY else ():
         text = f"the constraint {each.id} places {_name_role(each.resource, role)} with "
         text += _name_role(each.primary, primary_role)
-        yield Dependency("colocation", unit, (primary,), (each.id,), text, role, primary_role, each.node_attribute)
+        is_critical = _get_resource(cib, each.resource).meta.flag("critical", default=True)
+        influence = parse_bool(cib.elements[each.id].get("influence") if each.id else "", default=is_critical)
+        yield Dependency(
+            "colocation", unit, (primary,), (each.id,), text, role, primary_role, each.node_attribute,
+            influence=influence,
+        )  # fmt: skip
 
 
 def _depend_by_order(cib: Cib, order: Order) -> Iterator[Dependency]:
@@ -106,12 +122,12 @@ def _depend_by_order(cib: Cib, order: Order) -> Iterator[Dependency]:
         return
     text = f"the constraint {order.id} {order.then_action}s {order.then} only after "
     text += _name_role(" or ".join(order.first), first_role)
-    lasts = [_select_units(cib, name, slice(-1, None)) for name in order.first]
+    lasts = [_select_units(cib, name, LAST) for name in order.first]
     choices = [tuple(unit for units in lasts for unit in units)] if len(lasts) > 1 else [(unit,) for unit in lasts[0]]
     is_interleaved = first.kind == then.kind == "clone" and then.meta.flag("interleave") and order.requires_all
     minimum = max(first.meta.number("clone-min"), 1) if first.kind == "clone" and len(lasts) == 1 else 1
     attribute = "#uname" if is_interleaved and not first.meta.number("clone-min") and first_role == STARTED else ""
-    for unit in _select_units(cib, order.then, slice(1)):
+    for unit in _select_units(cib, order.then, FIRST):
         for primaries in filter(None, choices):
             yield Dependency(
                 "order", unit, primaries, (order.id,), text, role, first_role, attribute, minimum,
@@ -127,6 +143,7 @@ def propagate(cib: Cib, status: Status, strikes: Strikes, dependencies: list[Dep
 class _Propagation:
     def __init__(self, cib: Cib, status: Status, strikes: Strikes, dependencies: list[Dependency]) -> None:
         self.cib, self.status, self.strikes = cib, status, strikes
+        self.dependencies = dependencies
         self.dependents: dict[str, list[Dependency]] = defaultdict(list)
         for dependency in dependencies:
             for primary in dependency.primaries:
@@ -137,7 +154,14 @@ class _Propagation:
 
     def run(self) -> None:
         self._drain()
-        # What avoids another resource depends on where that one is, so the hard reasons of that one come first.
+        # The rest depends on where other resources are and may stay, so all that drives those away comes first.
+        for dependency in self.dependencies:
+            if not dependency.influence and dependency.attribute == "#uname":
+                self._apply_without_influence(dependency)
+                self._drain()
+        if self.cib.properties.text("placement-strategy", "default") != "default":
+            self._apply_used_capacity()
+            self._drain()
         for colocation in self.cib.colocations:
             if colocation.score <= -INFINITY:
                 self._apply_anti_colocation(colocation)
@@ -213,10 +237,38 @@ class _Propagation:
             if node in self.strikes.open_nodes(name):
                 self._add(Reason(kind, name, node, (), text, after=(node,)))
 
+    def _apply_without_influence(self, each: Dependency) -> None:
+        """Limit a resource to where its primary runs, if that will not move to make room for it."""
+        (primary,) = each.primaries
+        staying = self.strikes.open_nodes(primary).intersection(self.status.resources[primary].running_on)
+        own = self.strikes.open_nodes(each.resource, each.role)
+        if staying and not staying & own and not _get_resource(self.cib, primary).is_cloned:
+            text = f"{each.text}, which stays on {listing(sorted(staying))} (critical or influence is false)"
+            for node in sorted(own):
+                self._add(Reason(each.kind, each.resource, node, each.ids, text, each.role))
+
+    def _apply_used_capacity(self) -> None:
+        """Strike out for stopped resources the nodes that are filled by those of the same or a higher priority."""
+        used: dict[tuple[str, str], Counter[int]] = defaultdict(Counter)  # by node and measure, then by priority
+        resources = [(_get_resource(self.cib, name), state) for name, state in self.status.resources.items()]
+        for resource, state in resources:
+            for node in self.strikes.open_nodes(resource.id).intersection(state.running_on):
+                for name, need in resource.utilization.items():
+                    used[node, name][resource.meta.number("priority")] += parse_int(need.value)
+        for resource, state in resources:
+            own = resource.meta.number("priority")
+            for name, need in () if state.running_on else resource.utilization.items():
+                for node in sorted(self.strikes.open_nodes(resource.id)):
+                    capacity = self.cib.nodes[node].utilization
+                    left = capacity.number(name) - sum(n for priority, n in used[node, name].items() if priority >= own)
+                    if parse_int(need.value) > left:
+                        text = f"{resource.id} needs {name}={need.value}, and what runs on {node} leaves {left}"
+                        self._add(Reason("utilization", resource.id, node, (need.id, *capacity.ids(name)), text))
+
     def _apply_anti_colocation(self, each: Colocation) -> None:
         if each.primary_role == UNPROMOTED:
             return
-        for unit, primary, role, primary_role in _pair_units(self.cib, each, slice(1)):
+        for unit, primary, role, primary_role in _pair_units(self.cib, each, FIRST):
             taken = self._find_taken_nodes(primary, primary_role)
             state = self.status.resources[unit]
             if len(self.strikes.open_nodes(primary, primary_role)) > len(taken):  # it may yet give way

@@ -15,7 +15,7 @@ class Reason(NamedTuple):
     `ids` are the CIB elements that say so.  A reason that follows from other resources names them in `after`, and the
     role that they lack in `after_role`; one without `after` is a root.  `subject` is what a remedy has to name: the
     owner of a meta attribute, a property, a ticket, a constraint.  `attributes` are the node attributes that a rule
-    tests.
+    tests, and `at` is when the failure behind it happened, by the clock of its node.
     """
 
     kind: str
@@ -28,6 +28,7 @@ class Reason(NamedTuple):
     after_role: str = STARTED
     subject: str = ""
     attributes: tuple[str, ...] = ()
+    at: float | None = None
 
     @property
     def identity(self) -> tuple[object, ...]:

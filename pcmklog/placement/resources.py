@@ -43,7 +43,8 @@ def _read_resource(
     resource.meta = Values(read_nvpairs(cib, defaults, "rsc_defaults", context) | explicit)
     resource.parameters, resource.utilization = read("instance_attributes"), read("utilization")
     resource.operations = _read_operations(cib, resource, sources)
-    resource.container = own.text("container")
+    if resource.kind == "primitive" and explicit.text("container") != resource.id:
+        resource.container = explicit.text("container")
     if resource.kind == "bundle":
         _expand_bundle(cib, resource, element)
     elif resource.kind == "clone":

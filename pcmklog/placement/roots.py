@@ -24,8 +24,11 @@ from pcmklog.placement.values import (
 )
 from pcmklog.words import listing, times
 
-# The colours that rule a node out under each node-health-strategy; the other strategies take them from properties.
-FATAL_COLOURS = {"migrate-on-red": ("red",), "only-green": ("red", "yellow")}
+# By node-health-strategy; the other strategies take these scores from properties.
+COLOUR_SCORES = {
+    "migrate-on-red": {"red": -INFINITY, "yellow": 0, "green": 0},
+    "only-green": {"red": -INFINITY, "yellow": -INFINITY, "green": 0},
+}
 
 
 def strike_roots(cib: Cib, status: Status, strikes: Strikes) -> None:
@@ -71,12 +74,13 @@ class _Finder:
                 self.tickets[unit].append(ticket)
         self.ticket_states = {each.id: each for each in cib.root.find_all("status", "tickets", "ticket_state")}
         # Colocations add scores of their own: they can outweigh a finite score, and stand in for a promotion score.
-        ends = ((name, each) for each in cib.colocations for name in (each.resource, each.primary))
-        self.attracted = {unit for name, each in ends if 0 < each.score < INFINITY for unit in cib.units(name)}
+        ends = (name for each in cib.colocations if each.score > 0 for name in (each.resource, each.primary))
+        self.attracted = {unit for name in ends for unit in cib.units(name)}
         self.promoted_with = {
             unit for each in cib.colocations if each.role == PROMOTED and each.score > 0
             for unit in cib.units(each.resource)
         }  # fmt: skip
+        self.held_behind = self._find_held_members()
         self.guest_hosts = {each.container for each in cib.implicit.values() if not each.parent}
 
     def strike(self, resource: Resource, state: ResourceState) -> None:
@@ -84,12 +88,12 @@ class _Finder:
         self._strike_unmanaged(resource, state)
         for reason in self.node_reasons:
             add(reason._replace(resource=resource.id))
-        if not resource.meta.flag("allow-unhealthy-nodes"):
-            for reason in self.unhealthy:
+        for reason, score in () if resource.meta.flag("allow-unhealthy-nodes") else self.unhealthy:
+            if score <= -INFINITY or not self._may_outweigh(resource, state, reason.node or ""):
                 add(reason._replace(resource=resource.id))
         self._strike_without_quorum(resource, state)
         checks = self._check_settings, self._check_locations, self._check_failures, self._check_active_nodes
-        for check in (*checks, self._check_capacity):
+        for check in (*checks, self._check_capacity, self._check_waiting):
             for reason in check(resource, state):
                 add(reason)
         if self.cib.has_status:
@@ -129,18 +133,22 @@ class _Finder:
         if state.is_in_maintenance:
             yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
 
-    def _check_health(self, node: str) -> Iterator[Reason]:
+    def _check_health(self, node: str) -> Iterator[tuple[Reason, int]]:
+        """Yield the reason and the score of a node whose health attributes are negative together."""
         properties = self.cib.properties
         strategy = properties.text("node-health-strategy", "none")
-        defaults = {"red": "-INFINITY", "yellow": "0", "green": "0"}
-        fatal = FATAL_COLOURS.get(strategy) or [
-            colour for colour, score in defaults.items()
-            if parse_score(properties.text(f"node-health-{colour}", score)) <= -INFINITY
-        ]  # fmt: skip
-        for name, each in self.cib.nodes[node].attributes.items() if strategy != "none" else ():
-            if name.startswith("#health") and (each.value.lower() in fatal or parse_score(each.value) <= -INFINITY):
-                text = f"{node} has {name}={each.value}, and node-health-strategy is {strategy}"
-                yield Reason("health", "", node, (each.id,), text, subject=name)
+        colours = COLOUR_SCORES.get(strategy) or {
+            colour: parse_score(properties.text(f"node-health-{colour}"), default)
+            for colour, default in COLOUR_SCORES["migrate-on-red"].items()
+        }
+        values = [each for name, each in self.cib.nodes[node].attributes.items() if name.startswith("#health")]
+        scores = {each: colours.get(each.value.lower(), parse_score(each.value)) for each in values}
+        total = sum(scores.values()) + (properties.number("node-health-base") if strategy == "progressive" else 0)
+        total = -INFINITY if -INFINITY in scores.values() else total
+        if strategy != "none" and total < 0 and (bad := [each for each, score in scores.items() if score < 0]):
+            text = f"{node} has {listing(f'{each.name}={each.value}' for each in bad)}"
+            text += f", and node-health-strategy is {strategy}"
+            yield Reason("health", "", node, tuple(each.id for each in bad), text), total
 
     def _check_management(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:
         """Yield what keeps the cluster from starting, stopping and moving a resource."""
@@ -233,7 +241,9 @@ class _Finder:
         locations = self.locations.get(resource.id, [])
         for each in locations:
             for node, score in each.scores.items():
-                if score <= -INFINITY or (score < 0 and not self._may_outweigh(resource, state, each, node)):
+                if score <= -INFINITY or (
+                    score < 0 and each.role == STARTED and not self._may_outweigh_location(resource, state, node)
+                ):
                     yield self._blame_location(resource, each, node)
         placing = [each for each in locations if each.role == STARTED]
         if exclusive := [each for each in placing if each.is_exclusive]:
@@ -246,11 +256,13 @@ class _Finder:
             if not any(self.cib.elements[name].tag == "rsc_location" for name in self.cib.undecided if name):
                 yield from self._strike_unnamed(resource, locations, self.cib.properties.ids("symmetric-cluster"), text)
 
-    def _may_outweigh(self, resource: Resource, state: ResourceState, location: Location, node: str) -> bool:
-        """Return whether anything can add a positive score to the finite negative one of a location."""
-        if location.role == PROMOTED or node in state.running_on or resource.parent or resource.id in self.attracted:
-            return True
-        if self.cib.properties.text("node-health-strategy") in ("progressive", "custom"):
+    def _may_outweigh_location(self, resource: Resource, state: ResourceState, node: str) -> bool:
+        has_health_scores = self.cib.properties.text("node-health-strategy") in ("progressive", "custom")
+        return has_health_scores or self._may_outweigh(resource, state, node)
+
+    def _may_outweigh(self, resource: Resource, state: ResourceState, node: str) -> bool:
+        """Return whether stickiness or a constraint can add a positive score to a finite negative one."""
+        if node in state.running_on or resource.parent or resource.id in self.attracted:
             return True
         return any(each.scores.get(node, 0) > 0 or node in each.unknown for each in self.locations[resource.id])
 
@@ -307,7 +319,9 @@ class _Finder:
                     if last
                     else f"{resource.id} is barred from {node}: {text}"
                 )
-                yield Reason("fail-count", resource.id, node, count.ids, text, subject=resource.id)
+                yield Reason(
+                    "fail-count", resource.id, node, count.ids, text, subject=resource.id, at=count.last or None
+                )
 
     def _check_active_nodes(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:
         """Yield what follows from where a resource is active: on several nodes, or on one that cannot be fenced."""
@@ -326,7 +340,15 @@ class _Finder:
     def _blame_failure(self, resource: Resource, failure: Failure) -> Iterator[Reason]:
         def blame(kind: str, node: str | None, consequence: str) -> Reason:
             text = f"{describe_failure(failure)}, {consequence}"
-            return Reason(kind, resource.id, node, (failure.entry.element.id,), text, subject=resource.id)
+            return Reason(
+                kind,
+                resource.id,
+                node,
+                (failure.entry.element.id,),
+                text,
+                subject=resource.id,
+                at=failure.entry.at or None,
+            )
 
         if failure.bars == "all":
             yield blame("fatal-error", None, "which bars it from every node")
@@ -338,6 +360,34 @@ class _Finder:
             yield blame("on-fail", None, "and reconnect_interval has not passed")
         elif failure.entry.action == "stop" and failure.on_fail not in ("ignore", "restart-container"):
             yield blame("on-fail", failure.node, "which bars it from that node")
+
+    def _check_waiting(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:
+        """Yield what the start of a stopped resource waits for: a probe, or the stop of a later member of its group."""
+        if state.running_on or resource.kind == "bundle":
+            return
+        constraints = (self.cib.elements.get(each.id) for each in self.locations.get(resource.id, ()))
+        is_probed_everywhere = all(
+            not each or each.get("resource-discovery", "always") == "always" for each in constraints
+        )
+        for node, probed in self.status.probed.items():
+            if resource.id not in probed and is_probed_everywhere:
+                text = f"nothing is started before it is probed on {node}, which has not finished joining the cluster"
+                yield Reason("pending", resource.id, None, (), text)
+        if held := self.held_behind.get(resource.id):
+            text = f"in the group {resource.parent}, {held} would have to stop first, and the cluster may not stop it"
+            yield Reason("group", resource.id, None, (resource.parent,), text)
+
+    def _find_held_members(self) -> dict[str, str]:
+        """Return for members of groups a later one that cannot be stopped, with only active ones between them."""
+        found = {}
+        for group in self.cib.resources.values():
+            held = ""
+            for name in reversed(group.children) if group.kind == "group" and not group.is_cloned else ():
+                state = self.status.resources.get(name)
+                if held and group.meta.flag("ordered", default=True):
+                    found[name] = held
+                held = (name if state.held_on else held) if state and state.running_on else ""
+        return found
 
     def _check_capacity(self, resource: Resource, _: ResourceState) -> Iterator[Reason]:
         if self.cib.properties.text("placement-strategy", "default") == "default":
@@ -359,6 +409,8 @@ class _Finder:
             node for each in self.locations.get(resource.id, ()) if each.role == PROMOTED
             for node in (*each.unknown, *(node for node, score in each.scores.items() if score > 0))
         }  # fmt: skip
+        if resource.kind == "bundle":
+            preferred.update(state.promoted_on)
         inside = [name for name, part in self.cib.implicit.items() if part.parent == resource.id and part.container]
         for node in sorted(self.strikes.open_nodes(resource.id) - preferred):
             scores = [

@@ -61,13 +61,14 @@ class FailCount:
 
 @dataclass
 class Status:
-    """The state of a cluster.  All but `nodes` are by resource id, and include the implicit resources."""
+    """The state of a cluster.  What is by resource id includes the implicit resources."""
 
     nodes: dict[str, NodeState]
     resources: dict[str, ResourceState] = field(default_factory=dict)
     instances: dict[str, list[Instance]] = field(default_factory=lambda: defaultdict(list))
     fail_counts: dict[str, dict[str, FailCount]] = field(default_factory=lambda: defaultdict(dict))
     locks: dict[str, str] = field(default_factory=dict)  # the node to which a shutdown has locked a resource
+    probed: dict[str, set[str]] = field(default_factory=dict)  # by pending node: the resources that it has probed
     has_fence_device: bool = False
     lost: frozenset[str] = frozenset()  # nodes that are supposed to have failed
 
@@ -131,7 +132,14 @@ class _Reader:
         for name, each in counts.items():
             resource = self._find_resource(name)
             if resource and each.count > 0 and not 0 < each.last < self._find_expiry(resource):
-                self.status.fail_counts[name][node.name] = each
+                self._add_count(name, node.name, each)
+                if resource.container and not (resource.parent and name in self.cib.implicit):
+                    self._add_count(resource.container, node.name, each)  # what fails inside it counts against it
+
+    def _add_count(self, name: str, node: str, more: FailCount) -> None:
+        total = self.status.fail_counts[name].setdefault(node, FailCount(line=more.line))
+        total.count, total.last = min(INFINITY, total.count + more.count), max(total.last, more.last)
+        total.ids += more.ids
 
     def _find_expiry(self, resource: Resource) -> float:
         """Return the time up to which the failures of a resource have expired; 0 if they do not."""
@@ -178,6 +186,9 @@ class _Reader:
 
     def _read_node(self, node: str) -> None:
         state = self.nodes[node]
+        if state.is_pending and state.is_online:
+            known = (name for name, history in self.histories[node].items() if history.children)
+            self.status.probed[node] = {name.partition(":")[0] for name in known}
         for name, history in self.histories[node].items():
             if self.has_locks:
                 self._read_lock(name, node, history)
@@ -243,6 +254,7 @@ class _Reader:
         if instance.is_active and not (state.is_online or state.is_in_maintenance) and is_managed(self.cib, resource):
             if state.kind in ("guest", "bundle"):
                 self.failed[resource.id].add(state.name)
+                state.is_guest_lost = True
                 self._fence(state, "")
             elif self.cib.is_fencing_enabled:
                 state.is_seen = state.is_seen and bool(self.failed.get(state.name))

@@ -236,7 +236,7 @@ class _Reader:
         self.store.flush()
         self.store.insert("source", self.rows)
         rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
-        if not any(role == "log" or form == STATUS_FORMAT or role == "config" for role, form in rows):
+        if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
             raise PcmklogError(self.reason or self._explain_missing_log(bundle))
 
     def _explain_missing_log(self, bundle: Bundle) -> str:

@@ -1,6 +1,7 @@
 """Status output in the texts of a bundle -> the tables `snapshot` and `snapshot_fact`.
 
 A file of its own was recognised when it was read.  In a log it stands between the lines, as people paste it.
+Where no command has shown the resources, the status section of the CIB takes its place.
 """
 
 from __future__ import annotations
@@ -35,6 +36,17 @@ where s.same_as is null and (s.format = ? or (s.role = 'log' and s.continued + s
 order by s.id
 """
 CHUNKS = "select first_line, place, size, signs from chunk where source = ? order by first_line"
+LIVE_CIBS = """
+select id, path from source where same_as is null and (
+  id in (select source from setting where file = 'cib.xml' and path = 'node_state[0].id')
+  or format = 'cib.xml' and (select count(*) from source) = 1
+) and role = 'config' order by id
+"""
+LAST_INPUT = """
+select s.id, s.path from source s left join setting i on i.source = s.id and i.path = 'execution_date'
+where s.format = 'scheduler input' and not exists (select 1 from source where role = 'log')
+order by try_cast(i.value as bigint) desc nulls last, s.mtime desc, length(s.path) desc, s.path desc limit 1
+"""
 # A database that is analysed again has the note already.
 NOTE = "insert into note select '', ?, ? except select * from note"
 
@@ -46,7 +58,25 @@ def read(store: Store) -> None:
     found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]
     for source, left_out in found[MAX_SNAPSHOTS:]:
         store.execute(NOTE, source.path, TOO_MANY.format(left_out.line))
-    _write(store, [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]])
+    snapshots = [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]]
+    has_status = any(fact.subject == "resource" for _, one in snapshots for fact in one.facts)
+    _write(store, snapshots if has_status else [*snapshots, *_read_cibs(store)])
+
+
+def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
+    """Yield the status of each live CIB; without any, and without logs, that of the newest scheduler input."""
+    if not store.has("setting:cib.xml", "setting:scheduler input"):
+        return
+    sources = store.rows(LIVE_CIBS) or store.rows(LAST_INPUT)
+    for source in sources:
+        from pcmklog.placement.history import load_placement  # noqa: PLC0415 - most bundles have no such CIB
+        from pcmklog.placement.snapshot import build_snapshot  # noqa: PLC0415
+
+        placement = load_placement(store, source.id)
+        if placement is None:
+            store.execute(NOTE, source.path, "The CIB in it is cut or damaged, so its status was not read.")
+        elif placement.cib.has_status:
+            yield source.id, build_snapshot(placement)
 
 
 def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
