@@ -86,6 +86,7 @@ class Report(TypedDict, total=False):
     clusters: list[Section]
     nodes: list[NodeRow]
     # What went wrong
+    postmortem: Section
     verdict: Section
     incidents: list[IncidentRow]
     findings: list[FindingRow]

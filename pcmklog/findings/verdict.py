@@ -131,7 +131,7 @@ def account(incident: Incident, by_id: Mapping[str, Finding], *, followed: bool 
     yield from describe_outages(incident.outages)
     if root is not headline:
         led = root in causes.ancestors(headline, by_id)
-        yield f"{'It began with this' if led else 'Around the same time'}: {full_stop(root.title)}"
+        yield f"{'Cause' if led else 'Around the same time'}: {full_stop(root.title)}"
     if followed:
         yield from _followed([each for each in map(by_id.__getitem__, incident.findings) if each not in (root, *alike)])
     yield from describe_returns(incident.absences)
@@ -197,7 +197,9 @@ def _unknown(findings: Sequence[Finding], told: Section) -> Iterator[str]:
             yield _short(finding)
     cases: dict[str, list[str]] = {}
     for case in told.get("questions") or ():
-        lacking = [OPEN.get(row["question"], row["question"]) for row in case["answers"] if row["verdict"] == "unknown"]
+        # An answer with lines is known as far as the logs go: that they end before the recovery is no open question.
+        open_ = (row for row in case["answers"] if row["verdict"] == "unknown" and not row.get("evidence"))
+        lacking = [OPEN.get(row["question"], row["question"]) for row in open_]
         if lacking:
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():

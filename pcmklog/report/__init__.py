@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 RENDERERS: dict[str, str] = {
     "html": "pcmklog.report.html",
     "md": "pcmklog.report.markdown",
+    "postmortem": "pcmklog.report.postmortem.markdown",
     "text": "pcmklog.report.text",
     "json": "pcmklog.report.json_view",
     "svg": "pcmklog.report.svg",
@@ -32,7 +33,7 @@ RENDERERS: dict[str, str] = {
 PAINTERS = {"png": "pcmklog.report.png"}
 """Format -> the module that renders it as bytes."""
 
-SUFFIXES = {"text": "txt"}
+SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}
 """The suffix of a format's file where it is not the format's name."""
 
 

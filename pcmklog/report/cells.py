@@ -5,6 +5,8 @@ ASCII takes a shortcut past rich: a table has up to millions of texts, and its c
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from rich.cells import cell_len, set_cell_size
 
 
@@ -26,6 +28,25 @@ def fitting(text: str, cells: int) -> str:
 def cut(text: str, cells: int) -> str:
     """Shorten text to so many cells, with an ellipsis where it was cut."""
     return text if taken(text) <= cells else fitting(text, cells - 1) + "…" * (cells > 0)
+
+
+def wrap(words: Iterable[str], first: int, cells: int) -> list[str]:
+    """Put words into lines of so many cells, the first of `first`; a longer word is broken, not cut."""
+    lines, room = [""], first
+    for word in words:
+        if taken(joined := f"{lines[-1]} {word}".lstrip(" ")) <= room:
+            lines[-1] = joined
+            continue
+        if lines[-1] or taken(word) <= cells:
+            lines, room = [*lines, ""], cells
+        rest = word
+        while taken(rest) > room:
+            piece = fitting(rest, room)
+            lines[-1] = piece = piece[: piece.rfind("/", 1) + 1] or piece  # a path, behind a folder
+            lines.append("")
+            rest, room = rest[len(piece) :], cells
+        lines[-1] = rest
+    return lines
 
 
 def padded(text: str, cells: int) -> str:

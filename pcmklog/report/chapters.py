@@ -56,7 +56,7 @@ def _part(known: tuple[int, Row] | None, stories: Sequence[Story], *, many: bool
 def title(part: Part) -> str:
     """Name a part of the page."""
     if part.incident:
-        return wording.shorten(wording.one_line(str(part.incident.get("title") or "")), 160)
+        return wording.one_line(str(part.incident.get("title") or ""))
     return "Other findings" if part.findings else ""
 
 

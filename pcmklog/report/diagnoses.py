@@ -1,4 +1,4 @@
-"""The diagnosis of an incident as labelled rows, the same in every view."""
+"""The diagnosis of an incident as labelled rows, for the notifications of `watch`."""
 
 from __future__ import annotations
 
@@ -30,13 +30,6 @@ def list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
     if ruled_out := diagnosis.get("ruled_out"):
         rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
     return rows
-
-
-def find_fix(incident: Mapping[str, Any]) -> str:
-    """Return the fix of an incident whose cause was found."""
-    diagnosis = incident.get("diagnosis") or {}
-    has_cause = any(statement["role"] == "cause" for statement in diagnosis.get("statements") or ())
-    return str(diagnosis.get("fix") or "") if has_cause else ""
 
 
 def _describe(statement: Mapping[str, Any], began: str | None) -> DiagnosisRow:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
-from pcmklog.advice.next_step import first_safe_step
 from pcmklog.report import wording
 from pcmklog.report_types import Report as Report  # noqa: PLC0414 - the views import it from here
 
@@ -81,13 +79,14 @@ def mood(report: Row) -> str:
 def headline(report: Report) -> str:
     """Give the verdict as one short sentence, true whatever the findings are."""
     number = len(rows(report, "findings"))
-    if not rows(report, "nodes") and not number and not logless(report):
+    if not (rows(report, "nodes") or number or rows(report, "snapshots") or rows(report, "settings")):
         return "No result: no node was recognised in this bundle"
     told = {"faulty": "Faults found", "warned": "No serious fault found", "healthy": "No faults found"}[mood(report)]
     found = [tally(report)] if number else []
     errors = sum(int(row.get("count") or 0) for row in rows(report, "open_lines"))
     if errors and mood(report) == "warned":
-        told, found = "No known fault found", [*found, f"{wording.count(errors, 'error')} not recognised"]
+        told = "Warnings found" if "warning" in counts(report) else "No known fault found"
+        found.append(f"{wording.count(errors, 'error')} not recognised")
     return f"{told}: {', '.join(found)}" if found else told
 
 
@@ -96,67 +95,18 @@ def counted(name: str, number: int) -> str:
     return name + ("s" if name in {"error", "warning"} and number != 1 else "")
 
 
-def sentences(report: Report) -> list[str]:
-    """Give what happened, a sentence each; a report that has none has them in its summary."""
-    told = inner(report, "verdict").get("sentences") or [summary(report)]
-    said = [wording.one_line(str(sentence)) for sentence in told if sentence]
-    fresh = [sentence for sentence in said if sentence.rstrip(".") != headline(report).partition(":")[0]]
-    return [*lead(report), *fresh] or said
-
-
-def lead(report: Report) -> list[str]:
-    """Say which nodes were looked at and how they started and stopped, where nothing else begins the account."""
-    nodes, began = rows(report, "nodes"), (inner(report, "bundle").get("span") or [None])[0]
-    if inner(report, "verdict").get("root_causes"):
-        return []
-    if logless(report):
-        return ["There are no logs in it, only configuration or the output of commands."]
-    if not began or not nodes:
-        return []
-    ended = inner(report, "bundle")["span"][1]
-    stretch = f"{wording.stamp(began).split('.')[0]} to {wording.stamp(ended, began).split('.')[0]} {wording.zone()}"
-    return [f"The logs of {enumerated(str(node.get('name')) for node in nodes)} from {stretch}: {_went(report)}."]
-
-
 def logless(report: Report) -> bool:
     """Whether all that was read is configuration and the output of commands."""
-    return inner(report, "events").get("events") == 0
-
-
-def _went(report: Report) -> str:
-    found = rows(report, "sequences")
-    good = sum(not _bad(sequence) for sequence in found)
-    if not found:
-        return "no startup or shutdown in them"
-    if len(found) == 1:
-        return f"one {found[0].get('kind')}, {'without problems' if good else 'with problems'}"
-    torn = sum(_bad(sequence) and sequence.get("outcome") == "incomplete" for sequence in found)
-    rest = f", {torn:,} not complete in these logs" if torn else ""
-    return (
-        f"{len(found):,} startups and shutdowns, {'all' if good == len(found) else f'{good:,}'} without problems{rest}"
-    )
+    if "events" in report:
+        return inner(report, "events").get("events") == 0
+    sources = rows(report, "sources")
+    return bool(sources) and all(row.get("role") not in ("log", None) for row in sources)
 
 
 def capital(text: object) -> str:
-    """Give a text that begins a sentence."""
-    return str(text)[:1].upper() + str(text)[1:]
-
-
-def summary(report: Report) -> str:
-    """Give the verdict's own words."""
-    return wording.one_line(str(inner(report, "verdict").get("summary") or ""))
-
-
-def account(report: Report) -> str:
-    """Give the verdict's words without what to do next and what is not known, which stand apart."""
-    told, judged = summary(report), inner(report, "verdict")
-    marks = [f" Next: {wording.one_line(str(judged['next']))}"] if judged.get("next") else []
-    marks += [" Not known: "] if judged.get("unknown") else []
-    for mark in marks:
-        told = told.partition(mark)[0]
-    return (
-        " ".join([*lead(report), told.removeprefix("No faults found.").strip()]).strip() or told
-    )  # the headline says so
+    """Give a text that begins a sentence; a path or a host name at its beginning keeps its spelling."""
+    words = str(text)
+    return words[:1].upper() + words[1:] if words.partition(" ")[0].isalpha() else words
 
 
 def whereabouts(finding: Row) -> str:
@@ -170,38 +120,6 @@ def enumerated(names: Iterable[str]) -> str:
     """Give names as a list that stays short."""
     every = list(names)
     return ", ".join(every[:NAMED]) + (f" and {len(every) - NAMED:,} more" if len(every) > NAMED else "")
-
-
-def urgent(report: Report) -> Row | None:
-    """The headline of the first incident, if the next step is its own."""
-    step, first = inner(report, "verdict").get("next"), rows(report, "incidents")[:1]
-    headlines = (row for one in first for row in rows(report, "findings") if row.get("id") == one.get("headline"))
-    return next((row for row in headlines if first_safe_step(str(row.get("advice") or "")) == step), None)
-
-
-def next_step(report: Report) -> str:
-    """Say what to do next: the verdict's step, else how to read on, with a command that names the bundle."""
-    named = inner(report, "verdict").get("next")
-    if named or not rows(report, "nodes"):
-        return str(named or "")
-    for row in rows(report, "findings"):
-        if severity(row) != "info" and row.get("advice"):
-            return first_safe_step(str(row["advice"]))
-    bundle = str(inner(report, "bundle").get("name") or "")
-    bundle = shlex.quote(bundle) if bundle.isprintable() and bundle and "`" not in bundle else "<bundle>"
-    errors = rows(report, "open_lines")
-    if errors and errors[0].get("at"):
-        at = wording.stamp(errors[0]["at"]).split(".")[0]
-        command = f"`pcmklog timeline {bundle} --around '{at}'`"
-        return f"Read what was logged around the first error that is not explained:\n{command}"
-    if inner(inner(report, "window"), "outside").get("findings"):
-        return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
-    if logless(report):
-        return "Add the logs of the nodes, if a service failed: most faults show only there."
-    return (
-        "Nothing has to be done. If a service failed all the same, read what was logged at that time:\n"
-        f"`pcmklog timeline {bundle} --around '<time>'`"
-    )
 
 
 def window(report: Report) -> str:
@@ -256,7 +174,7 @@ def name(report: Report) -> str:
 
 
 def stack(report: Report) -> str:
-    """Name the cluster's stack and which option of the four it is."""
+    """Name the cluster's stack."""
     cluster = inner(report, "cluster")
     named = str(cluster.get("stack") or "")
     if named == "cman" and not _has_pacemaker(report):
@@ -264,7 +182,7 @@ def stack(report: Report) -> str:
     option = OPTIONS.get(cluster.get("option") or 0)
     several = sorted({str(node["stack"]) for node in rows(report, "nodes") if node.get("stack")})
     mixed = f"mixed stacks: {' and '.join(several)}" if len(several) > 1 else "stack not known"
-    return f"{option} (option {cluster['option']})" if option else OTHERS.get(named, named or mixed)
+    return option or OTHERS.get(named, named or mixed)
 
 
 def _has_pacemaker(report: Report) -> bool:
@@ -344,17 +262,11 @@ def checked(report: Report) -> list[str]:
     if not logless(report):
         told.append(_sequences(report))
     rules = inner(report, "rules")
+    skipped = {row.get("code") for row in rows(report, "not_checked") if not row.get("node")} & rules.keys()
     if rules:
-        told.append(f"{wording.count(len(rules), 'rule')} applied")
+        more = f"; {len(skipped)} more had no matching log lines" if skipped else ""
+        told.append(f"{wording.count(len(rules) - len(skipped), 'rule')} applied{more}")
     return told
-
-
-def gaps(report: Report) -> str:
-    """Say in one sentence what was left out; empty when nothing was."""
-    unread, missed = rows(report, "unread"), rows(report, "not_checked")
-    told = [f"{wording.count(len(unread), 'item')} of the bundle not read completely"] if unread else []
-    told += [f"{wording.count(len(missed), 'rule')} skipped: no matching log lines"] if missed else []
-    return ", ".join(told)
 
 
 def missed(report: Report) -> list[tuple[str, str, list[str]]]:

@@ -23,7 +23,6 @@ from pcmklog.report import (
     chapters,
     commands,
     config_changes,
-    diagnoses,
     drawing,
     facts,
     node_cards,
@@ -42,16 +41,18 @@ from pcmklog.report import (
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, excerpts, weight
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.order import Story
+from pcmklog.report.postmortem.build import find_postmortem
+from pcmklog.report.postmortem.layout import BAR, lay_out
+from pcmklog.report.postmortem.types import LABELS
 from pcmklog.report.prose import coded, command, file, path, prose
 from pcmklog.report.steps import Walk, walks
 
 SCRIPTS = ("time.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js")
-STYLES = ("report.css", "sections.css", "timeline.css", "incidents.css")
+STYLES = ("report.css", "sections.css", "timeline.css", "incidents.css", "postmortem.css")
 WORDS = (
     chapters,
     commands,
     config_changes,
-    diagnoses,
     services,
     startup_comparison,
     node_cards,
@@ -68,11 +69,8 @@ WORDS = (
 PAPER = 860
 """Pixels of the drawing that takes the timeline's place on paper and where no script runs."""
 
-SENTENCE = 240
-"""Letters of a sentence on the first screen; the finding that it leads to has the whole."""
-
-INCIDENTS, LATER = 6, 40
-"""Incidents on the first screen with what was down, and further ones with their title alone."""
+SENTENCE = 2000
+"""Letters of a title; only one that quotes a runaway log line is longer."""
 
 PLACES = 3
 """Excerpts of a finding that stand open; more of them are one click away."""
@@ -126,6 +124,7 @@ def _page(report: Report, limits: Limits) -> str:
         .get_template("report.html.j2")
         .render(
             report=report,
+            postmortem=find_postmortem(report),
             policy=policy(scripts),
             style=Markup("".join(map(asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files
@@ -177,8 +176,9 @@ def environment() -> Environment:
     env.globals |= {module.__name__.rpartition(".")[2]: module for module in WORDS}
     env.globals |= {
         "EVIDENCE": EVIDENCE,
-        "INCIDENTS": INCIDENTS,
-        "LATER": LATER,
+        "BAR": BAR,
+        "LABELS": LABELS,
+        "lay_out": lay_out,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
     }

@@ -1,33 +1,30 @@
 """The report for a ticket: Markdown that fits into one, says the same each time, and in which no log text is markup.
 
-What is most needed stands first, what repeats is told once, and of every proof there are a few lines and pointers to
-the rest.  The whole is never longer than what the fields of common trackers take.
+The post-mortem stands first.  In the details what repeats is told once, and of every proof there are a few lines and
+pointers to the rest.  The whole is never longer than what the fields of common trackers take.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from pcmklog.report import actions, commands, facts, key_moments, order, services, status_output, wording
-from pcmklog.report.diagnoses import list_rows
+from pcmklog.report import actions, facts, key_moments, order, status_output, wording
 from pcmklog.report.excerpts import cut
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markup import block, code, plain, prose, short, table
 from pcmklog.report.order import Entry
+from pcmklog.report.postmortem.markdown import LONGEST, write_blocks
 from pcmklog.report.steps import Walk, walks
 from pcmklog.words import IN_UTC, display_zone, in_utc
-
-LONGEST = 30_000
-"""Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
 """Lines that prove a finding, characters of each, pointers to further lines, and characters of a pointer."""
 
-INCIDENTS, NODES, SEVERAL, NOTED, CASES, SEQUENCES, TEXTS, LEFT_OUT = 6, 16, 4, 12, 6, 8, 6, 10
+NODES, SEVERAL, NOTED, CASES, SEQUENCES, TEXTS, LEFT_OUT = 16, 4, 12, 6, 8, 6, 10
 """How many of each a ticket bears; the JSON report has all."""
 
-LATER = 40
-"""Further incidents, of which the title alone is told."""
+TITLE = 2000
+"""Characters of a title; only one that quotes a runaway log line is longer."""
 
 REST = "The HTML and the JSON report have all of it; `pcmklog rules show CODE` explains a finding."
 
@@ -44,66 +41,14 @@ def render(report: Report) -> str:
 
 
 def _head(report: Report) -> Iterator[str]:
-    bundle, cluster, judged = (facts.inner(report, key) for key in ("bundle", "cluster", "verdict"))
-    yield f"# {short(cluster.get('name') or bundle.get('name') or 'cluster', 80)}: {plain(facts.headline(report))}"
-    yield plain(facts.window(report))
-    yield from _incidents(report)
-    step = facts.next_step(report)
-    yield f"**Next:** {prose(step)}" if step else ""
-    yield from _needed(report)
-    unknown = list(judged.get("unknown") or ())
-    if unknown:
-        yield "**Not known:**\n\n" + "\n".join(f"- {short(text)}" for text in unknown[:SEVERAL])
-        yield from _more(len(unknown) - SEVERAL, "question")
-    yield "\n".join(_facts(report))
+    yield from write_blocks(report, LONGEST // 2)
+    yield "# Details"
+    bundle = facts.inner(report, "bundle")
+    yield f"- Bundle: {plain(bundle.get('kind') or wording.UNKNOWN)}\n- Stack: {plain(facts.stack(report))}" + (
+        f"\n- Findings: {facts.tally(report)}" if facts.tally(report) else ""
+    )
     yield from _clusters(report)
-    yield from _services(report)
     yield from _nodes(report)
-
-
-def _incidents(report: Report) -> Iterator[str]:
-    """Tell what happened, the gravest and latest first; of a report without incidents the verdict."""
-    known = facts.rows(report, "incidents")
-    if not known:
-        yield short(facts.account(report), 1500)
-        return
-    told = [_incident(row) for row in known[:INCIDENTS]]
-    told += [f"**{short(row.get('title') or '')}**" for row in known[INCIDENTS : INCIDENTS + LATER]]
-    yield "\n".join(f"{number}. {line}" for number, line in enumerate(told, 1))
-    yield from _more(len(known) - INCIDENTS - LATER, "incident")
-
-
-def _incident(row: Row) -> str:
-    told = " ".join(str(sentence) for sentence in row.get("brief") or row.get("sentences") or ())
-    why = "".join(f"\n   - **{one.label}:** {short(one.text, 600)}" for one in list_rows(row))
-    return f"**{short(row.get('title') or '')}** {short(told, 600)}".rstrip() + why
-
-
-def _needed(report: Report) -> Iterator[str]:
-    """Tell what the customer still has to send, with the commands to paste."""
-    lacking = facts.rows(report, "lacks")
-    if not lacking:
-        return
-    named = "; ".join(str(row.get("what")) for row in lacking[:SEVERAL])
-    more = f"; and {len(lacking) - SEVERAL} more" if len(lacking) > SEVERAL else ""
-    yield f"**Still needed:** {short(named, 600)}{more}".rstrip(".") + "." * (not named.endswith("?") or bool(more))
-    for sentence, lines in commands.collect_steps(report):
-        yield f"{plain(sentence)}\n\n{block(lines, 'sh')}"
-
-
-def _services(report: Report) -> Iterator[str]:
-    """Tell which services were down and where they run since."""
-    rows = services.down(report)
-    if rows:
-        yield table(("Service", "Runs on (end of the logs)", "Unavailable"), map(_service, rows[:NODES]))
-        yield from _more(len(rows) - NODES, "service")
-
-
-def _service(row: Row) -> Iterator[str]:
-    outages = services.faults(row)
-    more = f"; and {len(outages) - 1} more" if len(outages) > 1 else ""
-    yield from (short(cell, 160) for cell in (row.get("resource"), services.place(row)))
-    yield f"{short(services.length(outages[0]), 160)}{more}"
 
 
 def _clusters(report: Report) -> Iterator[str]:
@@ -115,17 +60,6 @@ def _clusters(report: Report) -> Iterator[str]:
             for one in several
         )
         yield table(("Cluster", "Nodes", "Findings"), ((short(cell, 200) for cell in row) for row in rows))
-
-
-def _facts(report: Report) -> Iterator[str]:
-    bundle = facts.inner(report, "bundle")
-    kind, stretch = bundle.get("kind") or wording.UNKNOWN, wording.brief(*(bundle.get("span") or (None, None)))
-    yield f"- Bundle: {code(bundle.get('name') or 'bundle')} ({plain(kind)}), logs of {stretch} {wording.zone()}"
-    yield f"- Stack: {plain(facts.stack(report))}"
-    gaps = facts.gaps(report)
-    yield f"- Checked: {short('; '.join(facts.checked(report)), 600)}"
-    if gaps:
-        yield f"- Not covered: {plain(gaps)}; see the end"
 
 
 def _nodes(report: Report) -> Iterator[str]:
@@ -200,7 +134,9 @@ def _group(group: list[tuple[int, Entry]], *, whole: bool) -> str:
     _, entry = group[0]
     first, again = entry.finding, [later.finding for _, later in group[1:]]
     often = f" ({len(group)} of them)" if again else ""
-    parts = [f"### {plain(first.get('id'))} {plain(first.get('code'))}{often}: {short(first.get('title') or '')}"]
+    parts = [
+        f"### {plain(first.get('id'))} {plain(first.get('code'))}{often}: {short(first.get('title') or '', TITLE)}"
+    ]
     parts.append(_meta(first, entry.causes))
     if again:
         lines = [f"- again: {_one(row)}" for row in again[:SEVERAL]]
@@ -230,7 +166,7 @@ def _one(finding: Row) -> str:
     proof = facts.proof(finding)
     place = f" ({_at(proof)})" if proof else ""
     name = f"{plain(finding.get('id'))} {plain(finding.get('code'))}"
-    return f"{name} {_time(finding)}: {short(finding.get('title') or '')}{place}"
+    return f"{name} {_time(finding)}: {short(finding.get('title') or '', TITLE)}{place}"
 
 
 def _noted(group: list[tuple[int, Entry]]) -> str:

@@ -1,4 +1,4 @@
-"""A node in a few words: what became of it, what it ran, its starts and stops, and whether its clock is right."""
+"""A node in a few words: what became of it, and whether its clock is right."""
 
 from __future__ import annotations
 
@@ -12,21 +12,17 @@ DONE = frozenset({"succeeded", "confirmed"})
 EACH = 2
 """More often than this is told as from when to when."""
 
-WHOLE, CARDS = 6, 48
-"""More nodes than these are told in a line or two each; in the table only, those that were well first to go."""
+CARDS = 48
+"""More nodes than these are in the table only, those that were well first to go."""
 
 
 class Card(NamedTuple):
-    """A node for the first screen; `state` in one word, `mood` as bad, ok or quiet, `told` what happened to it."""
+    """A node at a glance; `state` in one word, `mood` as bad, ok or quiet, `told` what happened to it."""
 
     node: Row
     state: str
     mood: str
     told: tuple[str, ...]
-    software: str
-    starts: str
-    clock: str
-    logs: str
 
 
 def cards(report: Report) -> list[Card]:
@@ -41,34 +37,7 @@ def cards(report: Report) -> list[Card]:
 def _card(report: Report, node: Row) -> Card:
     told = tuple(_happened(report, node))
     state, mood = _state(report, node, told)
-    versions = facts.versions(node)
-    return Card(
-        node,
-        state,
-        mood,
-        told,
-        ", ".join(f"{facts.product(name)} {version}" for name, version in versions.items() if name != "feature_set"),
-        _starts(report, node),
-        clock(node),
-        wording.brief(*(node.get("span") or [None, None])),
-    )
-
-
-def clock(node: Row) -> str:
-    """Say how far the clock was off, what proves it, and its zone."""
-    told = facts.inner(node, "clock")
-    zone = f", {told['timezone']}" if told.get("timezone") else ""
-    if told.get("timezone_proof", zone) is None:
-        zone = ", zone not known"
-    if told.get("offset_s") is None:
-        return f"unknown{zone}" if told else wording.UNKNOWN
-    moments = wording.count(told["anchors"], "common event") if told.get("anchors") else ""
-    if told.get("reference") == node.get("name"):
-        return f"reference{f' ({moments})' if moments else ''}{zone}"
-    within = f", ±{told['residual_ms']:.0f} ms" if told.get("residual_ms") is not None else ""
-    proof = f" ({moments}{within})" if moments else ""
-    offset = told["offset_s"]
-    return f"{f'{offset:+.3f} s' if abs(offset) >= 0.0005 else 'right'}{proof}{zone}"
+    return Card(node, state, mood, told)
 
 
 def local(finding: Row) -> str:
@@ -138,21 +107,9 @@ def _happened(report: Report, node: Row) -> Iterator[str]:
         yield f"{word} {len(times)} times from {times[0]} to {times[-1]}"
     elif times:
         last = fenced[-1] if fenced else {}
-        back = f", back at {wording.stamp(last['returned'], last.get('ended'))[:8]}" if last.get("returned") else ""
+        back = f", booted at {wording.stamp(last['returned'], last.get('ended'))[:8]}" if last.get("returned") else ""
         yield f"{word} at {' and '.join(times)}{back}"
 
 
 def _clock(iso: object) -> str:
     return wording.stamp(str(iso))[11:19] if iso else "an unknown time"
-
-
-def _starts(report: Report, node: Row) -> str:
-    lives = facts.lives(report, node.get("name"))
-    last = f", the last: {lives.last}" if lives.last != wording.UNKNOWN else ""
-    return f"{_counted(lives.starts, 'startup')}, {_counted(lives.stops, 'shutdown')}{last}"
-
-
-def _counted(told: str, noun: str) -> str:
-    """Give `1 startup`; `3 (1 bad)` as `3 startups (1 bad)`."""
-    number, _, bad = told.partition(" ")
-    return f"{wording.count(int(number), noun)}{f' {bad}' if bad else ''}"

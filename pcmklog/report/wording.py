@@ -19,6 +19,8 @@ HARMFUL = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 """Unicode categories that move a cursor, turn the direction of writing or cannot be seen."""
 
 FORMULA = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")  # full-width signs count too
+TIME_OF_DAY = re.compile(r"(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?!\d|:\d)")
+LOG_LINE = 500  # characters of a quoted log line
 MINUTE, HOUR, DAY = 60, 3600, 86400
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
@@ -44,12 +46,17 @@ def zone() -> str:
     return display_zone().name
 
 
-def other_clock(iso: str | None, local: str | None) -> str:
-    """Give `15:00:11`, what a node's clock showed, where that is another zone than the one that is shown."""
-    at, there = shown(iso), _read(local)
-    if at is None or there is None or at.utcoffset() == there.utcoffset():
-        return ""
-    return f"{at.astimezone(there.tzinfo):%H:%M:%S}"
+def add_local_time(sentence: str, iso: str | None, local: str | None) -> str:
+    """Put the nodes' local time behind the first time of a sentence, if they are in another zone than the one shown.
+
+    `iso` and `local` are one time near that of the sentence; they only give the two zones.
+    """
+    at, there, named = shown(iso), _read(local), TIME_OF_DAY.search(sentence)
+    if at is None or there is None or named is None or at.utcoffset() == there.utcoffset():
+        return sentence
+    hour, minute, second = map(int, named.groups())
+    converted = at.replace(hour=hour, minute=minute, second=second).astimezone(there.tzinfo)
+    return f"{sentence[: named.end()]} ({converted:%H:%M:%S} local time){sentence[named.end() :]}"
 
 
 def other_zones(report: Mapping[str, Any]) -> str:
@@ -190,6 +197,11 @@ def one_lines(texts: Sequence[str]) -> list[str]:
     if whole.isascii() and whole.replace("\t", " ").replace("\n", " ").isprintable():
         return [" ".join(text.split()) for text in texts]
     return [one_line(text) for text in texts]
+
+
+def log_line(text: object) -> str:
+    """Return a log line to be quoted: on one line, and only its beginning if it is very long."""
+    return shorten(one_line(str(text or "")), LOG_LINE)
 
 
 def shorten(text: str, limit: int) -> str:

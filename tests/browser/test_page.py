@@ -11,7 +11,8 @@ from markupsafe import escape
 
 from pcmklog import report as reports
 from pcmklog.analyze import analyze
-from pcmklog.report import facts, html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
+from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
+from pcmklog.report.postmortem.build import choose_next_step
 from pcmklog.report.steps import walks
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
@@ -61,7 +62,7 @@ def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
     seen.here = document.querySelector('.here').cells[0].textContent;
     $('log-at').value = 'yesterday'; $('log-at').dispatchEvent(new Event('change'));
     seen.invalid = $('log-at').getAttribute('aria-invalid');
-    document.querySelector('[data-around]').click(); seen.around = document.querySelector('.here').textContent;
+    document.querySelector('.finding [data-around]').click(); seen.around = document.querySelector('.here').textContent;
     """,
     )
     assert seen["count"].endswith(f"of {sample['events']['rows']:,} rows")
@@ -219,7 +220,7 @@ def test_what_weakens_a_finding_is_told(sample):
     page = html.render(sample)
     assert "Evidence against it" in page
     assert all(str(escape(sentence)) in page for sentence in against)
-    assert "confidence 90 %" in page
+    assert "a confidence of 90 %" in page
 
 
 def start(node, *steps):
@@ -258,9 +259,9 @@ NARROW = """
 const wide = (one) => one.getBoundingClientRect().right > innerWidth + 1 && !one.closest('.scroll, svg, nav');
 document.querySelectorAll('details').forEach((one) => { one.open = true; });
 seen.width = innerWidth; seen.scroll = document.documentElement.scrollWidth;
-const all = [...document.querySelectorAll('main > section *')];
+const all = [...document.querySelectorAll('main section *')];
 seen.wide = all.filter(wide).map((one) => `${one.closest('section').id} ${one.tagName} ${one.className}`);
-seen.sections = document.querySelectorAll('main > section').length;
+seen.sections = document.querySelectorAll('main section').length;
 """
 
 
@@ -273,28 +274,36 @@ def test_no_section_is_wider_than_a_narrow_screen(browser, sample, make):
     assert seen["scroll"] <= seen["width"] <= 500
 
 
-def test_print_opens_the_proof_of_every_finding(browser, sample):
-    script = """
-    const proofs = () => [...document.querySelectorAll('article.finding > .evidence')];
-    seen.before = proofs().filter((one) => one.open).length;
-    dispatchEvent(new Event('beforeprint')); seen.open = proofs().filter((one) => one.open).length;
-    dispatchEvent(new Event('afterprint')); seen.after = proofs().filter((one) => one.open).length;
+PAPER = """
+const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
+for (const rule of rules) if (rule.media?.mediaText === 'print') rule.media.mediaText = 'all';
+"""
+
+
+def test_only_the_postmortem_prints_until_the_reader_opens_more(browser, sample):
+    script = f"""
+    const printed = () => [...document.querySelectorAll('main section')].filter((one) => one.checkVisibility());
+    seen.screen = printed().map((one) => one.id);
+    {PAPER}
+    seen.paper = printed().map((one) => one.id);
+    for (const id of ['findings', 'timeline']) {{ location.hash = id; dispatchEvent(new Event('hashchange')); }}
+    seen.opened = printed().map((one) => one.id);
     """
-    seen = driven(browser, html.render(sample), script)
-    assert seen == {"before": seen["before"], "open": len(sample["findings"]), "after": seen["before"]}
-    assert seen["before"] < seen["open"]
+    assert driven(browser, html.render(sample), script) == {
+        "screen": ["verdict", "timeline", "log"],
+        "paper": ["verdict"],
+        "opened": ["verdict", "timeline", "findings"],
+    }
 
 
 def test_no_column_is_a_few_letters_wide_on_paper(browser, sample):
     script = """
-    const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
-    for (const rule of rules) if (rule.media?.mediaText === 'print') rule.media.mediaText = 'all';
-    dispatchEvent(new Event('beforeprint'));
+    document.querySelectorAll('details').forEach((one) => { one.open = true; one.classList.remove('unasked'); });
     const high = (cell) => cell.textContent.trim() && cell.offsetHeight > 80;
     seen.heads = document.querySelectorAll('main thead th').length;
     seen.high = [...document.querySelectorAll('main thead th')].filter(high).map((cell) => cell.textContent);
     """
-    seen = driven(browser, html.render(sample), script, size=(720, 1000))
+    seen = driven(browser, html.render(sample), PAPER + script, size=(720, 1000))
     assert seen["heads"] > 10
     assert seen["high"] == []
 
@@ -302,6 +311,7 @@ def test_no_column_is_a_few_letters_wide_on_paper(browser, sample):
 def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
     script = """
     const shown = (one) => one.checkVisibility();
+    document.getElementById('findings').parentElement.open = true;
     seen.open = [...document.querySelectorAll('#findings > .incident')].map((one) => one.open);
     seen.nodes = [...document.querySelectorAll('.card b')].map((one) => one.textContent);
     seen.height = document.documentElement.scrollHeight;
@@ -334,12 +344,12 @@ def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
 
 def test_next_step_names_the_bundle_where_no_finding_has_one():
     report = {"nodes": [{"name": "node1"}], "bundle": {"name": "my logs.tar"}}
-    assert facts.next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '<time>'`")
+    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '<time>'`")
     report["open_lines"] = [{"at": "2026-11-22T07:00:04.248Z"}]
-    assert facts.next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
+    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
     report["bundle"] = {"name": "`reboot`"}
-    assert "reboot" not in facts.next_step(report)
-    assert facts.next_step(report | {"verdict": {"next": "Mend it."}}) == "Mend it."
+    assert "reboot" not in choose_next_step(report)
+    assert choose_next_step(report | {"verdict": {"next": "Mend it."}}) == "Mend it."
 
 
 def test_page_lists_configuration_changes_and_marks_them_on_the_timeline():
@@ -360,5 +370,5 @@ def test_causes_from_before_the_time_range_are_marked():
 
 @pytest.mark.parametrize("view", [html.render, markdown.render])
 def test_no_incident_is_left_out_of_the_beginning(view):
-    said = view(many(16)).partition('id="timeline"' if view is html.render else "## ")[0]
+    said = view(many(16)).partition('id="timeline"' if view is html.render else "# Details")[0]
     assert all(f"pcmk-{number} was fenced at" in said for number in range(1, 17))

@@ -43,7 +43,9 @@ def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_
 def test_an_error_of_another_program_in_those_seconds_is_no_cause(tmp_path):
     report = report_of(tmp_path, *start(2000, "error", "mailer[9]: ERROR: bad address in /etc/aliases"))
     assert said(report, "cause") == []
-    assert "mailer: bad address in /etc/aliases (around the same time)" in " ".join(text.render(report).split())
+    summary = " ".join(text.render(report).split())
+    assert "A clue, not shown to be the cause: mailer on n2 logged" in summary
+    assert "bad address in /etc/aliases" in summary
 
 
 def test_a_command_that_touched_the_path_of_the_cause_is_named(tmp_path):
@@ -81,8 +83,8 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
     assert "reboot" not in report["verdict"]["next"]
     page = html.render(report)
     assert "<script>x" not in page
-    assert 'class="cause"' in page
-    assert "**Cause:**" in markdown.render(report)
+    assert 'class="row cause"' in page
+    assert "### Cause" in markdown.render(report)
 
 
 @pytest.mark.parametrize(

@@ -30,7 +30,7 @@ def test_an_error_that_no_rule_knows_is_told_instead_of_no_faults(report):
         "Nov 22 07:00:06 node1 corosync[40]:   [VOTEQ ] error: the frobnicator is out of sorts (18)",
     )
     assert [(row["daemon"], row["count"], row["nodes"]) for row in found["open_lines"]] == [("corosync", 2, ["node1"])]
-    said = text.render(found)
+    said = " ".join(text.render(found).split())
     assert "No faults found" not in said
     assert "2 errors not recognised" in said
     assert "the frobnicator is out of sorts" in said

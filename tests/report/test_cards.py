@@ -50,22 +50,6 @@ def test_checks_that_lack_the_same_are_one_line():
     ]
 
 
-def test_healthy_report_begins_with_what_was_looked_at():
-    report = {
-        "nodes": [{"name": "node1"}, {"name": "node2"}],
-        "bundle": {"span": [AT.format(0), AT.format(9)]},
-        "sequences": [stop("complete")] * 2 + [stop("incomplete")],
-        "verdict": {"sentences": ["No faults found.", "4 checks found no contradiction."]},
-    }
-    assert facts.sentences(report) == [
-        (
-            "The logs of node1, node2 from 2026-11-22 07:00:00 to 07:09:00 UTC: 3 startups and shutdowns, "
-            "2 without problems, 1 not complete in these logs."
-        ),
-        "4 checks found no contradiction.",
-    ]
-
-
 def test_step_is_late_only_beside_steps_that_followed_the_same():
     """After a step that was done twice the next one comes sooner than after one that was done once."""
 
@@ -76,14 +60,6 @@ def test_step_is_late_only_beside_steps_that_followed_the_same():
     found = steps.walks({"sequences": [start("node1", *twice), start("node2", *twice), start("node3", *twice[::2])]})
     assert [each.strides[-1].long for each in found] == [False, False, False]
     assert [each.strides[-1].usual for each in found] == [60.0, 60.0, None]
-
-
-def test_headline_is_not_told_again():
-    report = {"nodes": [{"name": "node1"}], "bundle": {"span": [AT.format(0)] * 2}, "sequences": []}
-    report["verdict"] = {"sentences": ["No faults found."], "summary": "No faults found."}
-    told = "The logs of node1 from 2026-11-22 07:00:00 to 07:00:00 UTC: no startup or shutdown in them."
-    assert facts.sentences(report) == [told]
-    assert facts.account(report) == told
 
 
 def test_node_that_was_fenced_after_its_last_line_is_not_said_to_run():

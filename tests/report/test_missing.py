@@ -180,9 +180,9 @@ def test_a_configuration_without_logs_is_no_incomplete_bundle(tmp_path):
     )
     report = analyze([tmp_path / "corosync.conf"])
     assert report["findings"] == []
-    assert "no logs in it" in " ".join(facts.sentences(report))
+    assert "has no logs" in report["postmortem"]["summary"][0]["text"]
     assert "parsed" not in " ".join(facts.checked(report))
-    assert facts.next_step(report).startswith("Add the logs of the nodes")
+    assert report["postmortem"]["actions"][0].startswith("Add the logs of the nodes")
 
 
 def test_a_status_without_faults_that_names_no_node_is_a_result(tmp_path):

@@ -90,9 +90,8 @@ def test_links_of_the_page_lead_somewhere(make: Callable[[], Report]) -> None:
 def test_page_tells_all_of_the_report() -> None:
     page = re.sub(r'<wbr>|(?<=/)</span>|<span class="folders">', "", html.render(rich()))
     for said in (
-        "Faults found: 4 critical, 3 errors, 1 warning",
+        "4 critical, 3 errors, 1 warning",
         "pcmk-2 was fenced by pcmk-1 at 06:46:44.",
-        "It began on pcmk-2.",
         "12.0 s, from 2026-11-22 06:46:39 to 06:46:51 (its node was lost)",
         "crm_report --nodes &#34;pcmk-4&#34;",
         "pcmk-2/corosync.log:101",
@@ -310,8 +309,10 @@ def test_share_is_never_all_when_something_is_lacking() -> None:
 
 def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
     paths = reports.write(healthy(), reports.RENDERERS, tmp_path / "out", "web")
-    assert [path.name for path in paths] == ["web.html", "web.md", "web.txt", "web.json", "web.svg"]
-    assert json.loads(paths[3].read_bytes()) == healthy()
+    assert [path.name for path in paths] == [
+        f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg")
+    ]
+    assert json.loads(paths[4].read_bytes()) == healthy()
 
 
 def test_terminal_needs_neither_jinja2_nor_a_painter() -> None:

@@ -40,11 +40,13 @@ def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = text.render(rich())
     assert "1. critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
     assert "2. critical: fork failed three times on pcmk-3 at 06:40:20." in said
-    assert "      pcmk-2/corosync.log:101\n      Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was stopped" in said
+    assert "pcmk-2/corosync.log:101 Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was" in " ".join(said.split())
 
 
 def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
-    assert "1-429. critical: ORD101 429×: fault 1 " in text.render(vast())  # noqa: RUF001 - meant
+    assert re.search(
+        r"- critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(text.render(vast()).split())
+    )
 
 
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
@@ -91,7 +93,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
     ]
     report["findings"] += again
     said = markdown.render(report)
-    heads = re.findall(r"^###? (.*)$", said, re.MULTILINE)
+    heads = re.findall(r"^###? (.*)$", said.partition("# Details")[2], re.MULTILINE)
     assert heads[:4] == [
         "Timeline of 2026-11-22",
         "Root causes",
@@ -107,13 +109,13 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look `here`:\n   `ls *_*`\n2. Mend it."
     said = markdown.render(report)
-    first, second = "1. **pcmk-2 was fenced by pcmk-1 at 06:46:44.** It began on pcmk-2.", "2. **fork failed"
-    assert said.split("\n")[2].startswith(first)
-    assert said.split("\n")[3].startswith(second)
+    assert re.findall(r"(?m)^## .*", said)[:2] == [
+        "## Incident 1 (critical): pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        "## Incident 2 (critical): fork failed three times on pcmk-3 at 06:40:20",
+    ]
     assert "This also happened" not in said
     assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said
     assert "1. Look `here`:\n\n   ```sh\n   ls *_*\n   ```\n\n2. Mend it." in said
-    assert "| vip | pcmk-1 | 12.0 s, from 2026-11-22 06:46:39 to 06:46:51 (its node was lost) |" in said
 
 
 def test_ticket_has_both_clocks_where_they_differ() -> None:
@@ -174,7 +176,7 @@ def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
     assert "**What to do**\n\n1. Look.\n2. Mend it." in markdown.render(report)
-    assert "**Next:** Nothing has to be done." in markdown.render(healthy())
+    assert "## What to do now\n\nIf a service failed all the same" in markdown.render(healthy())
 
 
 def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:
@@ -186,4 +188,4 @@ def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_d
 def test_ticket_says_which_time_range_was_asked_for() -> None:
     asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
     said = markdown.render(rich() | {"window": asked})
-    assert "\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings\n\n1. **" in said  # noqa: RUF001 - meant
+    assert "\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings\n\n## Incident 1" in said  # noqa: RUF001 - meant

@@ -37,6 +37,7 @@ class Format(StrEnum):
     HTML = "html"
     JSON = "json"
     MD = "md"
+    POSTMORTEM = "postmortem"
     TEXT = "text"
     SVG = "svg"
     PNG = "png"
@@ -50,7 +51,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     local: Annotated[bool, typer.Option("--local", help="Analyse this machine's own logs and configuration.")] = False,
     formats: Annotated[
         list[Format],
-        typer.Option("--format", "-f", metavar="FORMAT", help="html and json (default), md, text, svg, png."),
+        typer.Option("--format", "-f", metavar="FORMAT", help="html, json (defaults), postmortem, md, text, svg, png."),
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[
         Path | None,

@@ -1,11 +1,14 @@
-/* What the page can do besides its drawing: open what a link leads to, copy findings, print itself whole. */
+/* What the page can do besides its drawing: open what a link leads to, copy findings, print what was opened. */
 "use strict";
 (() => {
   const all = (selector, root = document) => [...root.querySelectorAll(selector)];
 
   /* Opens everything that an element is folded into, and its proof. */
   function unfold(element) {
-    for (let parent = element; parent; parent = parent.parentElement) if (parent.matches("details")) parent.open = true;
+    for (let parent = element; parent; parent = parent.parentElement) {
+      if (parent.matches("details")) parent.open = true;
+      parent.classList.remove("unasked");
+    }
     if (element.matches("article")) all("details.evidence", element).forEach((details) => { details.open = true; });
   }
 
@@ -25,7 +28,10 @@
 
   function target() {
     const element = location.hash && document.getElementById(decodeURIComponent(location.hash.slice(1)));
-    if (element && element.matches("article, details")) goTo(element);
+    if (!element) return;
+    if (element.matches("article.finding, details")) return goTo(element);
+    unfold(element);
+    (element.closest(".part") || element).scrollIntoView({ block: "start" });
   }
 
   /* Copies text; where the browser has no clipboard for files, it is shown selected, ready to be copied by hand. */
@@ -114,12 +120,10 @@
     if (file && !String(getSelection())) file.classList.toggle("whole");
   });
 
-  let closed = [];
-  addEventListener("beforeprint", () => {
-    closed = all("details:not([open])").filter((details) => !details.matches(".quietbox, .rule, .walk.well, .further, .rest"));
-    closed.forEach((details) => { details.open = true; });
-  });
-  addEventListener("afterprint", () => closed.forEach((details) => { details.open = false; }));
+  /* A part that is open from the start prints only once the reader has used it. */
+  for (const name of ["click", "input"]) document.addEventListener(name, ({ target: spot }) => spot.closest(".part")?.classList.remove("unasked"));
+  /* A link to where the address points already changes no hash. */
+  document.addEventListener("click", ({ target: spot }) => { if (spot.closest("a")?.hash === location.hash) target(); });
   addEventListener("hashchange", target);
   window.report = { reveal, goTo };
   target();

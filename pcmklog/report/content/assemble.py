@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from functools import partial
 from pathlib import PurePosixPath
+from typing import cast
 
 from pcmklog import __version__, dating
+from pcmklog.advice.environment import detect_environment
+from pcmklog.advice.next_step import first_safe_step
+from pcmklog.advice.render import render_advice
 from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.diagnosis.diagnose import diagnose_incidents
@@ -20,6 +25,7 @@ from pcmklog.findings.verdict import verdict
 from pcmklog.findings.window import Window
 from pcmklog.model import Bundle, Finding
 from pcmklog.reading.catalog import Catalog
+from pcmklog.report import in_report_zone
 from pcmklog.report.content.changes import told_changes
 from pcmklog.report.content.chart import chart
 from pcmklog.report.content.clusters import side_by_side, verdict_rows, with_fix
@@ -35,7 +41,8 @@ from pcmklog.report.content.sections import sections
 from pcmklog.report.content.services import services
 from pcmklog.report.content.settings_matrix import settings
 from pcmklog.report.content.snapshots import snapshots
-from pcmklog.report_types import Section
+from pcmklog.report.postmortem.build import build_postmortem
+from pcmklog.report_types import Report, Section
 from pcmklog.rule import Rule
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, in_utc, listing, natural
@@ -43,6 +50,8 @@ from pcmklog.words import IN_UTC, display_zone, in_utc, listing, natural
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
 FILES = "select node, list(path order by path) as paths from source where role in ('log', 'config') group by node"
+START_CLUSTER = "Start the cluster on <node>, unless it has rejoined since:\n@start-cluster"
+START_PACEMAKER = "Once the cause is removed, start Pacemaker on <node>:\n@start-pacemaker"
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -82,7 +91,7 @@ def report(  # noqa: PLR0913 - all that was found
     lacking = lacks(store, findings, doings["questions"])
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
-    return {
+    result = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
@@ -112,6 +121,16 @@ def report(  # noqa: PLR0913 - all that was found
         "processes": processes(store),
         "snapshots": snapshots(store),
     } | ({"events": events(store, findings), "origins": _origins(store, told)} if page else {})
+    readable = cast("Report", result)
+    with in_report_zone(readable):
+        return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}
+
+
+def _spell_start(store: Store, present: Mapping[str, str]) -> str:
+    """Return the step that brings a node back, with the command for its stack."""
+    step = START_PACEMAKER if present["state"] == "no pacemaker" else START_CLUSTER
+    environment = detect_environment(store, Finding(present["node"], ""))
+    return first_safe_step(render_advice(f"1. {step}", environment, {"node": present["node"]}.get))
 
 
 def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:

@@ -1,0 +1,149 @@
+"""Choose what the picture of an incident shows: its nodes and services over time, and numbers for its statements."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import timedelta
+from itertools import pairwise
+
+from pcmklog.report import facts, node_states, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.incident import list_outages
+from pcmklog.report.postmortem.types import Bar, Entry, Incident, Lane, Mark, Picture
+from pcmklog.words import natural
+
+MAX_NODES, MAX_SERVICES = 5, 4
+MARGIN = 0.12  # of the incident's length, before and after it
+MIN_MARGIN_MS = 3000
+FAR_MS = 120_000  # a statement that lies further from the incident than this, and than its length, is not drawn
+
+Period = tuple[int, int, str, str]
+"""From and until in milliseconds, the state, and its words."""
+
+
+class Painter:
+    """Draws the incidents of one report."""
+
+    def __init__(self, report: Report) -> None:
+        self.report = report
+        self.views = node_states.views(report)
+        self.no_pacemaker: dict[str, list[tuple[int, int]]] = {}
+        for row in facts.rows(report, "state"):
+            if row.get("aspect") == "daemon.controller" and row.get("value") in node_states.DOWN:
+                self.no_pacemaker.setdefault(row["node"], []).append((_ms(row["since"]), _ms(row["until"])))
+
+    def draw(self, row: Row, incident: Incident) -> Picture | None:
+        """Return the picture and number the entries in it; None where it would show nothing out of order."""
+        outages = [one for one in list_outages(self.report, row) if one.get("down")]
+        ends = [row.get("began"), row.get("ended"), *(one.get(key) for one in outages for key in ("down", "up"))]
+        times = [_ms(at) for at in ends if at]
+        if not times:
+            return None
+        reach = max(FAR_MS, max(times) - min(times))
+        entries = [
+            incident["title"],
+            *incident["trigger"],
+            *incident["cause"],
+            *incident["worse"],
+            *incident["related"],
+        ]
+        entries = [one for one in entries if one["at"] and min(times) - reach <= _ms(one["at"]) <= max(times) + reach]
+        times += [_ms(one["at"]) for one in entries]
+        margin = max(round((max(times) - min(times)) * MARGIN), MIN_MARGIN_MS)
+        since, until = min(times) - margin, max(times) + margin
+        lanes = [*self._draw_services(outages, since, until), *self._draw_nodes(row, outages, since, until)]
+        if all(bar["state"] in ("well", "unknown") for lane in lanes for bar in lane["bars"]):
+            return None
+        return {"since": _iso(since), "until": _iso(until), "lanes": lanes, "marks": _number(entries)}
+
+    def _draw_services(self, outages: Sequence[Row], since: int, until: int) -> Iterator[Lane]:
+        by_service: dict[str, list[Row]] = {}
+        for outage in outages:
+            by_service.setdefault(outage["service"], []).append(outage)
+        first, last = facts.inner(self.report, "bundle").get("span") or (None, None)
+        since, until = max(since, _ms(first) if first else since), min(until, _ms(last) if last else until)
+        for name, own in [*by_service.items()][:MAX_SERVICES]:
+            periods = _follow_service(sorted(own, key=lambda one: one["down"]), since, until)
+            yield {"name": name, "kind": "service", "bars": _join(periods, since, until)}
+
+    def _draw_nodes(self, row: Row, outages: Sequence[Row], since: int, until: int) -> list[Lane]:
+        names = {*(row.get("nodes") or ()), *(one[key] for one in outages for key in ("from", "to") if one.get(key))}
+        lanes: list[Lane] = [
+            {"name": name, "kind": "node", "bars": _join(self._follow_node(name, since, until), since, until)}
+            for name in sorted(names, key=natural)
+        ]
+        lanes = [lane for lane in lanes if lane["bars"]]
+        troubled = sorted(lanes, key=lambda lane: all(bar["state"] == "well" for bar in lane["bars"]))[:MAX_NODES]
+        return [lane for lane in lanes if lane in troubled]
+
+    def _follow_node(self, name: str, since: int, until: int) -> Iterator[Period]:
+        """Yield the states of a node by its own log, and where that is silent by the logs of its peers."""
+        near = {
+            node: [turn for turn in turns if turn[0] < until and turn[1] > since and turn[2].look != "unknown"]
+            for node, turns in self.views.items()
+        }
+        peers = {member for turns in self.views.values() for *_, view in turns if name in view.members
+                 for member in view.members}  # fmt: skip
+        without = self.no_pacemaker.get(name, [])
+        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}.union(*without)
+        for begin, end in pairwise(sorted({since, until, *(edge for edge in edges if since < edge < until)})):
+            seen = {node: view for node, turns in near.items() for a, b, view in turns if a <= begin < b}
+            others = [view.members for node, view in seen.items() if node in peers and node != name and view.members]
+            if name in seen:
+                yield begin, end, *_describe(seen[name].look, has_pacemaker=not any(a <= begin < b for a, b in without))
+            elif any(name in members for members in others):
+                yield begin, end, *(("unknown", "no log lines") if self.views.get(name) else ("well", "member"))
+            elif others:
+                yield begin, end, "down", "out of the cluster"
+
+
+def _describe(look: str, *, has_pacemaker: bool) -> tuple[str, str]:
+    if look == "down":
+        return "down", "out of the cluster"
+    if look == "inquorate":
+        return "degraded", "no quorum"
+    return ("well", "member") if has_pacemaker else ("degraded", "Pacemaker down")
+
+
+def _follow_service(outages: Sequence[Row], since: int, until: int) -> Iterator[Period]:
+    """Yield where a service ran before, between and after its outages."""
+    at, node = since, outages[0].get("from")
+    for outage in outages:
+        down, up = _ms(outage["down"]), _ms(outage["up"]) if outage.get("up") else until
+        earliest = min(_ms(outage.get("down_earliest") or outage["down"]), down)
+        if node:
+            yield at, earliest, "well", f"on {node}"
+        yield max(at, earliest), down, "unknown", "not known"
+        yield max(at, down), up, "down", "not promoted" if outage.get("role") == "promoted" else "unavailable"
+        at, node = max(at, up), outage.get("to")
+    if node:
+        yield at, until, "well", f"on {node}"
+
+
+def _join(periods: Iterable[Period], since: int, until: int) -> list[Bar]:
+    """Return the periods within the picture as bars, equal neighbours as one."""
+    bars: list[Bar] = []
+    for begin, end, state, text in periods:
+        first, last = _iso(max(begin, since)), _iso(min(end, until))
+        if bars and (bars[-1]["until"], bars[-1]["text"]) == (first, text):
+            bars[-1]["until"] = last
+        elif first < last:
+            bars.append({"since": first, "until": last, "state": state, "text": text})
+    return bars
+
+
+def _number(entries: Sequence[Entry]) -> list[Mark]:
+    """Number the entries in the order of time; those of the same second share a number."""
+    marks: dict[int, Mark] = {}
+    for entry in sorted(entries, key=lambda one: _ms(one["at"])):
+        mark = marks.setdefault(_ms(entry["at"]) // 1000, {"number": len(marks) + 1, "at": str(entry["at"])})
+        entry["mark"] = mark["number"]
+    return [*marks.values()]
+
+
+def _ms(iso: str | None) -> int:
+    return wording.ms(iso) or 0
+
+
+def _iso(ms: int) -> str:
+    return (wording.EPOCH + timedelta(milliseconds=ms)).isoformat(timespec="milliseconds").replace("+00:00", "Z")

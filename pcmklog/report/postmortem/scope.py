@@ -1,0 +1,88 @@
+"""Say what was checked, and what the logs cannot answer: the ground on which every result stands."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.types import Entry, make_entry
+from pcmklog.words import full_stop, listing
+
+CLUSTER_FORMATS = ("corosync", "pacemaker")  # how the formats of the daemons' own files begin
+SHORTER_S = 600.0  # by which a node's logs may fall short of the bundle's without a word
+MAX_LISTED = 4
+MAX_ERROR_LINES = 1
+MAX_ERROR_LINES_ALONE = 8  # where no incident is told
+
+
+def describe_assumed_year(report: Report) -> str:
+    """Return a sentence if the year of all dates is a guess."""
+    proofs = [facts.inner(node, "clock").get("year_proof") for node in facts.rows(report, "nodes")]
+    first = wording.shown(next(iter(facts.inner(report, "bundle").get("span") or ()), None))
+    is_guess = any(proofs) and all(proof.startswith("assumed") for proof in proofs if proof)
+    return f"The logs name no year; {first.year} is assumed (set it with --year)." if is_guess and first else ""
+
+
+def list_checked(report: Report) -> list[str]:
+    """Return what was read and compared."""
+    checked = [full_stop(sentence) for sentence in facts.checked(report)]
+    if facts.rows(report, "incidents"):  # what was read and applied; the rest stands in the incidents
+        return [*dict.fromkeys((checked[0], checked[-1]))]
+    statuses = [row.get("status") for row in facts.rows(report, "invariants")]
+    if "holds" in statuses and "violated" not in statuses:
+        checked.append(
+            f"{statuses.count('holds')} of {len(statuses)} consistency checks across all nodes (membership, DC, "
+            "fencing, quorum, resources) were possible, and all passed."
+        )
+    return checked
+
+
+def list_not_covered(report: Report) -> list[Entry]:
+    """Return the limits of the logs and of the analysis; what is asked for under `needed` is not repeated."""
+    has_incidents = bool(facts.rows(report, "incidents"))
+    texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
+    entries = [make_entry(text) for text in texts]
+    if errors := facts.rows(report, "open_lines"):
+        count = sum(int(row.get("count") or 1) for row in errors)
+        shown = errors[: MAX_ERROR_LINES if has_incidents else MAX_ERROR_LINES_ALONE]
+        text = f"{wording.count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"
+        lines = [row["evidence"] for row in shown if row.get("evidence")]
+        end = "." if not lines else ":" if len(lines) == len(errors) else ", among them:"
+        entries.insert(0, make_entry(f"{text}{end}", lines))
+    return entries
+
+
+def _describe_limits(report: Report) -> Iterator[str]:
+    """Yield what no result without faults says anything about."""
+    first, last = facts.inner(report, "bundle").get("span") or (None, None)
+    if facts.logless(report) or not (first and last):
+        return
+    yield f"Anything before {_second(first)} or after {_second(last, first)} {wording.zone()}."
+    short = [
+        f"The logs of {node['name']} cover only {wording.brief(*span)}."
+        for node in facts.rows(report, "nodes")
+        if all(span := node.get("span") or [None])
+        and max(wording.seconds(first, span[0]) or 0, wording.seconds(span[1], last) or 0) > SHORTER_S
+    ]
+    yield from short[:MAX_LISTED]
+    yield "Whether the services answered their clients: the cluster logs only what its monitors see."
+
+
+def _describe_gaps(report: Report) -> Iterator[str]:
+    formats: dict[str, set[bool]] = {}
+    for source in facts.rows(report, "sources"):
+        if source.get("role") == "log" and source.get("node"):
+            formats.setdefault(source["node"], set()).add(str(source.get("format")).startswith(CLUSTER_FORMATS))
+    if without := sorted(node for node, own in formats.items() if own == {True}):
+        yield f"There is no system log of {listing(without)}: messages of the kernel and the services are missing."
+    if unread := facts.rows(report, "unread"):
+        only = f"{unread[0].get('path')}: {unread[0].get('text')}"
+        yield full_stop(only) if len(unread) == 1 else f"{len(unread):,} items of the bundle were not read completely."
+    if not facts.rows(report, "lacks"):
+        unknown = facts.inner(report, "verdict").get("unknown") or ()
+        yield from (full_stop(f"Not known: {text}") for text in unknown[:MAX_LISTED])
+
+
+def _second(iso: str, after: str | None = None) -> str:
+    return wording.stamp(iso, after).split(".")[0]

@@ -1,0 +1,133 @@
+"""The shape of the key `postmortem`.  Every text in it is a finished sentence, with times in the display zone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Literal, TypedDict
+
+Part = Literal["impact", "trigger", "cause", "evidence", "worse", "related", "ruled_out", "state"]
+LABELS: dict[Part, str] = {
+    "impact": "Impact",
+    "trigger": "Trigger",
+    "cause": "Cause",
+    "evidence": "Evidence",
+    "worse": "What made it worse",
+    "related": "Related events",
+    "ruled_out": "Ruled out",
+    "state": "When the logs end",
+}
+"""The parts of an incident in the order of reading, with their headings."""
+
+
+class Entry(TypedDict):
+    """A statement with the log lines that prove it."""
+
+    text: str
+    quote: str  # the message of the first line, where `text` only introduces it
+    lines: list[dict[str, Any]]
+    at: str | None
+    finding: str | None
+    mark: int | None  # its number in the picture
+
+
+class Bar(TypedDict):
+    """A time range in which a node or service had one state."""
+
+    since: str
+    until: str
+    state: str  # well, degraded, down or unknown
+    text: str
+
+
+class Lane(TypedDict):
+    """A node or service in the picture."""
+
+    name: str
+    kind: str
+    bars: list[Bar]
+
+
+class Mark(TypedDict):
+    """A numbered time in the picture."""
+
+    number: int
+    at: str
+
+
+class Picture(TypedDict):
+    """The nodes and services of an incident over its time."""
+
+    since: str
+    until: str
+    lanes: list[Lane]
+    marks: list[Mark]
+
+
+class Incident(TypedDict):
+    """The post-mortem of one incident.  Actions are steps as in the advice of a finding."""
+
+    id: str
+    number: int
+    severity: str
+    cluster: str | None
+    date: str
+    title: Entry
+    impact: list[Entry]
+    trigger: list[Entry]
+    cause: list[Entry]
+    evidence: list[Entry]
+    worse: list[Entry]
+    related: list[Entry]
+    ruled_out: list[Entry]
+    state: list[Entry]
+    actions: list[str]
+    prevention: list[str]
+    picture: Picture | None
+
+
+class Note(TypedDict):
+    """A finding or a minor incident in one sentence, which also counts those like it."""
+
+    severity: str
+    text: str
+    finding: str | None
+    incident: int | None
+
+
+class Request(TypedDict):
+    """Where to run which commands, to collect what is missing."""
+
+    text: str
+    commands: list[str]
+
+
+class Postmortem(TypedDict):
+    """All that stands before the details."""
+
+    title: str
+    result: str  # the verdict in a few words
+    mood: str
+    assumed: str  # what all times rest on and the logs do not show
+    summary: list[Entry]  # of a report without incidents
+    actions: list[str]  # likewise
+    incidents: list[Incident]
+    further_incidents: list[Note]
+    notes: list[Note]
+    configuration: str
+    checked: list[str]
+    not_covered: list[Entry]
+    needed: list[str]
+    requests: list[Request]
+
+
+def make_entry(
+    text: str,
+    lines: Iterable[Mapping[str, Any]] = (),
+    *,
+    quote: str = "",
+    at: str | None = None,
+    finding: str | None = None,
+) -> Entry:
+    """Return an entry that has no number yet."""
+    kept = [{key: line.get(key) for key in ("node", "file", "line", "text")} for line in lines]
+    return {"text": text, "quote": quote, "lines": kept, "at": at, "finding": finding, "mark": None}

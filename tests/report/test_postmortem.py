@@ -1,0 +1,174 @@
+"""The post-mortem: what each part says, that every view says it once and whole, and its picture."""
+
+import re
+from html import unescape
+
+import pytest
+
+from pcmklog import report as reports
+from pcmklog.report import facts, text, wording
+from pcmklog.report.postmortem.build import build_postmortem
+from pcmklog.report.postmortem.layout import lay_out
+from pcmklog.report.postmortem.lessons import load_lessons
+from pcmklog.report.postmortem.types import LABELS
+from pcmklog.rule import rules
+from tests.support.paths import ROOT
+from tests.support.report_samples import at, finding, healthy, rich
+from tests.support.reports import sample_report
+
+BUNDLES = ROOT / "sample_logs/bundles"
+DEMO = BUNDLES / "corosync3-missing-certificate.tar.xz"
+FENCED = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
+
+
+def first_screen(report, fmt):
+    """Return the words of a view, without markup and line breaks; of the page those of the post-mortem."""
+    said = reports.render(report, fmt)
+    if fmt == "html":
+        said = said.partition('<section id="verdict"')[2].partition("</section>")[0]
+        said = unescape(re.sub(r"(?s)<svg.*?</svg>|<[^>]*>", "", said))
+    return " ".join(said.partition("# Details")[0].replace("\\", "").split())
+
+
+def texts(entries):
+    return [entry["text"] for entry in entries]
+
+
+def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
+    postmortem = sample_report(DEMO)["postmortem"]
+    (incident,) = postmortem["incidents"]
+    assert incident["title"]["text"] == "shop-web could not be started on web2 at 19:23:05."
+    assert "unavailable" in incident["impact"][0]["text"]
+    assert incident["trigger"][0]["quote"] == "crm node standby web1"
+    (cause,) = incident["cause"]
+    assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
+    assert "shop-2027.pem" in cause["quote"]
+    assert incident["actions"][0].startswith("Restore /etc/ssl/shop/shop-2027.pem on web2")
+    assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
+    assert "Not known" not in str(postmortem)
+
+
+@pytest.mark.parametrize("fmt", ["html", "md", "postmortem"])
+@pytest.mark.parametrize("bundle", [DEMO, FENCED], ids=["demo", "fenced"])
+def test_every_view_has_each_sentence_once(bundle, fmt):
+    report = sample_report(bundle)
+    (incident,) = report["postmortem"]["incidents"]
+    said = first_screen(report, fmt)
+    sentences = [incident["title"]["text"].rstrip("."), *incident["prevention"]]
+    sentences += (entry["text"] for part in LABELS for entry in incident[part] if entry["text"])
+    assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
+    assert not re.search(r"option \d|confidence", said)
+
+
+def test_the_format_postmortem_is_the_beginning_of_the_markdown_report():
+    report = sample_report(FENCED)
+    assert reports.render(report, "md").startswith(f"{reports.render(report, 'postmortem')}\n# Details\n")
+
+
+def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
+    (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
+    assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
+    assert incident["actions"][-1].endswith(
+        "on pcmk-3, unless it has rejoined since:\n`systemctl start corosync pacemaker`"
+    )
+
+
+def with_failed_fencing():
+    report = rich()
+    title = "Fencing of pcmk-2 failed at 06:46:40 (7 times): Unable to connect; it succeeded at 06:46:44."
+    failed = finding(9, "FEN602", "critical", "pcmk-2", "06:46:40.000", title, advice="1. Check the device.")
+    report["findings"].append(failed)
+    report["incidents"][0]["findings"].append("f9")
+    return report, failed
+
+
+def test_failed_fencing_makes_it_worse_and_has_its_own_action():
+    report, failed = with_failed_fencing()
+    incident = build_postmortem(report)["incidents"][0]
+    assert texts(incident["worse"]) == [failed["title"]]
+    assert re.fullmatch(r"Repair fencing: .* Check the device\.", incident["actions"][1])
+    assert any("second fencing method" in step for step in incident["prevention"])
+    assert "Also: Repair fencing" in text.render(report)
+
+
+def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
+    report, failed = with_failed_fencing()
+    statement = {"role": "worse", "at": failed["at"], "node": None, "text": "7 attempts failed"}
+    report["incidents"][0]["diagnosis"] = {"statements": [statement | {"evidence": failed["evidence"]}]}
+    incident = build_postmortem(report)["incidents"][0]
+    assert texts(incident["worse"]) == ["7 attempts failed: Unable to connect (06:46:40)."]
+    assert "f9" not in [entry["finding"] for entry in incident["related"]]
+
+
+def test_a_root_that_did_not_lead_to_the_headline_is_not_called_its_cause():
+    report = rich()
+    assert build_postmortem(report)["incidents"][0]["cause"][0]["text"].startswith("Corosync was stopped")
+    next(row for row in report["findings"] if row["id"] == "f4")["caused_by"] = []
+    assert build_postmortem(report)["incidents"][0]["cause"][0]["text"].startswith("Around the same time: Corosync")
+
+
+@pytest.mark.parametrize("width", [40, 80])
+def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(width):
+    report = rich()
+    report["incidents"][0]["title"] = title = f"pcmk-2 was fenced, {'and more was said, ' * 20}at last."
+    report["bundle"]["name"] = "a-very-long-name-of-a-bundle-" * 3
+    said = text.render(report, width=width)
+    assert title in " ".join(said.split())
+    assert "UTC" in said.partition("Corosync")[0]
+    assert "…" not in said
+    assert said.endswith(f"{text.LEFT_OUT}\n")
+
+
+def test_local_time_converts_the_time_beside_it():
+    """A fencing is dated by its request, and its title names the end."""
+    said = wording.add_local_time("a was fenced at 19:07:56.", at("19:07:54.000"), "2026-11-22T20:07:54.000+01:00")
+    assert said == "a was fenced at 19:07:56 (20:07:56 local time)."
+
+
+@pytest.mark.parametrize("fmt", ["html", "postmortem", "text"])
+def test_a_healthy_bundle_says_what_the_logs_do_not_cover_and_promises_nothing(fmt):
+    said = first_screen(healthy(), fmt)
+    assert "Anything before 2026-11-22 06:00:00 or after 06:59:00 UTC." in said
+    assert "Nothing has to be done" not in said
+
+
+def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
+    report = healthy() | {"open_lines": [{"count": 8}]}
+    assert facts.headline(report) == "No known fault found: 8 errors not recognised"
+    report["findings"] = [finding(1, "ORD102", "warning", "pcmk-1", "06:10:00.000", "It refused to stop.")]
+    assert facts.headline(report) == "Warnings found: 1 warning, 8 errors not recognised"
+
+
+def test_a_bundle_in_which_nothing_could_be_checked_gets_no_all_clear():
+    assert facts.headline({"events": {"events": 0}}).startswith("No result")
+
+
+def test_an_assumed_year_is_named():
+    report = healthy()
+    assert build_postmortem(report)["assumed"] == ""
+    report["nodes"][0]["clock"] = {"year_proof": "assumed from the date of the file"}
+    assert "2026 is assumed" in first_screen(report, "text")
+
+
+def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
+    report = sample_report(FENCED)
+    (incident,) = report["postmortem"]["incidents"]
+    picture, outage = incident["picture"], report["impact"][0]
+    lanes = {lane["name"]: lane["bars"] for lane in picture["lanes"]}
+    down = [(bar["since"], bar["until"]) for bar in lanes[outage["service"]] if bar["state"] == "down"]
+    assert down == [(outage["down"], outage["up"])]
+    assert (lanes["pcmk-3"][0]["text"], lanes["pcmk-3"][-1]["text"]) == ("member", "out of the cluster")
+    assert {bar["state"] for bar in lanes["pcmk-1"]} == {"well"}
+    marks = {mark["number"]: mark["at"][:19] for mark in picture["marks"]}
+    assert marks[incident["title"]["mark"]] == "2026-11-22T07:00:11"
+    assert marks[incident["cause"][0]["mark"]] == "2026-11-22T07:00:00"
+    layout = lay_out(picture)
+    assert all(0 <= bar.x <= bar.x + bar.width <= 100.5 for bar in layout.bars)
+    assert [tick.text[-1] for tick in layout.ticks if tick.text[-1] not in "05"] == []
+
+
+def test_lessons_are_about_rules_and_reasons_that_exist():
+    lessons = load_lessons()
+    assert {name.split()[0] for name in lessons["finding"]} <= {rule.code for rule in rules()}
+    reasons = (ROOT / "pcmklog/diagnosis/reasons.toml").read_text()
+    assert [name for name in lessons["reason"] if f'name = "{name}"' not in reasons] == []
