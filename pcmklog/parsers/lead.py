@@ -31,3 +31,13 @@ LEVELS = {b"%d" % number: PRIORITIES[number & 7] for number in range(192)} | {
     b"crit": "crit", b"error": "error", b"warning": "warning", b"notice": "notice", b"info": "info",
     b"debug": "debug", b"trace": "trace",
 }  # fmt: skip
+
+
+def join_lines(message: bytes) -> bytes:
+    r"""Put a message on one line, with its further lines as detail; empty if it has no text.
+
+    >>> join_lines(b"Cannot run:\r\n\nthe disk is full\n"), join_lines(b" ")
+    (b'Cannot run: | the disk is full', b'')
+    """
+    lines = message.splitlines()
+    return lines[0] if len(lines) == 1 and lines[0].strip() else b" | ".join(filter(bytes.strip, lines))

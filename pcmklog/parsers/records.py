@@ -253,16 +253,30 @@ class Finder:
         """The record without a time that begins the text."""
         if self.exact(text):
             return text
-        if found := UNDATED.match(text):
-            program = found["prog"].decode("utf-8", "replace")
-            number = found["pid"] or found["pid2"]
-            known = daemons.family(program)
-            numbered = number and (known or found["host"] or b"(" in found["prog"])
-            kernel = program == "kernel" and found["host"] and not ARTICLE.fullmatch(found["host"])
-            agent = program.endswith(")") and AGENT_SAYS.match(text, found.end())
-            if numbered or kernel or agent or (known and SAID.match(text, found.end())):
-                return nil(found["host"] or self.host, found["prog"], number or b"", text[found.end() :])
+        if (found := UNDATED.match(text)) and _names_a_program(found):
+            pid = found["pid"] or found["pid2"] or b""
+            return nil(found["host"] or self.host, found["prog"], pid, text[found.end() :])
         return nil(self.host, b"corosync", b"", b" " + text) if SUBSYSTEM.match(text) else None
+
+    def match_undated(self, text: bytes) -> re.Match[bytes] | None:
+        """Match UNDATED where `find` would say that the record begins, in a text that has no time; that is quicker."""
+        if b":" not in text:
+            return None
+        at = marks.end() if (marks := MARKS.match(text)) else 0
+        if at and (UNDATED.match(text) or UNDATED.match(text, at)) and self.exact(text):
+            at = 0
+        found = UNDATED.match(text, at)
+        return found if found and (_names_a_program(found) or self.exact(text[at:])) else None
+
+
+def _names_a_program(found: re.Match[bytes]) -> bool:
+    """Return whether a match of UNDATED is a header, and not the beginning of a sentence."""
+    program, number = found["prog"].decode("utf-8", "replace"), found["pid"] or found["pid2"]
+    known = daemons.family(program)
+    numbered = number and (known or found["host"] or "(" in program)
+    kernel = program == "kernel" and found["host"] and not ARTICLE.fullmatch(found["host"])
+    agent = program.endswith(")") and AGENT_SAYS.match(found.string, found.end())
+    return bool(numbered or kernel or agent or (known and SAID.match(found.string, found.end())))
 
 
 def nil(host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:

@@ -15,14 +15,11 @@ from typing import IO, Protocol, cast
 
 from pcmklog.bundle.files import JOURNAL
 from pcmklog.parsers.journal import export
+from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS
 from pcmklog.parsers.transform import Context
 
 CHUNK = 1 << 18
 LARGEST = 8 << 30  # bytes of a journal in an archive, which has to be copied aside
-FIELDS = (
-    "MESSAGE", "PRIORITY", "SYSLOG_IDENTIFIER", "SYSLOG_PID", "_PID", "_COMM", "_EXE", "_HOSTNAME", "_TRANSPORT",
-    "_SOURCE_REALTIME_TIMESTAMP",
-)  # fmt: skip
 EMPTY = re.compile(rb"\n{2,}")
 MISSING = (
     "It is a binary journal, and this machine has no journalctl to read it: send what `journalctl -o export` prints."
@@ -59,7 +56,7 @@ class Journal:
 
     def _read(self, stream: Readable, file: IO[bytes] | None) -> Iterator[bytes]:
         with _on_disk(stream, file) as journal, tempfile.TemporaryFile() as errors:
-            for fields in ([f"--output-fields={','.join(FIELDS)}"], []):
+            for fields in ([f"--output-fields={','.join(OPTIONAL_FIELDS)}"], []):
                 try:
                     yield from _records(journal, fields, errors)
                 except FileNotFoundError:

@@ -8,16 +8,20 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime, timedelta
+from functools import lru_cache
 from typing import NamedTuple
 
 from pcmklog import daemons
+from pcmklog.parsers.lead import join_lines
 from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder
 from pcmklog.parsers.sampling import HINT, find_cluster_record
 from pcmklog.parsers.timestamps.days import choose_order
-from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_time
+from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
+from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_column_time, parse_time
 
 Row = Mapping[str, bytes]
 SAMPLED_ROWS = 100  # rows
+CACHED_CELLS = 4096  # hosts, programs and levels repeat
 WORDS = re.compile(rb"\S+\s+\S+\s+\S")
 HOST = re.compile(rb"[A-Za-z0-9][\w.-]{0,252}")
 # `alpha1` or `192.0.2.1`: where no name tells what a column is.
@@ -148,35 +152,45 @@ def _name_next_column(name: str) -> str:
 
 def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
     """Format a row as a log line; empty without a message. A header in the message overrides the columns."""
-    message = b" | ".join(part for part in row.get(columns.message, b"").splitlines() if part.strip())
-    if not message.strip():
+    message = join_lines(row.get(columns.message, b""))
+    if not message:
         return b""
     time = _parse_row_time(row, columns)
     host = _normalize_host(row.get(columns.host, b""))
     finder.host = host or NOBODY
-    found = finder.find(message)
-    if found and (own := parse_time(found.text)):
+    if not PART_OF_TIME.search(message):
+        header = finder.match_undated(message)
+    elif (found := finder.find(message)) and (own := parse_column_time(found.text)):
         return _add_year(found.text, own, time, finder)
+    else:
+        header = UNDATED.match(message, found.start) if found else None
     # Without a date the day is that of the file: `respelled.py` reads such lines.
     when = b"" if time is None else time.text() if time.month else time.clock
-    text = message[found.start :] if found else message
-    header = UNDATED.match(text) if found else None
     if header:
-        return _format_line(
-            when, header["host"] or host, header["prog"], header["pid"] or header["pid2"] or b"", text[header.end() :]
-        )
-    program = PROGRAM.match(row.get(columns.program, b"").strip().removesuffix(UNIT))
-    name = (
-        program["prog"].rsplit(b"/", 1)[-1] if program else b"corosync" if SUBSYSTEM.match(message.lstrip()) else b"-"
-    )
-    pid = row.get(columns.pid, b"").strip() or (program["pid"] if program else b"") or b""
+        pid = header["pid"] or header["pid2"] or b""
+        return _format_line(when, header["host"] or host, header["prog"], pid, message[header.end() :])
     message = message.lstrip()
-    if behind := PID_BEHIND.match(message):
-        pid, message = pid or behind["pid"], message[behind.end() :]
-    level = _parse_level(row.get(columns.level, b""))
-    return (b"" if level is None else b"<%d>" % (DAEMON + level)) * bool(time and time.month) + _format_line(
-        when, host, name, pid, b" " + message
-    )
+    name, pid = _parse_program(row.get(columns.program, b""))
+    pid = row.get(columns.pid, b"").strip() or pid
+    if message[:1] == b"[":
+        name = name if name is not None else b"corosync" if SUBSYSTEM.match(message) else None
+        if behind := PID_BEHIND.match(message):
+            pid, message = pid or behind["pid"], message[behind.end() :]
+    priority = _format_priority(row.get(columns.level, b"")) if time and time.month else b""
+    return priority + _format_line(when, host, b"-" if name is None else name, pid, b" " + message)
+
+
+@lru_cache(CACHED_CELLS)
+def _parse_program(cell: bytes) -> tuple[bytes | None, bytes]:
+    """Return the name of a program, if the cell has one, and the number of its process."""
+    program = PROGRAM.match(cell.strip().removesuffix(UNIT))
+    return (program["prog"].rsplit(b"/", 1)[-1], program["pid"] or b"") if program else (None, b"")
+
+
+@lru_cache(CACHED_CELLS)
+def _format_priority(cell: bytes) -> bytes:
+    level = _parse_level(cell)
+    return b"" if level is None else b"<%d>" % (DAEMON + level)
 
 
 def _format_line(when: bytes, host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
@@ -190,13 +204,13 @@ def _add_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> byte
     if own.year or not time or not time.year:
         return text
     year = time.year + (time.month - own.month > 6) - (own.month - time.month > 6)
-    dated = own._replace(year=year).text() + text[own.end :]
+    dated = Time(year, *own[1:]).text() + text[own.end :]
     return dated if finder.exact(dated) else text
 
 
 def _parse_row_time(row: Row, columns: Columns) -> Time | None:
     cell = _convert_serial_date(row.get(columns.time, b"").strip())
-    return parse_time(row.get(columns.day, b"").strip() + b" " + cell if columns.day else cell, 0, columns.order)
+    return parse_column_time(row.get(columns.day, b"").strip() + b" " + cell if columns.day else cell, columns.order)
 
 
 def _choose_column(cells: Mapping[str, Sequence[bytes]], role: str, score: object) -> str:
@@ -291,6 +305,7 @@ def _parse_level(cell: bytes) -> int | None:
     return LEVELS.get({b"critical": b"crit", b"emergency": b"emerg", b"informational": b"info"}.get(word, word))
 
 
+@lru_cache(CACHED_CELLS)
 def _normalize_host(cell: bytes) -> bytes:
     """Return a host name as one word."""
     return re.sub(rb"[\s:\[\]]+", b"_", REMARK.sub(b"", cell.strip()))

@@ -95,7 +95,8 @@ def parse_fields(text: bytes) -> Row:
     before = text[: brace.start()] if brace else b""
     data = parse_json(text[len(before) :].rstrip(b"]), \t\r")) if brace else None
     if isinstance(data, dict):
-        return {**{f"before.{n}": word for n, word in enumerate(before.split())}, **next(walk_rows(data), {})}
+        row = next(walk_rows(data), {})
+        return {f"before.{n}": word for n, word in enumerate(before.split())} | row if before else row
     if labelled := LABELS.match(text):
         labels = {found[1].decode(): found[2] for found in LABEL.finditer(labelled["labels"])}
         return {"time": (labelled["time"] or b"").strip(), **labels, "line": labelled["line"]}
@@ -139,6 +140,8 @@ def _walk_lists(lists: Mapping[str, Any], own: Row, depth: int) -> Iterator[Row]
 def _find_lists(data: Mapping[str, Any], depth: int = 0) -> Iterator[tuple[str, Any]]:
     """Yield the lists in an object and in its nested objects."""
     for name, value in data.items():
+        if isinstance(value, str):
+            continue
         if isinstance(value, list):
             yield name, value
         elif isinstance(value, dict) and depth < MAX_DEPTH:

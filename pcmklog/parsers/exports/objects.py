@@ -9,19 +9,23 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any
 
 MAX_DEPTH = 12
 LABEL = re.compile(rb'([\w.-]+)="((?:[^"\\]|\\.)*)"')
 ARROW = re.compile(rb'"=>(?=["\[{\d])')
 PAIRED = [(name, said) for name in ("name", "key") for said in ("value", "content")]
+DECODER = json.JSONDecoder(strict=False)  # a tab may have lost its escape
 Row = dict[str, bytes]
 
 
 def expand_cells(row: Mapping[str, bytes]) -> Row:
     """Return the columns of a row, with those of the objects in its cells."""
-    inner = [(name, cell) for name, cell in row.items() if cell[:1] == b"{" and cell.rstrip()[-1:] == b"}"]
     found = dict(row)
+    if b"{" not in b"".join(row.values()):
+        return found
+    inner = [(name, cell) for name, cell in row.items() if cell[:1] == b"{" and cell.rstrip()[-1:] == b"}"]
     for name, cell in inner:
         data = parse_json(cell)
         if isinstance(data, dict):
@@ -35,7 +39,10 @@ def flatten_object(data: Mapping[str, Any], prefix: str = "", depth: int = 0) ->
     """Flatten an object into columns with dotted names."""
     row: Row = {}
     for name, said in data.items():
-        value = collect_pairs(said) or said
+        if isinstance(said, str):
+            row[prefix + name] = said.encode("utf-8", "surrogatepass")
+            continue
+        value = (isinstance(said, list) and collect_pairs(said)) or said
         if isinstance(value, dict) and depth < MAX_DEPTH:
             row |= flatten_object(value, f"{prefix}{name}.", depth + 1)
         else:
@@ -54,9 +61,12 @@ def format_value(value: Any) -> bytes:
 
 def parse_json(text: bytes) -> Any:
     """Parse JSON or return None; a trailing comma and Ruby's `=>` are accepted."""
+    if text.startswith(b'{"'):  # `json.loads` would guess the encoding and make a decoder for each line
+        with suppress(ValueError, RecursionError):
+            return DECODER.decode(text.decode("utf-8", "surrogatepass"))
     for form in (text, ARROW.sub(b'": ', text) if b'"=>' in text else b""):
         try:
-            return json.loads(form.strip().rstrip(b","), strict=False)  # a tab may have lost its escape
+            return json.loads(form.strip().rstrip(b","), strict=False)
         except (ValueError, RecursionError):
             continue
     return None

@@ -36,6 +36,8 @@ MAX_RECORD_LINES = 300  # lines of one record
 RULE = re.compile(rb"[ \t]*\|(?:[ \t]*:?-+:?[ \t]*\|)+[ \t]*\r?")  # below the names of columns in Markdown
 BAR = re.compile(rb"(?<!\\)\|")
 DELIMITERS = (b"\t", b",", b";", b"|")
+# A reader is made twice as fast from the dialect of another one as from keywords.
+DIALECTS = {one: csv.reader((), delimiter=one.decode(), skipinitialspace=one != b"\t").dialect for one in DELIMITERS}
 
 
 class Table(NamedTuple):
@@ -137,13 +139,13 @@ def _split_markdown_row(text: bytes, width: int = 0) -> list[bytes]:
 def _split_records(lines: Sequence[bytes], delimiter: bytes, *, quoted: bool) -> Iterator[tuple[list[bytes], int]]:
     """Yield the cells of each record with its number of lines; an incomplete last one as its lines and 0."""
     waiting: list[bytes] = []
+    quotes = 0
     for text in lines:
         waiting.append(text)
-        whole = b"\n".join(waiting)
-        if quoted and whole.count(b'"') % 2 and len(waiting) < MAX_RECORD_LINES:
-            continue
-        yield _split_cells(whole, delimiter, quoted=quoted), len(waiting)
-        waiting = []
+        quotes += text.count(b'"') if quoted else 0
+        if not quotes % 2 or len(waiting) == MAX_RECORD_LINES:
+            yield _split_cells(b"\n".join(waiting), delimiter, quoted=quoted), len(waiting)
+            waiting, quotes = [], 0
     if waiting:
         yield waiting, 0
 
@@ -155,7 +157,7 @@ def _split_cells(text: bytes, delimiter: bytes, *, quoted: bool) -> list[bytes]:
         return text.rstrip(b"\r").split(delimiter)
     lines = text.decode("utf-8", "surrogateescape").splitlines(keepends=True)
     try:
-        row = next(csv.reader(lines, delimiter=delimiter.decode(), skipinitialspace=delimiter != b"\t"), [])
+        row = next(csv.reader(lines, DIALECTS[delimiter]), [])
     except csv.Error:
         return [text]
     return [cell.encode("utf-8", "surrogateescape") for cell in row]

@@ -12,11 +12,22 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.journal.fields import MAX_RECORD_BYTES, RECORD_TOO_LONG, Boots, format_boot_marker, format_record
+from pcmklog.parsers.journal.fields import (
+    FIELDS,
+    MAX_RECORD_BYTES,
+    RECORD_TOO_LONG,
+    Boots,
+    format_boot_marker,
+    format_record,
+)
 from pcmklog.parsers.transform import Context
 
 FIELD = re.compile(rb"_{0,2}[A-Z][A-Z0-9_]{0,63}[=\n]")
+TEXT_RECORD = re.compile(rb"(?:[^\n=]*+=.*+\n)++\n")
+WANTED_FIELD = re.compile(rb"\n(%s)=(.*)" % "|".join(FIELDS).encode())
 NEXT = re.compile(rb"\n\n+(?=__CURSOR=)")
+Record = tuple[dict[bytes, bytes], dict[bytes, int], int]
+"""The fields of a record, the line of each, and its end."""
 
 
 def detect(head: bytes) -> bool:
@@ -45,7 +56,7 @@ def _convert_records(data: bytes, boots: Boots) -> tuple[bytes, int]:
     lines: list[bytes] = []
     at = 0
     while at < len(data):
-        record = _parse_record(data, at)
+        record = _parse_text_record(data, at) or _parse_record(data, at)
         if record is None:
             break
         fields, places, end = record
@@ -57,11 +68,22 @@ def _convert_records(data: bytes, boots: Boots) -> tuple[bytes, int]:
                 mine[places[b"MESSAGE"]] = format_record(fields)
         lines += mine
         at = end
-    return b"".join(text + b"\n" for text in lines), at
+    return b"\n".join([*lines, b""]), at
 
 
-def _parse_record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
-    """Return the fields of a record, the line of each, and its end; None if it is incomplete."""
+def _parse_text_record(data: bytes, start: int) -> Record | None:
+    """Parse a complete record without binary fields, as nearly all are; None for any other."""
+    whole = TEXT_RECORD.match(data, start)
+    if whole is None:
+        return None
+    text = b"\n" + whole[0]
+    fields = dict(reversed(WANTED_FIELD.findall(text)))  # of two with one name the first counts
+    places = {name: text.count(b"\n", 0, text.find(b"\n%s=" % name)) for name in (b"MESSAGE", b"_BOOT_ID")}
+    return fields, places, whole.end()
+
+
+def _parse_record(data: bytes, start: int) -> Record | None:
+    """Parse any record; None if it is incomplete."""
     fields: dict[bytes, bytes] = {}
     places: dict[bytes, int] = {}
     at, number = start, 0
@@ -86,7 +108,7 @@ def _parse_record(data: bytes, start: int) -> tuple[dict[bytes, bytes], dict[byt
     return None
 
 
-def _skip_damage(data: bytes, at: int) -> tuple[dict[bytes, bytes], dict[bytes, int], int] | None:
+def _skip_damage(data: bytes, at: int) -> Record | None:
     """Skip what is no field, up to the next record."""
     found = NEXT.search(data, at)
     return ({}, {}, found.end()) if found else None

@@ -6,8 +6,9 @@ import json
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime
+from functools import lru_cache
 
-from pcmklog.parsers.lead import PRIORITIES
+from pcmklog.parsers.lead import PRIORITIES, join_lines
 
 DAEMON = 3 << 3  # the facility where the record has none
 LEVEL = re.compile(
@@ -15,6 +16,12 @@ LEVEL = re.compile(
 )
 MAX_RECORD_BYTES = 8 << 20  # bytes of one record that are carried over from block to block
 RECORD_TOO_LONG = f"A record of more than {MAX_RECORD_BYTES >> 20} MiB, the limit for the journal, was not read."
+OPTIONAL_FIELDS = (
+    "MESSAGE", "PRIORITY", "SYSLOG_IDENTIFIER", "SYSLOG_PID", "_PID", "_COMM", "_EXE", "_HOSTNAME", "_TRANSPORT",
+    "_SOURCE_REALTIME_TIMESTAMP",
+)  # fmt: skip
+FIELDS = (*OPTIONAL_FIELDS, "__REALTIME_TIMESTAMP", "_BOOT_ID")
+"""The fields that a log line is made of; journalctl prints the last two unasked."""
 Fields = Mapping[bytes, bytes]
 
 
@@ -33,14 +40,13 @@ class Boots:
 def format_record(fields: Fields) -> bytes:
     """Format a record as a line of `syslog_rfc5424.py`; return nothing without a message or a time."""
     when = fields.get(b"_SOURCE_REALTIME_TIMESTAMP") or fields.get(b"__REALTIME_TIMESTAMP") or b""
-    message = fields.get(b"MESSAGE", b"")
-    if not message.strip() or not when.isdigit():
+    text = join_lines(fields.get(b"MESSAGE", b""))
+    if not text or not when.isdigit():
         return b""
     program = fields.get(b"SYSLOG_IDENTIFIER") or fields.get(b"_COMM") or fields.get(b"_EXE", b"").rsplit(b"/", 1)[-1]
     if fields.get(b"_TRANSPORT") == b"kernel":
         program = b"kernel"
     priority = fields.get(b"PRIORITY", b"")
-    text = b" | ".join(part for part in message.splitlines() if part.strip())
     return format_header(
         int(when),
         fields.get(b"_HOSTNAME", b""),
@@ -60,24 +66,30 @@ def format_boot_marker(fields: Fields) -> bytes:
 
 
 def parse_json_record(text: bytes) -> Fields | None:
-    """Parse the fields of a JSON record; return None for invalid JSON, and no fields for a non-object."""
+    """Parse the FIELDS of a JSON record; return None for invalid JSON, and no fields for a non-object."""
     try:
         data = json.loads(text)
     except (ValueError, RecursionError):
         return None
     if not isinstance(data, dict):
         return {}
-    return {name.encode("utf-8", "replace"): _decode_value(value) for name, value in data.items()}
+    return {name.encode(): _decode_value(data[name]) for name in FIELDS if name in data}
 
 
 def format_header(when: int, host: bytes, program: bytes, pid: bytes, priority: bytes) -> bytes:
     """Format the RFC 5424 header for a time in microseconds since 1970 UTC."""
-    stamp = datetime.fromtimestamp(min(when // 1_000_000, 253402300799), UTC).strftime("%Y-%m-%dT%H:%M:%S").encode()
+    minute, second = divmod(min(when // 1_000_000, 253402300799), 60)
     pri = b"<%d>1 " % (DAEMON + int(priority)) if priority in (b"0", b"1", b"2", b"3", b"4", b"5", b"6", b"7") else b""
     words = (_make_word(host, b"localhost"), _make_word(program, b"-"), pid if pid.isdigit() else b"-")
-    return b"%s%s.%06dZ %s %s %s - - " % (pri, stamp, when % 1_000_000, *words)
+    return b"%s%s:%02d.%06dZ %s %s %s - - " % (pri, _format_minute(minute), second, when % 1_000_000, *words)
 
 
+@lru_cache(16)
+def _format_minute(minute: int) -> bytes:
+    return datetime.fromtimestamp(minute * 60, UTC).strftime("%Y-%m-%dT%H:%M").encode()
+
+
+@lru_cache(4096)
 def _make_word(text: bytes, otherwise: bytes) -> bytes:
     return re.sub(rb"[\s:\[\]]+", b"_", text.strip()) or otherwise
 

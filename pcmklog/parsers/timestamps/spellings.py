@@ -57,6 +57,8 @@ TIME = re.compile(
     + CLOCK + ZONE % b"zone" + rb"(?: (?P<y7>20\d\d)(?=[\] ]|$))?"
     rb"|(?P<epoch>1\d{9})(?P<finer>\d{3}|\d{6}|\d{9})?(?:\.(?P<decimals>\d{1,9}))?(?![\d.])"
 )  # fmt: skip
+# Whatever TIME matches has this in it.
+PART_OF_TIME = re.compile(rb"\d(?:" + HOUR + rb"[0-5]\d|\d{7})")
 # Where a time may begin inside a line, told without reading it.
 ANCHOR = re.compile(
     rb"(?<![A-Za-z\d.])(?=[A-Za-z\x80-\xff]{3,20}\.?[ \t]{1,2}\d|\d{4}[-/.]\d\d[-/.]\d\d|(?:19|20)\d{6}[ T_-]?\d"

@@ -22,6 +22,12 @@ from pcmklog.parsers.timestamps.stamps import MONTHS, ZONES
 FULL = b"january february march april may june july august september october november december".split()
 DAY_FIRST, MONTH_FIRST, YEAR_FIRST = "day/month", "month/day", "year/month/day"
 
+# What stands before minute and second, these, their fraction, and as much as may still belong to a time.
+AROUND_MINUTES = re.compile(
+    rb"(.{0,48}?\d:)([0-5]\d:[0-5]\d)(?![\d:])(?:([.,])(\d{1,9}+))?+([^\[:]{0,24}+(?:\[|: |\Z)|.{0,24})", re.DOTALL
+)
+ANY_MINUTES = b"59:58"
+
 
 class Time(NamedTuple):
     """A time as it was written: `year` is 0 and `month` is 0 where there is none.
@@ -89,6 +95,28 @@ def parse_time(text: bytes, at: int = 0, order: str = DAY_FIRST) -> Time | None:
     return Time(year, month, day, clock, _format_zone(part["zone"]), numbers, found.end(), american, rough)
 
 
+def parse_column_time(text: bytes, order: str = DAY_FIRST) -> Time | None:
+    """Return the same as `parse_time`, but parse the times of one hour only once: an export has millions.
+
+    >>> parse_column_time(b"Nov 8, 2026 @ 21:34:51.120").text()
+    b'2026-11-08T21:34:51.120'
+    """
+    if found := AROUND_MINUTES.match(text):
+        before, minutes, point, fraction, after = found.groups(b"")
+        if hour := _parse_hour(before, point, len(fraction), after, order):
+            clock = hour[3][:3] + (minutes + b"." + fraction if fraction else minutes)
+            return Time._make((*hour[:3], clock, *hour[4:]))
+    return parse_time(text, 0, order)
+
+
+@lru_cache(4096)
+def _parse_hour(before: bytes, point: bytes, digits: int, after: bytes, order: str) -> Time | None:
+    """Parse a time with made-up minutes and seconds; None if those are not part of its clock."""
+    fraction = b"7" * digits
+    time = parse_time(before + ANY_MINUTES + point + fraction + after, 0, order)
+    return time if time and time.clock[3:] == ANY_MINUTES + b"." * bool(digits) + fraction else None
+
+
 def _parse_date(part: dict[str, bytes], order: str) -> tuple[int, int, int] | None:
     """Return year, month and day, with 0 for what is missing; None if a word is no month."""
     year = next((int(part[name]) for name in ("y1", "y2", "y3", "y4", "y5", "y6", "y7", "y8") if part[name]), 0)
@@ -119,7 +147,7 @@ def _parse_compact(found: re.Match[bytes]) -> Time | None:
 def _parse_epoch(found: re.Match[bytes]) -> Time:
     moment = datetime.fromtimestamp(int(found["epoch"]), UTC)
     fraction = (found["finer"] or found["decimals"] or b"")[:6]
-    clock = moment.strftime("%H:%M:%S").encode() + (b"." + fraction if fraction else b"")
+    clock = b"%02d:%02d:%02d" % (moment.hour, moment.minute, moment.second) + (b"." + fraction if fraction else b"")
     return Time(moment.year, moment.month, moment.day, clock, b"+00:00", None, found.end())
 
 

@@ -224,8 +224,8 @@ class _BlockReader:
         A sample of lines tells.  It saves looking at short literals in the middle of other messages.
         """
         usual_block = True
-        count = len(self.starts)
-        for line in range(0, count, max(1, count // SAMPLED_LINES)):
+        filled = np.flatnonzero(self.ends > self.starts)  # an exported journal leaves one line in twenty
+        for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:
             start, end = int(self.starts[line]), int(self.ends[line])
             parts = self.heads.parts(self.block, start, end)
             before = self.block[max(0, parts.outer - 2) : parts.outer]

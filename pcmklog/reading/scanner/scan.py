@@ -19,6 +19,7 @@ from typing import IO, TYPE_CHECKING, NamedTuple
 import numpy as np
 import zstandard
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
@@ -40,6 +41,8 @@ from pcmklog.reading.workers import Workers, forks, processors, threads
 if TYPE_CHECKING:
     from pcmklog.reading.recovery.quoted import Quotes
 
+NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
+"""A line that is no field of a journal record or of a JSON object."""
 FIRST_YEAR = 1000  # what is below counts turns of the year
 MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
 FIRST_LINES = 400
@@ -188,7 +191,8 @@ class Scanner:
             return b"".join(block[starts[line] : ends[line] + 1] for line in lines)
 
         if text is not None:  # what was rewritten may have lost a sign
-            pasted = _find_pasted(join_headerless(0, len(ends)) + raw * (begun or len(raw) > BLOCK // 2))
+            others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK // 2 else b""
+            pasted = _find_pasted(join_headerless(0, len(ends)) + others)
             return _Done([_Part(len(ends), self.compress(raw), int(ANY) | pasted, found.last)], sorts, found)
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, view, begin, before = [], memoryview(raw), 0, 0
@@ -298,6 +302,17 @@ class _SourceScan:
             turns += count_year_turns(self.month, first)
             self.month, self.year = last, turns + found.turns
         return turns
+
+
+def _join_other_lines(raw: bytes, emptied: np.ndarray, headerless: list[int]) -> bytes:
+    """Return the lines of a transformed block that gave no record and are no field of one, as the file has them."""
+    data = np.frombuffer(raw, np.uint8)
+    lengths = np.diff(np.flatnonzero(data == ord("\n")), prepend=-1)
+    if len(lengths) != len(emptied):
+        return raw
+    wanted = emptied.copy()
+    wanted[headerless] = True
+    return b"".join(line + b"\n" for line in NO_FIELD.findall(b"\n" + data[wanted.repeat(lengths)].tobytes()))
 
 
 def _find_pasted(lines: bytes) -> int:
