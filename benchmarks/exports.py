@@ -1,6 +1,6 @@
 """python -m benchmarks.exports [FORMAT ...] [--size 100M]: exports against the same records as syslog, in turns.
 
-Each export has the given size.  Its records are those of `make_bundle`, with milliseconds; one in twenty has quotation
+Each export has the given size.  Of its records one in fifty is a sample of the catalogue, one in twenty has quotation
 marks, and one in a thousand a second line.  The command reads it with one process and writes a JSON report.
 """
 
@@ -17,11 +17,13 @@ from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta
 from itertools import count
 from pathlib import Path
+from textwrap import indent
 from typing import NamedTuple
 
-from benchmarks.make_bundle import BEGIN, CHATTER, KNOWN, NODES, bytes_of, samples
+from benchmarks.make_bundle import BEGIN, CHATTER, NODES, bytes_of, samples
 from benchmarks.measure import PYTHON, paired, show_pair
 
+KNOWN = 50
 BOOT = "5f1c0d9a7b3e4c52a1d86e0f4b7c2a93"
 
 
@@ -86,10 +88,21 @@ def as_graylog_csv(record: Record) -> str:
     return as_row("timestamp,source,message", record, *cells, quote_all=True)
 
 
-def as_json(record: Record) -> str:
+def list_fields(record: Record) -> dict[str, object]:
     process = {"name": record.program, "pid": record.pid}
-    fields = {"@timestamp": record.stamp, "host": {"name": record.host}, "process": process, "message": record.message}
-    return json.dumps(fields) + "\n"
+    return {"@timestamp": record.stamp, "host": {"name": record.host}, "process": process, "message": record.message}
+
+
+def as_json(record: Record) -> str:
+    return json.dumps(list_fields(record)) + "\n"
+
+
+def as_json_array(record: Record) -> str:
+    return (",\n" if record.number else "[\n") + indent(json.dumps(list_fields(record), indent=2), "  ")
+
+
+def as_json_on_one_line(record: Record) -> str:
+    return ("," if record.number else "[") + json.dumps(list_fields(record))
 
 
 def list_journal_fields(record: Record) -> dict[str, str]:
@@ -125,9 +138,12 @@ FORMATS: dict[str, Callable[[Record], str]] = {
     "splunk-csv": as_splunk_csv,
     "graylog-csv": as_graylog_csv,
     "json": as_json,
+    "json-array": as_json_array,
+    "json-one-line": as_json_on_one_line,
     "journal-json": as_journal_json,
     "journal-export": as_journal_export,
 }
+ENDINGS = {"json-array": "\n]\n", "json-one-line": "]\n"}
 
 
 def write_pair(folder: Path, name: str, size: int) -> tuple[Path, Path]:
@@ -139,6 +155,7 @@ def write_pair(folder: Path, name: str, size: int) -> tuple[Path, Path]:
                 break
             size -= export.write(FORMATS[name](record))
             syslog.write(as_syslog(record))
+        export.write(ENDINGS.get(name, ""))
     return paths
 
 

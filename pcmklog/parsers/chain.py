@@ -17,6 +17,7 @@ from pcmklog.parsers.transform import Context, Stage, Transform
 
 MAX_DOCUMENT_BYTES = 128 << 20
 DOCUMENT_CUT = f"Only its first {MAX_DOCUMENT_BYTES >> 20} MiB were divided into records, the limit for one document."
+MAX_CHUNK_BYTES = 32 << 20  # the store unpacks at most twice as much
 LARGE_BLOCK_BYTES = 1 << 19
 HEADER_BYTES = 400  # behind the name of a daemon, enough to match the header around it
 Clean = Callable[[bytes], bytes]
@@ -172,23 +173,37 @@ def _apply_step(
     pairs: Iterable[tuple[bytes, bytes]], transform: Transform, context: Context
 ) -> Iterator[tuple[bytes, bytes]]:
     """Transform the texts and keep them paired with the file's lines; lines that it left out come last, empty."""
-    waiting = b""
+    waiting = bytearray()
 
     def take_texts() -> Iterator[bytes]:
-        nonlocal waiting
         for raw, text in pairs:
-            waiting += raw
+            waiting.extend(raw)
             yield text
 
     for text in transform.apply(take_texts(), context):
         cut = _find_end_of_lines(waiting, text.count(b"\n"))
-        raw, waiting = waiting[:cut], waiting[cut:]
-        yield raw, _clean_if_marked(text)
+        raw = bytes(memoryview(waiting)[:cut])
+        del waiting[:cut]
+        yield from _split_long_pair(raw, _clean_if_marked(text))
     if waiting:
-        yield waiting, b"\n" * waiting.count(b"\n")
+        yield bytes(waiting), b"\n" * waiting.count(b"\n")
 
 
-def _find_end_of_lines(text: bytes, lines: int) -> int:
+def _split_long_pair(raw: bytes, text: bytes) -> Iterator[tuple[bytes, bytes]]:
+    """Divide a converted document that is too long to be stored as one chunk."""
+    while 0 < (cut := raw.find(b"\n", MAX_CHUNK_BYTES) + 1) < len(raw):
+        end = _find_end_of_lines(text, raw.count(b"\n", 0, cut))
+        yield raw[:cut], text[:end]
+        raw, text = raw[cut:], text[end:]
+    yield raw, text
+
+
+def _find_end_of_lines(text: bytes | bytearray, lines: int) -> int:
     if text.count(b"\n") == lines:
         return len(text)
-    return len(text) - len(text.split(b"\n", lines)[lines])
+    cut = 0
+    while (inside := text.count(b"\n", cut, cut + HEAD)) < lines and cut < len(text):
+        cut, lines = cut + HEAD, lines - inside
+    for _ in range(lines):
+        cut = text.index(b"\n", cut) + 1
+    return cut

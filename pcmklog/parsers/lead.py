@@ -40,4 +40,4 @@ def join_lines(message: bytes) -> bytes:
     (b'Cannot run: | the disk is full', b'')
     """
     lines = message.splitlines()
-    return lines[0] if len(lines) == 1 and lines[0].strip() else b" | ".join(filter(bytes.strip, lines))
+    return lines[0] if len(lines) == 1 and lines[0].strip() else b" | ".join(one for one in lines if one.strip())

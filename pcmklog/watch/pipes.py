@@ -12,8 +12,14 @@ from pathlib import Path
 from time import monotonic
 from typing import IO, cast
 
-from pcmklog.parsers.journal.fields import Boots, Fields, format_boot_marker, format_record, parse_json_record
-from pcmklog.reading.journal import FIELDS
+from pcmklog.parsers.journal.fields import (
+    OPTIONAL_FIELDS,
+    Boots,
+    Fields,
+    format_boot_marker,
+    format_record,
+    parse_json_record,
+)
 
 PIPE = 1 << 16  # bytes that a pipe holds
 MAX_READ_BYTES = 8 << 20  # bytes that are read at a time
@@ -67,7 +73,7 @@ class Journal:
 
     def __init__(self, folder: Path | None = None) -> None:
         self._where = [f"--directory={folder}"] if folder else []
-        self._fields = [f"--output-fields={','.join(FIELDS)}"]
+        self._fields = [f"--output-fields={','.join(OPTIONAL_FIELDS)}"]
         self._boots = Boots()
         self._cursor = ""
         self._quiet_since = monotonic()

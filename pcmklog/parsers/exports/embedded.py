@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
-from pcmklog.parsers.exports.columns import detect_columns, select_cluster_rows
+from pcmklog.parsers.exports.columns import Row, detect_columns, select_cluster_rows
+from pcmklog.parsers.exports.json_arrays import PIECE_BYTES, split_array
 from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, walk_rows
 from pcmklog.parsers.sampling import HINT, RECORD
+
+ENCODER = json.JSONEncoder(ensure_ascii=False)
 
 
 def convert_document(document: Any, most: int | None = None) -> bytes | None:
@@ -16,14 +19,40 @@ def convert_document(document: Any, most: int | None = None) -> bytes | None:
     if document is None:
         return None
     strings = find_log_strings(document)
-    logs = sum(_holds_a_log(text) for text in strings) * 2 > len(strings)
-    records = [] if logs else list(walk_rows(document))
-    if len(records) > 1 and (detect_columns(records[:SAMPLED_RECORDS]) or detect_columns(select_cluster_rows(records))):
-        if most is not None and most >= len(records):
-            return None
-        texts = ({name: value.decode("utf-8", "replace") for name, value in record.items()} for record in records)
-        return b"".join(json.dumps(text, ensure_ascii=False).encode("utf-8", "replace") + b"\n" for text in texts)
+    records = [] if _are_logs(strings) else list(walk_rows(document))
+    if _has_columns(records):
+        return None if most is not None and most >= len(records) else _format_records(records)
     return "".join(text + "\n" for text in strings).encode("utf-8", "replace") or None
+
+
+def convert_long_array(text: bytes) -> list[bytes] | None:
+    """Do the same for a long array of records, piece by piece; None for any other text."""
+    blocks = (text[at : at + PIECE_BYTES] for at in range(0, len(text), PIECE_BYTES))
+    lines, has_columns = [], False
+    for piece, objects in split_array(blocks, at_lines=False):
+        if objects is None or (not has_columns and _are_logs(find_log_strings(objects))):
+            return None
+        records = list(walk_rows(objects))
+        has_columns = has_columns or _has_columns(records)
+        if has_columns and piece.count(b"\n") >= len(records):
+            return [text]
+        lines.append(_format_records(records))
+    return lines if has_columns else None
+
+
+def _are_logs(strings: Sequence[str]) -> bool:
+    return sum(map(_holds_a_log, strings)) * 2 > len(strings)
+
+
+def _has_columns(records: Sequence[Row]) -> bool:
+    return len(records) > 1 and bool(
+        detect_columns(records[:SAMPLED_RECORDS]) or detect_columns(select_cluster_rows(records))
+    )
+
+
+def _format_records(records: Sequence[Row]) -> bytes:
+    texts = ({name: value.decode("utf-8", "replace") for name, value in record.items()} for record in records)
+    return b"".join(ENCODER.encode(text).encode("utf-8", "replace") + b"\n" for text in texts)
 
 
 def find_log_strings(document: Any) -> list[str]:

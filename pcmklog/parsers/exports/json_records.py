@@ -15,9 +15,12 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from functools import lru_cache
+from itertools import chain
 from typing import Any
 
 from pcmklog.parsers.exports import columns
+from pcmklog.parsers.exports.json_arrays import MIN_PIECE_BYTES, parse_piece, split_array
 from pcmklog.parsers.exports.objects import (
     LABEL,
     MAX_DEPTH,
@@ -57,29 +60,18 @@ def detect(head: bytes) -> bool:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    finder, found = (
-        Finder(),
-        columns.detect_columns(_parse_rows_by_line(context.sample.split(b"\n")[:SAMPLED_RECORDS]), context.when),
-    )
-    waiting = b""
+    head, found = b"", _detect_columns_by_line(context.sample, context.when)
     for block in blocks:
-        data = waiting + block
-        lines = data.split(b"\n")[:-1]
-        if found is None and _parse_rows_by_line(lines[:SAMPLED_RECORDS]):
-            found = columns.detect_columns(_parse_rows_by_line(lines[:SAMPLED_RECORDS]), context.when)
-        if found is None:
-            waiting = data
-            if len(waiting) > MAX_DOCUMENT_BYTES:
-                context.limits.append(
-                    f"It has JSON of more than {MAX_DOCUMENT_BYTES >> 20} MiB, the limit for one document."
-                )
-                yield waiting
-                waiting = b""
-            continue
-        waiting = b""
-        yield b"".join(_convert_line(text, found, finder) + b"\n" for text in lines)
-    if waiting:
-        yield _convert_document(waiting, finder, context.when)
+        head += block
+        found = found or _detect_columns_by_line(head, context.when)
+        if found or head.count(b"\n") >= SAMPLED_RECORDS:
+            break
+    if found is None:
+        yield from _convert_document(chain([head], blocks), context)
+        return
+    finder = Finder()
+    for block in chain([head], blocks):
+        yield b"".join(_convert_line(text, found, finder) + b"\n" for text in block.split(b"\n")[:-1])
 
 
 def describe(head: bytes, context: Context) -> str:
@@ -166,6 +158,13 @@ def _name_cells(lists: Mapping[str, Any], width: int) -> Sequence[str]:
     return [str(number) for number in range(width)]
 
 
+@lru_cache(2)  # each stored chunk of a file is converted with the same sample
+def _detect_columns_by_line(text: bytes, when: float | None) -> columns.Columns | None:
+    """Detect the columns by the first lines, if each is a record."""
+    lines = text.split(b"\n", SAMPLED_RECORDS)[:-1]
+    return columns.detect_columns(_parse_rows_by_line(lines), when)
+
+
 def _parse_rows_by_line(lines: Sequence[bytes]) -> list[Row]:
     """Parse a record from each line, if most lines that may tell of a cluster have one."""
     found = [(parse_fields(text), HINT.search(text) is not None) for text in lines if text.strip()]
@@ -218,12 +217,51 @@ def _convert_line(text: bytes, found: columns.Columns, finder: Finder) -> bytes:
     return columns.format_row(row, found, finder) if row else text
 
 
-def _convert_document(text: bytes, finder: Finder, when: float | None) -> bytes:
-    """Convert a document, with each record on the line of its message."""
-    data = parse_json(text)
-    records = list(walk_rows(_parse_truncated(text) if data is None else data))
-    found = columns.detect_columns(records, when) or columns.detect_columns(columns.select_cluster_rows(records), when)
-    if found is None:
+def _convert_document(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
+    """Convert a document; a long array piece by piece, as soon as one of them shows the columns."""
+    finder, found, lines = Finder(), None, 0
+    waiting: list[tuple[bytes, list[Row]]] = []
+    for text, objects in _parse_pieces(blocks, context):
+        waiting.append((text, records := list(walk_rows(objects))))
+        found = found or columns.detect_columns(records, context.when)
+        found = found or columns.detect_columns(columns.select_cluster_rows(records), context.when)
+        if lines and objects is None and not context.limits:
+            context.limits.append(f"Its JSON is damaged below line {lines}; the records from there on were not read.")
+        lines += text.count(b"\n")
+        if found:
+            yield from (_place_records(*piece, found, finder) for piece in waiting)
+            waiting = []
+    yield from (text for text, _ in waiting)
+
+
+def _parse_pieces(blocks: Iterator[bytes], context: Context) -> Iterator[tuple[bytes, Any]]:
+    """Yield the pieces of an array, or else the whole document, each with what it holds; None if it is damaged."""
+    rest, is_cut = bytearray(), False
+    for piece, objects in split_array(blocks, at_lines=True):
+        if objects is not None:
+            is_cut = True
+            yield piece, objects
+            continue
+        rest += piece
+        if len(rest) > MAX_DOCUMENT_BYTES:
+            context.limits.append(
+                f"It has JSON of more than {MAX_DOCUMENT_BYTES >> 20} MiB, the limit for one document."
+            )
+            yield bytes(rest), []
+            rest.clear()
+    if text := bytes(rest):
+        rest.clear()
+        data = parse_json(text)
+        if (
+            data is None and len(text) >= MIN_PIECE_BYTES
+        ):  # a stored piece is converted again for the times of its lines
+            data = parse_piece(text)
+        yield text, _parse_truncated(b"[" * is_cut + text) if data is None else data
+
+
+def _place_records(text: bytes, records: Sequence[Row], found: columns.Columns, finder: Finder) -> bytes:
+    """Return the log lines of a text, each record on the line of its message; the text itself if it has none."""
+    if not records:
         return text
     lines = [b""] * text.count(b"\n")
     at = number = 0

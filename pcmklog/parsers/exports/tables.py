@@ -19,6 +19,7 @@ import csv
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from itertools import dropwhile, groupby
 from typing import NamedTuple
 
@@ -71,7 +72,12 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     rest: list[bytes] = []
     for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
-        table = table or _detect_table(context.sample.split(b"\n") if context.sample else lines, context.when)
+        if table is None:
+            table = (
+                _detect_in_sample(context.sample, context.when)
+                if context.sample
+                else _detect_table(lines, context.when)
+            )
         if table is None:
             yield b"".join(text + b"\n" for text in lines)
             continue
@@ -166,6 +172,11 @@ def _split_cells(text: bytes, delimiter: bytes, *, quoted: bool) -> list[bytes]:
 def _limit_cells(cells: list[bytes], width: int, delimiter: bytes) -> list[bytes]:
     """Join surplus cells into the last column."""
     return cells if len(cells) <= width else [*cells[: width - 1], delimiter.join(cells[width - 1 :])]
+
+
+@lru_cache(2)  # each stored chunk of a file is converted with the same sample
+def _detect_in_sample(sample: bytes, when: float | None) -> Table | None:
+    return _detect_table(sample.split(b"\n"), when)
 
 
 def _detect_table(lines: Sequence[bytes], when: float | None = None) -> Table | None:

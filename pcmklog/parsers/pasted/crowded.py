@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from pcmklog.parsers import status
 from pcmklog.parsers.documents.html_text import BLOCK_END, break_paragraphs
-from pcmklog.parsers.exports.embedded import convert_document
+from pcmklog.parsers.exports.embedded import convert_document, convert_long_array
 from pcmklog.parsers.exports.json_records import START
 from pcmklog.parsers.exports.objects import parse_json
 from pcmklog.parsers.sampling import HEAD, HINT, PAGE, RECORD, find_cluster_record, is_hinted
@@ -35,6 +35,8 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     wanted = START.match(head) and (is_hinted(head) or find_cluster_record(data) is not None)
     if PAGE.match(head):
         yield _divide_page(data)
+    elif wanted and (pieces := convert_long_array(data)):
+        yield from pieces
     elif wanted and (text := convert_document(parse_json(data), data.count(b"\n"))):
         yield text
     else:
