@@ -121,6 +121,24 @@ def test_an_error_of_a_disk_is_information_once_a_day_has_passed_without_trouble
     assert faults(analyse(tmp_path, lines, later)) <= {"LOG005"}
 
 
-def test_the_lines_of_an_agent_name_their_node(tmp_path):
-    (tmp_path / "paste.txt").write_text("2026-11-22T10:00:00+00:00 hn1 SAPHana(hana)[9]: INFO: RA: SRHOOK1=\n" * 2)
-    assert [node["name"] for node in analyze.analyze([tmp_path], jobs=1, page=False)["nodes"]] == ["hn1"]
+def test_a_paste_of_an_agent_and_of_failures_on_two_nodes_has_its_node_and_one_incident(tmp_path):
+    failed = "* {} on {} 'not running' (7): call=4, status=complete, exitreason='',\n    last-rc-change='{}'\n"
+    when = "Tue Jul 16 05:13:21 2024"
+    text = "Failed Resource Actions:\n" + failed.format("db_monitor_61000", "hn1", when)
+    text += failed.format("db_start_0", "hn2", when)
+    text += "\n2024-07-16T05:11:20.306622+00:00 hn1 SAPHana(db)[9]: INFO: RA: SRHOOK1=\n"
+    (tmp_path / "paste.txt").write_text(text)
+    report = analyze.analyze([tmp_path / "paste.txt"], jobs=1, page=False)
+    assert "hn1" in [node["name"] for node in report["nodes"]]
+    assert len(report["incidents"]) == 1
+
+
+def test_a_crash_dump_from_years_before_the_status_is_information(tmp_path):
+    dump = tmp_path / "node1/var/crash/127.0.0.1-2021-03-01-02:00:00/vmcore-dmesg.txt"
+    dump.parent.mkdir(parents=True)
+    dump.write_text("[ 1234.567890] Kernel panic - not syncing: Fatal exception\n")
+    status = "Stack: corosync\nCurrent DC: node1 (version 2.1.5) - partition with quorum\n"
+    status += "Last updated: Sun Nov 22 07:30:26 2026\n\n1 node configured\n\nOnline: [ node1 ]\n"
+    (tmp_path / "node1/crm_mon.txt").write_text(status)
+    report = analyze.analyze([tmp_path], jobs=1, page=False)
+    assert [one["severity"] for one in report["findings"] if one["code"] == "SYS960"] == ["info"]

@@ -103,13 +103,13 @@ def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
             evidence=tuple(dict.fromkeys((first.id, *(row.id for row in group[:12])))),
         )
         if first.kind == "cib.emptied" and (setup := _find_setup(store, first)):
-            title = f"{first.node} started with an empty CIB at {clock(found.at)}, after the cluster was set up anew."
+            title = f"{first.node} started with an empty CIB at {clock(found.at)}, after a new setup of the cluster."
             found = replace(found, title=title, severity="info", evidence=(*found.evidence, setup.proof))
         yield found
 
 
 def _find_setup(store: Store, emptied: Row) -> LogLine | None:
-    """Return the line of a command that set the node up anew shortly before."""
+    """Return the line of a command that set the node up again shortly before."""
     for log in select_service_logs(store, SETUP_LOG):
         for line in log.read(store, emptied.ts - SETUP_S, emptied.ts):
             if (found := SETUP.search(line.message)) and (found["joining"] or line.node) == emptied.node:
