@@ -74,6 +74,25 @@ def find_telling_lines(
     return _choose_best(ranked.values())
 
 
+def find_agent_complaint(store: Store, resource: str, node: str | None, since: float, until: float) -> LogLine | None:
+    """Return the last warning or error that the agent of a resource logged on a node."""
+    lines = (
+        line for line in map(_unwrap, read_lines(store, node, since, until)) if _names_any(line.program, [resource])
+    )
+    return next((line for line in reversed([*lines]) if line.level in (*ERROR_LEVELS, "warning")), None)
+
+
+def is_foreign(line: LogLine) -> bool:
+    """Return whether a line is not of the cluster's daemons, or is the output of an agent that they pass on."""
+    return not _is_of_cluster(_unwrap(line))
+
+
+def reports_trouble(line: LogLine) -> bool:
+    """Return whether a line has the level of an error or a word for trouble."""
+    line = _unwrap(line)
+    return line.program != "sudo" and (line.level in ERROR_LEVELS or _has_trouble_word(line.message))
+
+
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     """Return the best line, and those of the same program that add nearly as much."""
     ordered = sorted(ranked, key=lambda one: (not one.is_cause, -one.score, one.line.ts))
