@@ -30,8 +30,8 @@ if TYPE_CHECKING:
     from pcmklog.timeline.rawlines import RawLine
 
 __all__ = [
-    "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "clusters_of", "compare", "derive",
-    "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
+    "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
+    "derive", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
     "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
     "whois",
 ]  # fmt: skip
@@ -146,6 +146,16 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
 
     done = _open_or_examine(paths, options)
     found = known(done.store, done.findings, name)
+    clean = _redactor_for(done, options)
+    return clean(found) if clean else found
+
+
+def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
+    """Check the configuration of each cluster for traps, and list what the loss of each node would leave no place."""
+    from pcmklog.query.checks import check_clusters
+
+    done = examine(paths, **options)
+    found = check_clusters(done)
     clean = _redactor_for(done, options)
     return clean(found) if clean else found
 

@@ -112,6 +112,7 @@ class Report(TypedDict, total=False):
     impact: list[Section]
     present: Section
     settings: list[Section]
+    checks: Section
     changes: list[Section]
     snapshots: list[Section]
     events: Section

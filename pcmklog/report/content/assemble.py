@@ -28,6 +28,7 @@ from pcmklog.reading.catalog import Catalog
 from pcmklog.report import in_report_zone
 from pcmklog.report.content.changes import told_changes
 from pcmklog.report.content.chart import chart
+from pcmklog.report.content.checks import summarize_checks
 from pcmklog.report.content.clusters import side_by_side, verdict_rows, with_fix
 from pcmklog.report.content.collecting import spell_requests
 from pcmklog.report.content.coverage import coverage, releases
@@ -113,6 +114,7 @@ def report(  # noqa: PLR0913 - all that was found
         "context": evidence.context(store, told),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
+        "checks": summarize_checks([part.store for part in parts] or [store]),
         "changes": told_changes(store),
         "sources": sources(store, bundle.links),
         **coverage(store),

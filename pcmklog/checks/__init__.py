@@ -1,0 +1,8 @@
+"""Checks of a cluster's configuration: contradictions and traps that show only at the next failure.
+
+checks.toml   each check: what should hold, what happens otherwise, the advice, and where that was read
+setup.py      the configuration as checks read it, and what they return
+fencing.py, timeouts.py, resources.py   the functions that the table names
+run.py        runs them
+failover.py   what would have no place left if a node failed
+"""

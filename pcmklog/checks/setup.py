@@ -1,0 +1,209 @@
+"""The configuration of a cluster as the checks read it, and what a check returns."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from functools import cached_property
+from types import MappingProxyType
+from typing import NamedTuple
+
+from pcmklog.model import Line
+from pcmklog.placement.history import find_input, load_placement
+from pcmklog.placement.model import Cib, Resource, Value
+from pcmklog.placement.values import parse_duration_ms
+from pcmklog.store import Row, Store
+from pcmklog.words import version_key
+
+SBD_AGENTS = ("fence_sbd", "external/sbd")
+SBD_OUTPUT = re.compile(r"sbd[^/]*(?:/[^/]*)?$|(?:^|[/!])ha\.txt")
+"""Files in which collectors keep what `sbd dump` prints, and the unit of sbd with its drop-ins."""
+FEW_FILES = 10  # in such an input somebody chose each file, whatever its name
+MAX_LINES = 50_000
+TOKEN_MS, TOKEN_MS_SINCE_3_1, TOKEN_COEFFICIENT_MS = 1000, 3000, 650  # corosync: exec/totemconfig.c
+SPAN = re.compile(r"\d+\s*[a-z]*", re.IGNORECASE)
+
+
+class UndecidedError(Exception):
+    """A check cannot be decided; the message completes "Not checked: ..."."""
+
+
+class Trap(NamedTuple):
+    """One violation of a check.  `ids` are of the CIB, `values` fill the placeholders of the advice."""
+
+    text: str
+    proofs: tuple[Line, ...] = ()
+    ids: tuple[str, ...] = ()
+    values: Mapping[str, str] = MappingProxyType({})
+    advice: str = ""  # of a finding, in place of that of the table
+    is_change: bool = False  # whoever last set one of `ids` made the trap
+
+
+Traps = list[Trap] | None
+"""What a check finds; None if the cluster does not use what it is about."""
+
+
+class Number(NamedTuple):
+    """A setting as a number, with its line unless it is the default."""
+
+    value: float
+    proofs: tuple[Line, ...] = ()
+
+    def __str__(self) -> str:
+        return f"{self.value:g}"
+
+
+class Setup:
+    """The newest configuration in a bundle.  Asking for a part whose file is missing raises UndecidedError."""
+
+    def __init__(self, store: Store) -> None:
+        self.store = store
+        self.input = find_input(store)
+        self.placement = load_placement(store, self.input.source) if self.input else None
+
+    # ------------------------------------------------------------------ CIB
+
+    @property
+    def cib(self) -> Cib:
+        if self.placement is None:
+            raise UndecidedError("the CIB (cib.xml) " + ("cannot be read" if self.input else "is not in the bundle"))
+        return self.placement.cib
+
+    def locate(self, *ids: str) -> tuple[Line, ...]:
+        """Return the lines of elements of the CIB."""
+        lines = filter(None, map(self.cib.line_of, ids))
+        return tuple(Line(self.input.source, line) for line in lines) if self.input else ()
+
+    def read_seconds(self, value: Value | None, default: float) -> Number:
+        """Return a duration of the CIB; Pacemaker takes the default for one that it cannot parse."""
+        seconds = parse_seconds(value.value) if value else None
+        return Number(default) if value is None or seconds is None else Number(seconds, self.locate(value.id))
+
+    @cached_property
+    def primitives(self) -> list[Resource]:
+        return [one for one in self.cib.resources.values() if one.kind == "primitive"]
+
+    @cached_property
+    def fence_devices(self) -> list[Resource]:
+        """The fence devices that are not disabled."""
+        devices = (one for one in self.primitives if one.is_fence_device)
+        return [one for one in devices if one.meta.text("target-role").lower() != "stopped"]
+
+    @cached_property
+    def cluster_nodes(self) -> list[str]:
+        """The nodes that run Corosync."""
+        if self.placement and (names := [n.name for n in self.cib.nodes.values() if n.kind == "cluster"]):
+            return names
+        return [row.value for path, row in self.corosync.items() if re.fullmatch(r"nodelist\..*\.ring0_addr", path)]
+
+    @property
+    def watchdog_fencing(self) -> Number:
+        """After how many seconds a lost node counts as reset by its watchdog; 0 is never, less is automatic."""
+        return self.read_seconds(self.cib.properties.get("stonith-watchdog-timeout"), 0)
+
+    # ------------------------------------------------------------------ corosync.conf
+
+    @cached_property
+    def corosync(self) -> Mapping[str, Row]:
+        """The settings of one node's corosync.conf; another check is about differences between the nodes."""
+        rows = self.store.settings("corosync.conf")
+        if not rows:
+            raise UndecidedError("corosync.conf is not in the bundle")
+        return {row.path: row for row in rows if row.source == rows[0].source}
+
+    def read_corosync(self, path: str, default: float) -> Number:
+        """Return a number of corosync.conf."""
+        row = self.corosync.get(path)
+        return (
+            Number(int(row.value), locate_row(row)) if row and re.fullmatch(r"\d{1,12}", row.value) else Number(default)
+        )
+
+    @property
+    def has_qdevice(self) -> bool:
+        return "quorum.device.model" in self.corosync
+
+    @cached_property
+    def token_ms(self) -> Number:
+        """The token timeout in effect; where the release is not known, the shorter default is assumed."""
+        releases = [version_key(node.corosync) for node in self.store.table("node") if node.corosync]
+        token = self.read_corosync(
+            "totem.token", TOKEN_MS_SINCE_3_1 if min(releases, default=()) >= (3, 1) else TOKEN_MS
+        )
+        listed = len({path.split(".")[1] for path in self.corosync if path.startswith("nodelist.node[")})
+        coefficient = self.read_corosync("totem.token_coefficient", TOKEN_COEFFICIENT_MS)
+        return token._replace(value=token.value + max(0, listed - 2) * coefficient.value)
+
+    # ------------------------------------------------------------------ sbd
+
+    def list_sbd_settings(self, name: str) -> list[Row]:
+        """Return a variable of sysconfig/sbd, once for each value that a node gives it."""
+        rows = self.store.settings("pacemaker.env", "SBD%")
+        if not rows:
+            raise UndecidedError("sysconfig/sbd is not in the bundle")
+        last = {row.source: row for row in rows if row.path == name}
+        return list({row.value: row for row in last.values() if row.value}.values())
+
+    @cached_property
+    def sbd_devices(self) -> list[Resource]:
+        return [one for one in self.fence_devices if name_agent(one) in SBD_AGENTS]
+
+    @cached_property
+    def has_sbd_disk(self) -> bool:
+        is_named = any(row.value for row in self.store.settings("pacemaker.env", "SBD_DEVICE"))
+        return is_named or bool(not self.placement and self._search_header("msgwait")) or bool(self.sbd_devices)
+
+    def read_sbd_header(self, timeout: str) -> list[Number]:
+        """Return a timeout from the header of each disk."""
+        if not (found := self._search_header(timeout)):
+            raise UndecidedError("the output of `sbd dump` is not in the bundle")
+        return found
+
+    def _search_header(self, timeout: str) -> list[Number]:
+        found = self.search_sbd_output(rf"\s*Timeout \({timeout}\)\s*:\s*(\d{{1,9}})")
+        return [Number(int(value), (line,)) for value, line in found]
+
+    def search_sbd_output(self, pattern: str) -> list[tuple[str, Line]]:
+        """Return the first group of a pattern in each line about sbd that begins with it."""
+        wanted = re.compile(pattern)
+        return [(found[1], line) for line, text in self._sbd_lines if (found := wanted.match(text))]
+
+    @cached_property
+    def _sbd_lines(self) -> list[tuple[Line, str]]:
+        sources = self.store.rows("select id, path, role from source order by id")
+        texts = (
+            row for row in sources if row.role == "text" and (len(sources) <= FEW_FILES or SBD_OUTPUT.search(row.path))
+        )
+        return [
+            (Line(row.id, number), text)
+            for row in texts
+            for number, text in enumerate(self.store.raw_lines(row.id, 1, MAX_LINES), 1)
+            if "Timeout" in text
+        ]
+
+
+def locate_row(row: Row) -> tuple[Line, ...]:
+    """Return the line of a setting."""
+    return (Line(row.source, row.line),)
+
+
+def join_proofs(numbers: Iterable[Number]) -> tuple[Line, ...]:
+    """Return the lines of several settings."""
+    return tuple(line for number in numbers for line in number.proofs)
+
+
+def name_agent(resource: Resource) -> str:
+    """Return the agent of a resource without class and provider."""
+    return resource.agent.rpartition(":")[2]
+
+
+def parse_seconds(text: str) -> float | None:
+    """Parse a duration of Pacemaker, sbd or systemd; a bare number is seconds.
+
+    >>> [parse_seconds(text) for text in ("90", "2m", "1min 30s", "PT1M", "-1", "yes")]
+    [90.0, 120.0, 90.0, 60.0, -1.0, None]
+    """
+    text = text.strip()
+    if not re.match(r"-?\d|P[T\d]", text):
+        return None
+    parts = [text] if text.startswith("P") else SPAN.findall(text)
+    return sum(map(parse_duration_ms, parts)) / (-1000 if text.startswith("-") else 1000)

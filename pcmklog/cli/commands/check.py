@@ -1,0 +1,49 @@
+"""`pcmklog check`: traps in the configuration, and what the loss of each node would stop."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FAULTS, FINE, app, reader, sentences
+from pcmklog.cli.options import Reading, grouped
+from pcmklog.cli.terminal import columns, out, paged
+
+
+class Form(StrEnum):
+    """The formats of the answer."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
+@app.command()
+@grouped
+def check(
+    bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
+    *,
+    fmt: Annotated[Form, typer.Option("--format", "-f", help="What to write.")] = Form.TEXT,
+    reading: Reading,
+) -> int:
+    """Check whether the cluster will survive its next failure.
+
+    pcmklog check BUNDLE
+
+    Looks for contradictions and traps in the CIB, corosync.conf and the settings of sbd: a node that no device can
+    fence, timeouts that do not fit each other, a forgotten ban.  For each node it lists what would have no place left
+    if that node failed.  Single files will do; what cannot be checked without another file is listed.
+
+    Exit status: 0 no check failed, 1 a check failed, 2 the bundle cannot be analysed or has no configuration.
+    """
+    with sentences(debug=reading.debug):
+        from pcmklog.analyze import check as check_bundle
+        from pcmklog.query import checks
+
+        with reader(reading) as options:
+            answer = check_bundle(bundles, **options)
+        with paged():
+            out(checks.render_json(answer) if fmt is Form.JSON else checks.render_text(answer, columns(100)))
+        return FAULTS if checks.count_status(answer, "failed") else FINE

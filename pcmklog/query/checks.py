@@ -1,0 +1,217 @@
+"""The answer of `pcmklog check`: one dictionary, and its text."""
+
+from __future__ import annotations
+
+import json
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from pcmklog.advice.arguments import is_valid
+from pcmklog.advice.environment import detect_environment
+from pcmklog.advice.next_step import first_safe_step
+from pcmklog.advice.render import render_advice
+from pcmklog.changes.origins import find_origin
+from pcmklog.checks.failover import Failover, simulate_losses
+from pcmklog.checks.run import Result, run_checks
+from pcmklog.checks.setup import Setup, Trap
+from pcmklog.examined import Examined
+from pcmklog.model import Finding, PcmklogError
+from pcmklog.placement.history import find_input
+from pcmklog.report import wording
+from pcmklog.store import Store
+from pcmklog.words import COMMAND, listing, local, shown_in
+
+Section = dict[str, Any]
+MAX_PROOFS = 4
+MAX_TRAPS = 8  # of one check in the text
+
+
+def check_clusters(done: Examined) -> Section:
+    """Return the checks of all clusters of a bundle; it is an error if there is nothing to check."""
+    with shown_in(done.store.zone):
+        clusters = [_check_cluster(part.store, part.findings, part.name) for part in done.parts]
+        clusters = clusters or [_check_cluster(done.store, done.findings, None)]
+    answer = {
+        "schema": "pcmklog.check/1",
+        "bundle": done.bundle.name,
+        "display_timezone": done.store.zone.name,
+        "clusters": clusters,
+    }
+    if not count_status(answer, "failed", "passed", "not applicable"):
+        why = "its CIB cannot be read" if find_input(done.store) else "it has no CIB, corosync.conf or `sbd dump`"
+        raise PcmklogError(f"There is nothing to check in {done.bundle.name}: {why}.")
+    return answer
+
+
+def _check_cluster(store: Store, findings: Sequence[Finding], name: str | None) -> Section:
+    """Return the checks of one cluster and the consequences of losing each of its nodes."""
+    setup = Setup(store)
+    used, cib = setup.input if setup.placement else None, None
+    if used:
+        cib = {
+            "file": used.path,
+            "at": _write_time(used.ts),
+            "version": setup.cib.version,
+            "has_status": setup.cib.has_status,
+        }
+    losses = simulate_losses(setup)
+    return {
+        "name": name,
+        "cib": cib,
+        "checks": [_describe_result(store, result) for result in run_checks(setup, findings)],
+        "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
+        "failover": [_describe_loss(loss) for loss in losses[1:]],
+    }
+
+
+def _write_time(ts: float | None) -> str | None:
+    return None if ts is None else local(ts).isoformat(timespec="seconds")
+
+
+def _show_time(iso: str) -> str:
+    return iso[: len("2026-01-01T00:00:00")].replace("T", " ")
+
+
+def _describe_result(store: Store, result: Result) -> Section:
+    entry = result.entry
+    return {
+        "name": result.name,
+        "status": result.status,
+        "holds": entry["holds"],
+        "otherwise": entry.get("otherwise"),
+        "source": entry.get("source") or ", ".join(entry["codes"]),
+        "not_checked": result.undecided or None,
+        "traps": [_describe_trap(store, trap, entry.get("advice", "")) for trap in result.traps],
+    }
+
+
+def _describe_trap(store: Store, trap: Trap, template: str) -> Section:
+    advice = trap.advice or render_advice(f"1. {template}", detect_environment(store), trap.values.get)
+    proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
+    change = find_origin(store, trap.ids) if trap.is_change else None
+    return {
+        "text": trap.text,
+        "ids": list(trap.ids),
+        "evidence": [{"file": proof.file, "line": proof.line} for proof in proofs],
+        "set_by": change
+        and {
+            "at": _write_time(change.ts),
+            "node": change.node,
+            "user": change.user,
+            "command": change.command or change.tool,
+        },
+        "advice": first_safe_step(advice),
+    }
+
+
+def _describe_loss(loss: Failover) -> Section:
+    stranded = [
+        {
+            "resources": list(group.resources),
+            "role": group.role,
+            "reasons": [{"kind": r.kind, "node": r.node, "ids": list(r.ids), "text": r.text} for r in group.reasons],
+        }
+        for group in loss.stranded
+    ]
+    return {"node": loss.node, "loses_quorum": loss.loses_quorum, "stranded": stranded}
+
+
+def count_status(answer: Mapping[str, Any], *statuses: str) -> int:
+    """Return how many checks of all clusters have one of these outcomes."""
+    return sum(check["status"] in statuses for cluster in answer["clusters"] for check in cluster["checks"])
+
+
+# ---------------------------------------------------------------------- views
+
+
+def render_json(answer: Mapping[str, Any]) -> str:
+    """Return the whole answer as JSON."""
+    return wording.tame_json(json.dumps(answer, indent=1, ensure_ascii=False)) + "\n"
+
+
+def render_text(answer: Mapping[str, Any], width: int) -> str:
+    """Return the traps first, then the loss of each node, then what passed and what could not be checked."""
+    lines, wrapper = [], textwrap.TextWrapper(width, break_long_words=False, break_on_hyphens=False)
+    for indent, text in (row for cluster in answer["clusters"] for row in _list_rows(answer, cluster)):
+        plain = wording.one_line(text)
+        if COMMAND.fullmatch(plain):
+            lines.append(" " * (indent + 4) + plain[1:-1])
+        else:
+            first, rest = " " * indent, " " * (indent + 2 * (indent > 0 and plain.startswith("- ")))
+            wrapper.initial_indent, wrapper.subsequent_indent = first, rest
+            lines += wrapper.wrap(plain) or [""]
+    return "\n".join(lines).rstrip() + "\n"
+
+
+def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
+    """Yield the paragraphs of a cluster with their indentation."""
+    by_status: dict[str, list[Section]] = {
+        status: [] for status in ("failed", "passed", "not checked", "not applicable")
+    }
+    for check in cluster["checks"]:
+        by_status[check["status"]].append(check)
+    counts = ", ".join(f"{len(checks)} {status}" for status, checks in by_status.items() if checks)
+    yield 0, f"{answer['bundle']}{', cluster ' + cluster['name'] if cluster['name'] else ''}: {counts}"
+    if cib := cluster["cib"]:
+        when = f", {_show_time(cib['at'])} {answer['display_timezone']}" if cib["at"] else ""
+        yield 0, f"CIB {cib['version']}{when}: {cib['file']}"
+    for check in by_status["failed"]:
+        yield from ((0, ""), *_list_failed(check))
+    if cluster["failover"]:
+        yield from ((0, ""), *_list_losses(cluster))
+    if by_status["not checked"]:
+        yield from ((0, ""), (0, "Not checked"))
+    for reason in dict.fromkeys(check["not_checked"] for check in by_status["not checked"]):
+        names = ", ".join(check["name"] for check in by_status["not checked"] if check["not_checked"] == reason)
+        yield 2, f"- {names}: {reason}"
+    if by_status["passed"]:
+        yield from ((0, ""), (0, "Passed"), *((2, f"- {check['holds']}") for check in by_status["passed"]))
+    yield 0, ""
+
+
+def _list_failed(check: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
+    traps = check["traps"]
+    yield 0, f"Failed: {check['name']}"
+    for trap in traps[:MAX_TRAPS]:
+        yield 2, f"- {trap['text']}"
+        if by := trap["set_by"]:
+            when = _show_time(by["at"])
+            yield 4, f"Set at {when} by {by['user'] or 'somebody'} on {by['node'] or 'a node'}: {by['command']}"
+        yield from ((4, f"{proof['file']}:{proof['line']}") for proof in trap["evidence"][:1])
+    if len(traps) > MAX_TRAPS:
+        yield 2, f"- {len(traps) - MAX_TRAPS} more; --format json has all."
+    if check["otherwise"]:
+        yield 2, check["otherwise"]
+    lines = [line.strip() for trap in traps[:MAX_TRAPS] for line in trap["advice"].splitlines()]
+    yield from ((2, line) for line in dict.fromkeys(lines))
+
+
+def _list_losses(cluster: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
+    has_status = cluster["cib"]["has_status"]
+    if cluster["blocked"]:
+        yield from (
+            (0, "Without a place now"),
+            *((2, f"- {_say_stranded(one)}") for one in cluster["blocked"]),
+            (0, ""),
+        )
+    yield 0, "If one node fails" + ("" if has_status else " (the CIB has no status: all nodes count as online)")
+    harmless = []
+    for loss in cluster["failover"]:
+        if loss["loses_quorum"]:
+            yield 2, f"- {loss['node']}: the other nodes have no quorum."
+        elif not loss["stranded"]:
+            harmless.append(loss["node"])
+        yield from ((2, f"- {loss['node']}: {_say_stranded(one)}") for one in loss["stranded"])
+    if harmless:
+        rest = "the other resources" if cluster["blocked"] else "a resource"
+        yield 2, f"- {listing(harmless)}: nothing found keeps {rest} from running elsewhere."
+    if has_status and is_valid("node", node := cluster["failover"][0]["node"]):
+        yield 2, "Scores and capacities are not computed. For Pacemaker's own plan, run on the cluster:"
+        yield 2, f"`crm_simulate --live-check --simulate --node-fail {node}`"
+
+
+def _say_stranded(group: Mapping[str, Any]) -> str:
+    what = "cannot be promoted" if group["role"] == "promoted" else "cannot run"
+    reasons = "; ".join(reason["text"] for reason in group["reasons"]) or "no other node is left"
+    return f"{listing(group['resources'])} {what}: {reasons}."
