@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from pcmklog.diagnosis.aggravations import find_aggravations
 from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
 from pcmklog.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
+from pcmklog.diagnosis.placement import explain_placement, find_blockage
 from pcmklog.diagnosis.ranking import Telling, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
@@ -57,8 +58,10 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     if find_fencing_request(store, by_id[incident.headline]):  # whatever else failed at that time did not lead to it
         incident = replace(incident, root=incident.headline)
     root, headline = by_id[incident.root], by_id[incident.headline]
+    own = [by_id[name] for name in incident.findings]
     stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
-    subject, lines = (None, []) if stated else _find_subject(store, incident, by_id)
+    is_known = bool(stated) or find_blockage(store, root) is not None
+    subject, lines = (None, []) if is_known else _find_subject(store, incident, by_id)
     cause = lines[0].line if lines and lines[0].is_cause else None
     about = _name_operation(subject) if subject and subject.finding not in (root, headline) else ""
     statements = [*stated, *(_quote(line, about) for line in lines)]
@@ -68,12 +71,16 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
         statements += find_activities(store, subject, lines)
     statements += find_abnormal_values(store, unexplained) if unexplained else ()
     statements = _add_chain(store, incident, by_id, statements)
+    placed, still_down = explain_placement(store, own)
+    statements += (one for one in placed if all(one[2:5] != known[2:5] for known in statements))
     first = urgent(headline, root)
+    if still_down and first is root:  # why a node was lost can wait until the service is back
+        first = still_down
     fix = ""
     if subject and cause and first in (root, subject.finding):
-        fix = advise_on_cause(store, subject, cause, [by_id[name] for name in incident.findings])
+        fix = advise_on_cause(store, subject, cause, own)
     reason = classify_reason(cause.message) if cause else None
-    has_clue = bool(lines) or any(one.role == "clue" for one in statements)
+    has_clue = bool(lines) or any(one.role in ("cause", "clue") for one in statements)
     return Diagnosis(
         tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
         reason.name if reason else None,

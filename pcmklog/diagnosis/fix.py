@@ -5,20 +5,26 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
+from typing import TYPE_CHECKING
 
 from pcmklog.advice.arguments import Arguments, Proofs
 from pcmklog.advice.environment import detect_environment
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.advice.render import PLACEHOLDER, render_advice
 from pcmklog.advice.table import load_commands
+from pcmklog.changes.origins import find_origin
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.diagnosis.subjects import Subject, load_results
 from pcmklog.model import Finding
+from pcmklog.placement.history import find_input, load_cib
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import LogLine
 from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.words import COMMAND, STEP, listing
+
+if TYPE_CHECKING:
+    from pcmklog.placement.model import Cib, Location, Resource
 
 SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
@@ -32,12 +38,15 @@ TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b")
 WHO_STOPPED = "Find out who stopped <program> on <node>: it got SIGTERM, and only the cluster may stop it."
 MADE_AT_RUNTIME = ("/run/", "/var/run/", "/var/lib/", "/proc/", "/sys/")
 NEWER_AGENT = "If the resource's agent is to create or mount it, look for a newer agent."
-OWN_LOG = "No line of <node> in the bundle says why. Read the service's own log there for that time."
+OWN_LOG = "Read the log that <resource> itself writes on <node>, for that time."
 READ_BUNDLE = "The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
 FENCED = "Fencing has ended this. Before the next stop or move,"
 START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
+FORCE_UNMOUNT = "Or let the agent kill them: <resource> has force_unmount=false, and force_unmount=safe would do so."
+CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
+MOVE_S = 600.0  # from a move to the operation that fails
 BLOCKING = ("start", "promote")
 """Operations whose failure keeps the resource off the node until it is cleaned up."""
 
@@ -63,9 +72,31 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Se
         steps = [f"{FENCED} {fix[0].lower()}{fix[1:]}", START_CLUSTER]
     else:
         steps = [fix, *(_advise_recovery(store, blocked) if subject.is_operation else [START_CLUSTER])]
-    return _render(
-        store, finding, "\n".join(steps), {"program": _name_program(cause, finding), "node": listing(nodes), **found}
-    )
+    values = {"program": _name_program(cause, finding), "node": listing(nodes), **found}
+    if subject.is_operation and (cib := _load_newest_cib(store)):
+        resource = cib.resources.get(finding.resources[0].partition(":")[0])
+        if resource and reason and reason.name == "busy" and resource.parameters.text("force_unmount") == "false":
+            steps.insert(1, FORCE_UNMOUNT)
+        if resource and (left := _find_leftover(store, cib, resource, subject)):
+            steps.append(CLEAR_MOVE)
+            values |= {"constraint": left.id, "moved": left.resource}
+    return _render(store, finding, "\n".join(steps), values)
+
+
+def _load_newest_cib(store: Store) -> Cib | None:
+    newest = find_input(store)
+    return load_cib(store, newest.source) if newest else None
+
+
+def _find_leftover(store: Store, cib: Cib, resource: Resource, subject: Subject) -> Location | None:
+    """Return the constraint of a move or ban that came shortly before a failure and is still there."""
+    from pcmklog.checks.resources import list_leftovers  # noqa: PLC0415 - only a bundle with a CIB needs it
+
+    for left in (one for one in list_leftovers(cib) if resource.id in cib.units(one.resource)):
+        change = find_origin(store, [left.id], subject.until)
+        if change and change.ts >= subject.began - MOVE_S:
+            return left
+    return None
 
 
 def advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> str:

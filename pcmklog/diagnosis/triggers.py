@@ -185,12 +185,12 @@ def _find_change(store: Store, plan: Plan) -> Iterator[Statement]:
     recent = [one for one in changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
     for change in reversed(recent):
         if change.version.rpartition(".")[0] in versions:
-            yield _describe_change(store, change, "logged")
+            yield describe_change(store, change, "logged")
         elif not versions and change.ts > plan.since and _names_plan(" ".join(change.edits), plan):
-            yield _describe_change(store, change, "inferred")
+            yield describe_change(store, change, "inferred")
 
 
-def _describe_change(store: Store, change: Change, basis: Basis) -> Statement:
+def describe_change(store: Store, change: Change, basis: Basis) -> Statement:
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
     edits = "; ".join(change.edits[:MAX_EDITS]) + (" ..." if len(change.edits) > MAX_EDITS else "")
     commands = _read_commands(store, change.ts - REACTION_S, change.ts + SLACK_S, {change.node})

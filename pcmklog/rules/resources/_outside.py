@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import Near, near
@@ -33,9 +35,9 @@ union select name, split_part(action, ':', 1), split_part(action, ':', -1) from 
 where subject = 'resource' and contains(action, ':')
 """
 UNIT_STEPS = Query(
-    requires="unit.starting | unit.started | unit.stopping",
+    requires="unit.starting | unit.started | unit.stopping | unit.failed",
     sql="""
-select id, node, ts, kind, fields->>'unit' as unit, coalesce(fields->>'description', '') as description from event
+select id, node, ts, kind, text, fields->>'unit' as unit, coalesce(fields->>'description', '') as description from event
 where kind in ('unit.starting', 'unit.started', 'unit.stopping', 'unit.stopped', 'unit.deactivated', 'unit.failed')
   and list_contains(?, fields->>'unit') and ts is not null and node is not null
 """,
@@ -62,6 +64,37 @@ class Outside(NamedTuple):
     ts: float
     event: int
     at_boot: bool = False
+
+
+class Death(NamedTuple):
+    """The failure of a resource's unit that was running; `restarted` is its next start on any node."""
+
+    resource: str
+    unit: str
+    node: str
+    ts: float
+    event: int
+    text: str
+    restarted: float | None
+
+
+def list_deaths(store: Store) -> list[Death]:
+    """Return, by time, the failures of units that were neither being started nor being stopped."""
+    nodes = [node.name for node in store.table("node")]
+    by_unit: dict[str, list[Row]] = {}
+    for row in sorted(_load_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id)):
+        by_unit.setdefault(row.unit, []).append(row)
+    deaths = []
+    for resource, units in _map_units(store).items():
+        for steps in (by_unit[unit] for unit in units if unit in by_unit):
+            starts = [row.ts for row in steps if row.kind == "unit.started"]
+            last: dict[str, str] = {}
+            for row in steps:
+                if row.kind == "unit.failed" and last.get(row.node, "unit.started") == "unit.started":
+                    restarted = next(iter(starts[(place := bisect_left(starts, row.ts)) : place + 1]), None)
+                    deaths.append(Death(resource, row.unit, row.node, row.ts, row.id, row.text.rstrip("."), restarted))
+                last[row.node] = row.kind
+    return sorted(deaths, key=lambda death: death.ts)
 
 
 def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[str], at: float) -> Outside | None:

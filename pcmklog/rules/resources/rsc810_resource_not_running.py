@@ -1,9 +1,14 @@
 """A resource runs on no node.
 
 ## What it finds
-Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
-although they are not disabled, and guests for which Proxmox HA found no node. A resource with a failed operation in
-the same output is RSC801 to RSC804.
+- Services for which the CIB left no node to run on or to be promoted on: at the end of the bundle, or earlier for 30
+  seconds or more. What was disabled is planned work; what needed it and was stopped with it is not. If a service's only
+  nodes were put in standby or shut down, that is a warning, and only while it lasts.
+- Services whose systemd unit failed while they were unmanaged or in maintenance.
+- Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
+  although they are not disabled, and guests for which Proxmox HA found no node.
+
+A resource that has just lost its last node by a failed operation is RSC801 to RSC804.
 
 ## Why it matters
 The service is down, and the cluster does not start it by itself.
@@ -24,6 +29,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
+from pcmklog.state.blocked import find_blockages
 from pcmklog.state.status_facts import Stated, by_snapshot, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -35,11 +42,24 @@ PROOFS = 12
 
 @rule("RSC810", "resource-not-running", "error")
 def resource_not_running(store: Store) -> Iterator[Finding]:
-    """One finding for each snapshot that shows more of them than the one before."""
-    told: set[str] = set()
+    """What the CIB explains first, then what only status output shows."""
+    blockages = find_blockages(store)
+    yield from filter(None, (report_blockage(store, blockage) for blockage in blockages))
+    yield from report_unmanaged_deaths(store)
+    explained = (one for one in blockages if one.is_present and one.intent != "failure")
+    yield from _report_status(store, {name for one in explained for name in one.resources})
+    yield from _unrecovered(store)
+
+
+def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
+    """Yield a finding for each snapshot that shows more stopped resources than are `told` already."""
     running = [fact for fact in stated(store) if fact.subject == "resource" and fact.node and fact.state not in DOWN]
     for facts in by_snapshot(store):
-        new = [fact for fact in down(facts) if fact.name not in told and not _elsewhere(fact, running)]
+        new = [
+            fact
+            for fact in down(facts)
+            if told.isdisjoint((fact.name, _plain(fact.name))) and not _elsewhere(fact, running)
+        ]
         told.update(fact.name for fact in new)
         if new:
             names = list(dict.fromkeys(fact.name for fact in new))
@@ -56,7 +76,6 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
                 extra={"resource": names[0]},
                 resources=tuple(names),
             )
-    yield from _unrecovered(store)
 
 
 def _why(facts: list[Stated]) -> str:

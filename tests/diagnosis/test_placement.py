@@ -1,0 +1,78 @@
+"""A service that should run and does not is an incident, with the reasons in the CIB as its cause."""
+
+import pytest
+
+from pcmklog.analyze import analyze
+from tests.checks.cibs import ban, cib, online, pairs, primitive
+from tests.support.diagnosis import line, start
+from tests.support.paths import ROOT
+
+FENCE = primitive("pdu", "stonith:fence_apc")
+BEGIN = 1793613600  # second 0 of `line`
+
+
+def list_told(report):
+    own = (one for one in report["findings"] if one["code"] == "RSC810" and one["severity"] != "info")
+    return {" ".join(one["resources"]): one["severity"] for one in own}
+
+
+def diagnose(report, resource):
+    (finding,) = [one for one in report["findings"] if one["code"] == "RSC810" and resource in one["resources"]]
+    (incident,) = [one for one in report["incidents"] if finding["id"] in one["findings"]]
+    return incident["diagnosis"]
+
+
+def said(diagnosis, *roles):
+    return " | ".join(one["text"] for one in diagnosis["statements"] if one["role"] in roles)
+
+
+@pytest.fixture(scope="module")
+def silent():
+    return analyze([ROOT / "sample_logs/stopped/three-silent-outages.tar.xz"], page=False)
+
+
+def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):
+    assert list_told(silent) == {"shop-ip shop-web": "error", "cache-ip cache": "error", "shop-web": "error"}
+    diagnosis = diagnose(silent, "cache")
+    assert "report-ip has target-role=Stopped" in said(diagnosis, "cause")
+    assert "report-then-cache" in said(diagnosis, "cause")
+    assert said(diagnosis, "trigger") == "ops ran: pcs resource disable report-ip"
+    assert "report-ip --meta --set-parameter target-role --parameter-value Started" in diagnosis["fix"]
+
+
+def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):
+    diagnosis = diagnose(silent, "shop-ip")
+    assert "shop-needs-net" in said(diagnosis, "cause")
+    assert "pingd=0" in said(diagnosis, "cause")
+    assert diagnosis["fix"].startswith("It runs again.")
+
+
+def test_a_service_that_dies_in_maintenance_is_told(silent):
+    (incident,) = [one for one in silent["incidents"] if "left it alone" in said(one["diagnosis"], "worse")]
+    assert said(incident["diagnosis"], "before") == "ops ran: pcs property set maintenance-mode=true"
+
+
+def test_intent_is_read_from_the_roots_of_the_chain(tmp_path):
+    stopped = pairs("meta_attributes", "off", {"target-role": "Stopped"})
+    hours = '<rule id="r" score="-INFINITY"><date_expression id="d" operation="gt" start="2020-01-01"/></rule>'
+    resources = FENCE + f'<group id="off">{stopped}{primitive("off1")}{primitive("off2")}</group>'
+    resources += "".join(map(primitive, ("banned", "pinned", "timed", "geo", "starting")))
+    constraints = ban("banned", "b") + ban("pinned", "b", "only-on-a")
+    constraints += f'<rsc_location id="hours" rsc="timed">{hours}</rsc_location>'
+    constraints += '<rsc_ticket id="site" rsc="geo" ticket="t"/>'
+    text = cib(resources, constraints, status=online("a", standby="on") + online("b"), top=f'execution-date="{BEGIN}"')
+    (tmp_path / "cib.xml").write_text(text)
+    report = analyze([tmp_path], page=False)
+    assert list_told(report) == {"banned": "error", "pinned": "warning"}
+    assert "`crm_resource --clear --resource banned --node b`" in report["verdict"]["next"].replace("\n", " ")
+
+
+@pytest.mark.parametrize(("seconds", "told"), [(10, {}), (300, {"shop": "error"})])
+def test_a_ban_during_planned_work_counts_only_if_the_cluster_waited(tmp_path, seconds, told):
+    stop = line(1002, "pacemaker-controld[117]:  notice: Result of stop operation for shop on n2: ok")
+    (tmp_path / "messages").write_text("".join([*start(100, "ok"), stop, *start(1002 + seconds, "ok")]))
+    for number, (second, standby) in enumerate([(1000, "on"), (1002 + seconds, "off")]):
+        status, top = online("n1") + online("n2", standby=standby), f'execution-date="{BEGIN + second}"'
+        text = cib(FENCE + primitive("shop"), ban("shop", "n1"), nodes="n1 n2", status=status, top=top)
+        (tmp_path / f"pe-input-{number}").write_text(text)
+    assert list_told(analyze([tmp_path], page=False)) == told
