@@ -27,6 +27,7 @@ from pcmklog.analyze import build_report, examine
 from pcmklog.fleet.rows import Tables, rows
 from pcmklog.report import text
 from tests.corpus.dates import dates_agree
+from tests.support.consistency import list_contradictions
 from tests.support.paths import corpus_folder
 
 FLOOR = Path(__file__).with_name("floor.json")
@@ -258,6 +259,7 @@ class Result(NamedTuple):
     parsed: int = 0
     nodes: frozenset[str] = frozenset()
     dates_agree: bool | None = None  # checked in public bundles only
+    contradictions: tuple[str, ...] = ()
 
 
 @cache
@@ -276,6 +278,7 @@ def result(case: Path) -> Result:
             report["bundle"]["parsed"],
             frozenset(node["name"] for node in report["nodes"]),
             dates_agree(examined.store) if case.parent.name == "public" else None,
+            tuple(list_contradictions(report)),
         )
     except Exception as error:  # noqa: BLE001 - the other cases go on
         done = Result(no_report(truth, f"{type(error).__name__}: {error}"), {})

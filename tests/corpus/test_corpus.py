@@ -36,6 +36,11 @@ def test_no_figure_falls_below_its_floor(kind: Path):
     assert scoring.fallen(scores, floor) == [], scoring.table(kind.name, scores)
 
 
+@pytest.mark.parametrize("kind", KINDS, ids=[kind.name for kind in KINDS])
+def test_no_report_contradicts_itself(kind: Path):
+    assert {case.name: found for case in scoring.cases(kind) if (found := scoring.result(case).contradictions)} == {}
+
+
 def test_of_ten_findings_with_90_percent_confidence_nine_are_right():
     kinds = [kind for kind in KINDS if kind.name not in HARD_KINDS]
     score = scoring.total(score for kind in kinds for score in scoring.run(kind).values())

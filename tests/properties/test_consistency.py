@@ -1,0 +1,31 @@
+"""The check for contradictions notices each kind of them; tests/e2e and tests/corpus hold all reports to it."""
+
+import json
+
+import pytest
+
+from tests.support.consistency import list_contradictions
+from tests.support.paths import ROOT
+
+LATE, EARLY = "2027-01-01T00:00:00.000Z", "2020-01-01T00:00:00.000Z"
+
+
+def first_cause(report):
+    return next(one for one in report["findings"] if one["id"] == report["verdict"]["root_causes"][0])
+
+
+DAMAGES = {
+    "is the cause of": lambda report: first_cause(report).update(at=LATE, until=None),
+    "before it went down": lambda report: report["services"][0]["outages"][0].update(up=EARLY),
+    "before it was to be fenced": lambda report: report["fencing"][0].update(returned=EARLY),
+    "asks for": lambda report: report["lacks"].append({"what": "the logs of pcmk-1 and pcmk-9"}),
+    "says twice": lambda report: report["incidents"][0]["sentences"].extend(["Again."] * 2),
+    "gives the all-clear": lambda report: report["verdict"].update(summary="No faults found."),
+}
+
+
+@pytest.mark.parametrize("words", DAMAGES)
+def test_a_contradiction_is_named(words):
+    report = json.loads((ROOT / "reports/corosync3-killed-and-fenced.json").read_text("utf-8"))
+    DAMAGES[words](report)
+    assert any(words in text for text in list_contradictions(report))
