@@ -12,6 +12,8 @@ from tests.support.consistency import list_contradictions
 from tests.support.reports import sample_report
 
 COLLECTED_AFTER_S = 3600
+VAGUER = {"MEM402": "MEM407"}
+"""What is left of a finding without one side's log: the others see a node drop out, whether it lives or not."""
 
 
 def _analyze(files, last_time):
@@ -57,6 +59,7 @@ def list_differences(bundle, variation, seed=0):
     if variation in CUTS:
         covered = {(row["code"], row["node"]) for row in before["dropped"] if row["reason"] == "duplicate"}
         known = covered.union(_accusations(before))
+        known |= {(VAGUER[code], node) for code, node in known if code in VAGUER}
         added = {f"new: {key[0]} {title}" for key, title in _accusations(after).items() if key[1] and key not in known}
         return sorted(added) + list_contradictions(after)
     was, now = _summarize(before, names), _summarize(after, {})
