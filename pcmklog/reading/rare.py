@@ -25,7 +25,8 @@ def beginnings(literals: Sequence[bytes], sample: bytes) -> list[bytes]:
     (pairs, windows), (own_pairs, own_windows) = _numbers(sample), _numbers(b"".join(literals))
     alike = np.log1p(np.bincount(pairs, minlength=1 << 16)[own_pairs])
     met = np.log1p(np.bincount(windows, minlength=1 << BITS)[own_windows])
-    costs = np.convolve(alike, np.ones(WINDOW - 1))[WINDOW - 2 :] + MET * met
+    shared = np.log(np.bincount(own_windows)[own_windows])  # `Ignoring` will be met, even if the sample lacks it
+    costs = np.convolve(alike, np.ones(WINDOW - 1))[WINDOW - 2 :] + MET * (met + shared)
     found, begin = [], 0
     for literal in literals:
         places = max(len(literal) - WINDOW, 0) + 1

@@ -40,4 +40,5 @@ def _compile_foreign_stamp() -> re.Pattern[bytes]:
     """Compile the expression for a timestamp with a foreign month."""
     # `mars` before `mar`: the blank behind the name decides.
     words = b"|".join(re.escape(name) for name in sorted(load_foreign_months()))
-    return re.compile(rb"\n[ \t]?(" + words + rb") +([ 0-3]?\d [ \d]\d:\d\d:\d\d)")
+    english = b"|".join(name + b" " for name in MONTHS)  # spares trying hundreds of names at each line
+    return re.compile(rb"\n(?!" + english + rb"|\d{4}-)[ \t]?(" + words + rb") +([ 0-3]?\d [ \d]\d:\d\d:\d\d)")
