@@ -75,7 +75,7 @@ class NodeRow(TypedDict):
 
 
 class Report(TypedDict, total=False):
-    """The report.  `events` and `origins` are missing with `page=False`, and later keys in reports of old releases."""
+    """The report.  What only the page shows is missing with `page=False`, and later keys in older reports."""
 
     schema: str
     generator: dict[str, str]
@@ -116,6 +116,7 @@ class Report(TypedDict, total=False):
     changes: list[Section]
     snapshots: list[Section]
     events: Section
+    raw_lines: Section | None
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

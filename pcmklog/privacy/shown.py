@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 VALUES = ("value", "values", "a", "b")
 NO_TEXT = frozenset({int, float, bool, type(None)})
+MANY = 200  # values of a list, from which on it pays to treat them as a column
 
 
 class Shown:
@@ -67,14 +68,20 @@ class Shown:
                         clean[key] = shown
             return self._keys(clean)
         if isinstance(told, list):
-            cleaned = [self(value) for value in told]
-            return told if all(map(is_, cleaned, told)) else cleaned
+            return self._list(told)
         if isinstance(told, tuple):
             values = [self(value) for value in told]
             return told._make(values) if hasattr(told, "_make") else tuple(values)
         if is_dataclass(told) and not isinstance(told, type):
             return replace(told, **{each.name: self(getattr(told, each.name)) for each in fields(told) if each.init})
         return told
+
+    def _list(self, told: list[Any]) -> list[Any]:
+        kinds = {*map(type, told)} if len(told) > MANY else {object}
+        if kinds <= NO_TEXT:
+            return told
+        cleaned = self.texts(told) if kinds == {str} else [self(value) for value in told]
+        return told if all(map(is_, cleaned, told)) else cleaned
 
     def _keys(self, told: dict[Any, Any]) -> dict[Any, Any]:
         """The same under other keys where these are names of nodes, and not those of the report itself."""

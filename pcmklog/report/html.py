@@ -24,6 +24,7 @@ from pcmklog.report import (
     commands,
     config_changes,
     drawing,
+    embedded_lines,
     facts,
     node_cards,
     order,
@@ -47,8 +48,8 @@ from pcmklog.report.postmortem.types import LABELS
 from pcmklog.report.prose import coded, command, file, path, prose
 from pcmklog.report.steps import Walk, walks
 
-SCRIPTS = ("time.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js")
-STYLES = ("report.css", "sections.css", "timeline.css", "incidents.css", "postmortem.css")
+SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js")
+STYLES = ("report.css", "sections.css", "timeline.css", "log.css", "incidents.css", "postmortem.css")
 WORDS = (
     chapters,
     commands,
@@ -102,18 +103,19 @@ class Limits(NamedTuple):
 
 
 def render(report: Report) -> str:
-    """Give the page, with as much of the report as five megabytes hold."""
+    """Give the page, with as much of the report as five megabytes hold; raw lines have a budget of their own."""
     report, page, by = schema.complete(report), "", 1
+    packed = embedded_lines.pack(report)
     while by <= LEAST:
-        page = _page(report, Limits().divided(by))
-        size = len(page.encode("utf-8", "replace"))
+        page = _page(report, Limits().divided(by), packed)
+        size = len(page.encode("utf-8", "replace")) - len(packed.data if packed else "")
         if size <= MOST_BYTES:
             break
         by *= max(2, -(-(size - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
     return page
 
 
-def _page(report: Report, limits: Limits) -> str:
+def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) -> str:
     told = order.stories(report)
     shown = _shown(told, limits)
     figure = timeline.figure(report, limits.marks)
@@ -137,6 +139,7 @@ def _page(report: Report, limits: Limits) -> str:
             told_incidents={part.number for part in parts},
             events=facts.inner(report, "events").get("rows"),
             browsable=_browsable(report),
+            packed=packed,
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
             proofs=_proofs(report, shown, limits),
             walks=_walks(report, limits),

@@ -11,7 +11,7 @@ from markupsafe import escape
 
 from pcmklog import report as reports
 from pcmklog.analyze import analyze
-from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
+from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline, wording
 from pcmklog.report.postmortem.build import choose_next_step
 from pcmklog.report.steps import walks
 from tests.support.paths import ROOT
@@ -30,7 +30,7 @@ def sample():
 
 def driven(browser, page, script, **options):
     """What a script finds in the page, as it fills the object `seen`; nothing may be logged to the console."""
-    whole = f"addEventListener('load', async () => {{ const seen = {{}}; {script}\n"
+    whole = f"addEventListener('load', async () => {{ const seen = {{}}; await window.report.logReady; {script}\n"
     whole += "document.documentElement.dataset.seen = JSON.stringify(seen); });"
     page = page.replace("script-src ", f"script-src 'sha256-{html.digest(whole)}' ", 1)
     dom, console = browser.load(page.replace("</body>", f"<script>{whole}</script></body>"), **options)
@@ -53,16 +53,18 @@ def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
         html.render(sample),
         ASKED
         + """
+    document.querySelector('[data-view=events]').click();
     seen.first = rows()[0]; seen.count = $('log-count').textContent;
     set('log-text', 'lost CONNECTION cluster'); seen.text = rows(); set('log-text', '');
     set('log-node', [...$('log-node').options].find((one) => one.text === 'pcmk-2').value);
     seen.nodes = [...new Set(rows().map((row) => row[1]))]; set('log-node', '');
-    set('log-level', '3'); seen.levels = [...new Set(rows().map((row) => row[3]))]; set('log-level', '');
+    set('log-level', 'error'); seen.levels = [...new Set(rows().map((row) => row[3]))]; set('log-level', '');
     $('log-at').value = '2026-11-22 07:00:00'; $('log-at').dispatchEvent(new Event('change'));
     seen.here = document.querySelector('.here').cells[0].textContent;
     $('log-at').value = 'yesterday'; $('log-at').dispatchEvent(new Event('change'));
     seen.invalid = $('log-at').getAttribute('aria-invalid');
-    document.querySelector('.finding [data-around]').click(); seen.around = document.querySelector('.here').textContent;
+    document.querySelector('.finding [data-around]').click();
+    seen.around = document.querySelector('.here').cells[0].textContent;
     """,
     )
     assert seen["count"].endswith(f"of {sample['events']['rows']:,} rows")
@@ -73,7 +75,7 @@ def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
     assert set(seen["levels"]) <= {"emerg", "alert", "crit", "error"}
     assert seen["here"] >= "2026-11-22 07:00:00"
     assert seen["invalid"] == "true"
-    assert "Connection to the CPG API failed" in seen["around"]
+    assert seen["around"] == wording.stamp(sample["findings"][0]["at"])
 
 
 def test_finding_is_copied_as_text_as_markdown_and_as_link(browser, sample):
@@ -334,6 +336,7 @@ def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
             browser,
             page,
             f"""{ASKED}
+    document.querySelector('[data-view=events]').click();
     seen.first = rows()[0][0]; seen.head = $('log-clock').textContent;
     $('log-at').value = seen.first; $('log-at').dispatchEvent(new Event('change'));
     seen.here = document.querySelector('.here').cells[0].textContent;

@@ -13,6 +13,7 @@ from pcmklog.privacy.redaction import Redaction
 from pcmklog.privacy.shown import Shown
 from pcmklog.privacy.standins import StandIns
 from tests.support.paths import ROOT
+from tests.support.reports import with_embedded_lines
 
 SECRET = "S3cr+t!x"  # noqa: S105 - nobody's
 LINES = (
@@ -133,7 +134,7 @@ COMMANDS = (
 def test_no_output_shows_a_password(run, telling, command, options):
     done = run(*command, telling, *options)
     assert done.returncode < 2, done.stderr
-    assert SECRET not in done.stdout
+    assert SECRET not in with_embedded_lines(done.stdout)
 
 
 @pytest.fixture(scope="module")
@@ -155,7 +156,8 @@ Nov 22 07:00:04 node1 pacemakerd[70]:    error: calvin was refused by the cluste
 
 @pytest.mark.parametrize(("command", "options"), [*COMMANDS, (["compare"], ["--format", "json"])])
 def test_a_value_once_known_as_secret_is_hidden_wherever_it_stands(run, repeating, command, options):
-    shown = run(*command, repeating, *([repeating] if command == ["compare"] else []), *options).stdout
+    done = run(*command, repeating, *([repeating] if command == ["compare"] else []), *options)
+    shown = with_embedded_lines(done.stdout)
     assert SECRET not in shown
     assert "calvin" not in shown
 

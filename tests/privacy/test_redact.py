@@ -17,6 +17,7 @@ from pcmklog.bundle import open_bundle
 from pcmklog.privacy import archive, standins
 from pcmklog.privacy.redaction import Redaction
 from tests.support.paths import ROOT, corpus_folder
+from tests.support.reports import with_embedded_lines
 
 BUNDLES = [
     "bundles/cman-leave-refused.tar.gz",
@@ -167,7 +168,7 @@ def test_reports_can_be_redacted_and_their_files_do_not_name_the_bundle(bundle, 
     assert done.returncode < 2, done.stderr
     files = sorted((tmp_path / "reports").iterdir())
     assert [file.name for file in files] == [f"bundle1.{end}" for end in ("html", "json", "md", "svg", "txt")]
-    for text in (done.stdout, *(file.read_text() for file in files)):
+    for text in (done.stdout, *(with_embedded_lines(file.read_text()) for file in files)):
         assert not ORIGINAL.search(text), ORIGINAL.findall(text)
         assert "node1" in text
     assert "erpdb2" in json.loads(names.read_text())["node"]

@@ -47,7 +47,7 @@ class Browser:
         for domain in ("Page", "Runtime", "Log"):
             self._call(f"{domain}.enable")
 
-    def load(self, page, *, size=(1400, 3000), dark=False):
+    def load(self, page, *, size=(1400, 3000), dark=False, query=""):
         """Return the document after its scripts ran, and what was written to the console, errors included."""
         file = self._folder / f"{next(self._ids)}.html"
         file.write_text(page, encoding="utf-8")
@@ -58,7 +58,7 @@ class Browser:
         self._call("Emulation.setEmulatedMedia", features=[scheme])
         self._call("Emulation.setVirtualTimePolicy", policy="pause")
         self._events.clear()
-        self._call("Page.navigate", url=file.as_uri())
+        self._call("Page.navigate", url=file.as_uri() + query)
         policy = {"policy": "pauseIfNetworkFetchesPending", "budget": VIRTUAL_TIME_MS}
         self._call("Emulation.setVirtualTimePolicy", maxVirtualTimeTaskStarvationCount=9999, **policy)
         self._wait_for("Page.loadEventFired", "Emulation.virtualTimeBudgetExpired")

@@ -38,6 +38,7 @@ from pcmklog.report.content.impact import describe_impact
 from pcmklog.report.content.incidents import incidents
 from pcmklog.report.content.missing_files import lacks
 from pcmklog.report.content.processes import processes
+from pcmklog.report.content.raw_lines import collect_raw_lines, list_cited
 from pcmklog.report.content.sections import sections
 from pcmklog.report.content.services import services
 from pcmklog.report.content.settings_matrix import settings
@@ -92,7 +93,7 @@ def report(  # noqa: PLR0913 - all that was found
     lacking = lacks(store, findings, doings["questions"])
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
-    result = {
+    result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
@@ -122,7 +123,10 @@ def report(  # noqa: PLR0913 - all that was found
         **asked,
         "processes": processes(store),
         "snapshots": snapshots(store),
-    } | ({"events": events(store, findings), "origins": _origins(store, told)} if page else {})
+    }
+    if page:
+        result |= {"events": events(store, findings), "origins": _origins(store, told)}
+        result["raw_lines"] = collect_raw_lines(store, told_as, findings, list_cited(told, result["incidents"]))
     readable = cast("Report", result)
     with in_report_zone(readable):
         return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}

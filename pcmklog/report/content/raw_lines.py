@@ -1,0 +1,233 @@
+"""Choose the raw lines near the incidents that the HTML report embeds, and mark the unusual ones.
+
+All lines of the time ranges are scanned as columns (`line_blocks.py`); only those that fit into the budget are split
+and kept.  They are returned in the order of their priority, so a view that has less room drops the last ones.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from math import inf
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from pcmklog.diagnosis.ranking import is_foreign, reports_trouble
+from pcmklog.findings.incidents import Incident
+from pcmklog.model import Finding
+from pcmklog.report.content.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
+from pcmklog.report_types import Section
+from pcmklog.store import Store
+from pcmklog.surroundings.activities import read_activities
+from pcmklog.surroundings.records import LogLine
+
+BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
+MAX_LINES, MAX_BYTES = 50_000, 8_000_000
+MAX_LINE_BYTES = 1 << 14  # more than a page shows: a secret has to be whole when it is hidden
+MAX_SCANNED, MIN_REACH_S = 1_200_000, 10.0  # lines that are looked at, but always those within these seconds
+EXAMPLES = 20  # lines of each shape that are preferred to merely near ones
+MARKED = 3  # lines of one shape and node that are marked, and how often a rare one may occur
+RARE_BEFORE_S = 60.0  # before the begin of an incident
+MAX_ACTIVITY_RANGES = 10  # incidents, the gravest first, before which logins and commands are looked for
+PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
+
+PROGRAM = re.compile(r" ([^\s\[:]++)(?:\[\d+\]|: )")
+
+Place = tuple[str, int]
+
+
+class Kept(NamedTuple):
+    """The chosen lines as columns; for its program, level and wording each has an example, shared by its like."""
+
+    texts: list[str]
+    nodes: list[str]
+    examples: list[LogLine]
+
+
+def collect_raw_lines(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], cited: Iterable[Place]
+) -> Section | None:
+    """Return the key `raw_lines`; None if no line lies near an incident.
+
+    `ranges` are in milliseconds since 1970, like `at`, and have `total` lines.  Every line that is nearer to a finding
+    than `complete_ms` is there; that is None if none is left out.  `cited` lines come first.
+    """
+    times = {finding.id: finding.at for finding in findings}
+    moments = np.array(
+        sorted({at for one in incidents for name in one.findings if (at := times.get(name)) is not None})
+    )
+    blocks, ranges = _limit_scan(find_blocks(store, _merge_ranges(moments, inf)), moments)
+    scans = [block.scan(np.array(ranges), moments) for block in blocks]
+    if not any(len(scan.index) for scan in scans):
+        return None
+    owner = np.repeat(np.arange(len(blocks), dtype=np.int32), [len(scan.index) for scan in scans])
+    is_activity = _find_places(blocks, scans, _list_activities(store, incidents))
+    is_cited = _find_places(blocks, scans, cited)
+    lines = Scan(*map(np.concatenate, zip(*scans, strict=True)))
+    del scans
+    chosen = _choose(lines, is_cited | is_activity)
+    left_out = np.delete(lines.distance, chosen)
+    shapes, counts = np.unique(lines.shape, return_counts=True)
+    total, lines, owner = len(owner), Scan(*(column[chosen] for column in lines)), owner[chosen]
+    kept = _read(blocks, owner, lines)
+    begins = [one.began for one in incidents if one.began is not None]
+    marks = _mark_unusual(lines.ts, kept, counts[np.searchsorted(shapes, lines.shape)].tolist(), begins)
+    paths, offsets = [block.path for block in blocks], np.array([block.first_line for block in blocks])
+    return {
+        "ranges": [[round(since * 1000), round(until * 1000)] for since, until in ranges],
+        "total": total,
+        "complete_ms": int(left_out.min() * 1000) if len(left_out) else None,
+        "at": np.rint(lines.ts * 1000).astype(np.int64).tolist(),
+        "distance_ms": (lines.distance * 1000).astype(np.int64).tolist(),
+        "line": (offsets[owner] + lines.index).tolist(),
+        **_encode_column("file", [paths[number] for number in owner.tolist()]),
+        **_encode_column("node", kept.nodes),
+        **_encode_column("daemon", [line.program for line in kept.examples]),
+        **_encode_column("level", [line.level for line in kept.examples]),
+        "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
+        "texts": kept.texts,
+    }
+
+
+def list_cited(findings: Iterable[Mapping[str, Any]], incidents: Iterable[Mapping[str, Any]]) -> Iterator[Place]:
+    """Yield file and line of the evidence of the report's findings and diagnoses."""
+    statements = [one for row in incidents for one in (row["diagnosis"] or {}).get("statements", ())]
+    return ((line["file"], line["line"]) for row in (*findings, *statements) for line in row["evidence"])
+
+
+def _merge_ranges(moments: np.ndarray, reach: float) -> list[list[float]]:
+    ranges: list[list[float]] = []
+    for moment in moments.tolist():
+        since, until = moment - min(BEFORE_S, reach), moment + min(AFTER_S, reach)
+        if ranges and since <= ranges[-1][1]:
+            ranges[-1][1] = until
+        else:
+            ranges.append([since, until])
+    return ranges
+
+
+def _limit_scan(blocks: Sequence[Block], moments: np.ndarray) -> tuple[list[Block], list[list[float]]]:
+    """Return the blocks that are scanned and the time ranges that they cover, which shrink if lines are too many."""
+    since, until = np.array([block.since for block in blocks]), np.array([block.until for block in blocks])
+    distances = measure_distances(since, until, moments)
+    order = np.argsort(distances, kind="stable")
+    beyond = np.cumsum([blocks[number].lines for number in order]) > MAX_SCANNED
+    reach = max(float(distances[order][beyond][0]), MIN_REACH_S) if beyond.any() else inf
+    near = [block for block, distance in zip(blocks, distances, strict=True) if distance < reach]
+    return near, _merge_ranges(moments, reach)
+
+
+def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Place]:
+    """Yield the lines of logins, commands and package changes around the begin of each incident."""
+    sources = {row.id: row for row in store.table("source")}
+    for incident in incidents[:MAX_ACTIVITY_RANGES]:
+        if incident.began is not None:
+            until = min(incident.ended or incident.began, incident.began + AFTER_S)
+            for one in read_activities(store, incident.began - RARE_BEFORE_S, until):
+                if one.kind in ("login", "command", "package"):
+                    source = sources[one.proof.source]
+                    yield source.path, source.first_line + one.proof.line - 1
+
+
+def _find_places(blocks: Sequence[Block], scans: Sequence[Scan], places: Iterable[Place]) -> np.ndarray:
+    """Return for each scanned line whether it is at one of the places."""
+    numbers = defaultdict(list)
+    for path, line in places:
+        numbers[path].append(line)
+    pairs = zip(blocks, scans, strict=True)
+    return np.concatenate([np.isin(scan.index + block.first_line, numbers[block.path]) for block, scan in pairs])
+
+
+def _choose(lines: Scan, is_cited: np.ndarray) -> np.ndarray:
+    """Return the positions of the lines that fit, the most wanted first.
+
+    Up to half of the budget goes to the nearest examples of each shape, for which the programs take turns: one that
+    floods its log cannot crowd out the others, even if no two of its lines are alike.  The nearest lines get the rest.
+    """
+    nearest = np.argsort(lines.distance, kind="stable")
+    repeats = _count_earlier(lines.shape[nearest])
+    examples = nearest[repeats < EXAMPLES][np.argsort(repeats[repeats < EXAMPLES], kind="stable")]
+    examples = examples[np.argsort(_count_earlier(lines.program[examples]), kind="stable")]
+    preferred = _fit(lines, np.concatenate([np.flatnonzero(is_cited), examples[~is_cited[examples]]]), 0.5)
+    is_preferred = np.zeros(len(nearest), bool)
+    is_preferred[preferred] = True
+    return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), 1.0)
+
+
+def _fit(lines: Scan, wanted: np.ndarray, share: float) -> np.ndarray:
+    """Return as many of the wanted lines as a share of the budget holds."""
+    wanted = wanted[: int(MAX_LINES * share)]
+    return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= MAX_BYTES * share])
+
+
+def _count_earlier(keys: np.ndarray) -> np.ndarray:
+    """Return for each key how many equal ones stand before it.
+
+    >>> _count_earlier(np.array([7, 3, 7, 7, 3])).tolist()
+    [0, 0, 1, 2, 1]
+    """
+    order = np.argsort(keys, kind="stable")
+    counts = np.empty(len(keys), np.int32)
+    counts[order] = np.arange(len(keys)) - np.searchsorted(keys[order], keys[order])
+    return counts
+
+
+def _read(blocks: Sequence[Block], owner: np.ndarray, lines: Scan) -> Kept:
+    """Read the chosen lines, block by block; times that the scan only estimated are corrected in `lines`."""
+    texts, nodes = [""] * len(owner), np.empty(len(owner), object)
+    examples: dict[int, LogLine] = {}
+    known: dict[tuple[int, str | None], LogLine] = {}
+    order = np.lexsort((lines.index, owner))
+    for rows in np.split(order, np.flatnonzero(np.diff(owner[order])) + 1):
+        found = blocks[owner[rows[0]]].read(lines.index[rows], lines.ts[rows])
+        nodes[rows], lines.ts[rows] = found.nodes, found.ts
+        columns = rows.tolist(), lines.index[rows].tolist(), lines.shape[rows].tolist(), found.texts
+        for row, index, shape, text in zip(*columns, strict=True):
+            program = PROGRAM.search(text, 0, MAX_HEADER)  # the shape does not tell db1 from db2
+            if (key := (shape, program[1] if program else None)) not in known:
+                known[key] = found.split(index)
+            texts[row], examples[row] = text[:MAX_LINE_BYTES], known[key]
+    return Kept(texts, [node or "" for node in nodes.tolist()], [examples[row] for row in range(len(owner))])
+
+
+def _mark_unusual(ts: np.ndarray, kept: Kept, counts: Sequence[int], begins: Sequence[float]) -> list[int]:
+    """Return for each line whether it reports TROUBLE, is RARE shortly before an incident, or is PLAIN.
+
+    Only lines of other programs are marked: the catalogue and the rules read those of the cluster.  `counts` are how
+    often the shape of each line occurs, left-out lines included.
+    """
+    marks, seconds = [PLAIN] * len(ts), np.floor(ts).tolist()
+    is_before = measure_distances(ts - 1, ts + RARE_BEFORE_S, np.array(sorted(begins))) == 0
+    for example, rows in _group_foreign_messages(kept.examples):
+        is_trouble = reports_trouble(example)
+        by_node = defaultdict(list)
+        for row in rows:
+            by_node[kept.nodes[row]].append(row)
+        if is_trouble or (len(by_node) == 1 and max(counts[row] for row in rows) <= MARKED):
+            for own in by_node.values():
+                last = sorted({seconds[row] for row in own})[:MARKED][-1]  # several files may have the same line
+                for row in own:
+                    if seconds[row] <= last and (is_trouble or is_before[row]):
+                        marks[row] = TROUBLE if is_trouble else RARE
+    return marks
+
+
+def _group_foreign_messages(examples: Sequence[LogLine]) -> Iterable[tuple[LogLine, list[int]]]:
+    """Return each message of another program, whatever its header and numbers, with the rows that have it."""
+    by_example = defaultdict(list)
+    for row, example in enumerate(examples):
+        by_example[id(example)].append(row)
+    groups: dict[tuple[str, bytes], tuple[LogLine, list[int]]] = {}
+    for rows in by_example.values():
+        if (line := examples[rows[0]]).message and is_foreign(line):
+            message = line.program, strip_variables(line.message.encode(errors="replace"))
+            groups.setdefault(message, (line, []))[1].extend(rows)
+    return groups.values()
+
+
+def _encode_column(name: str, values: Sequence[str]) -> Section:
+    """Return the distinct values under the plural of the name, and under the name the position of each row's value."""
+    positions = {value: number for number, value in enumerate(dict.fromkeys(values))}
+    return {f"{name}s": [*positions], name: [*map(positions.__getitem__, values)]}

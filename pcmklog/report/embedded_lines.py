@@ -1,0 +1,95 @@
+"""Pack the report's raw lines for the page: JSON columns, compressed with zlib and written as Base64."""
+
+from __future__ import annotations
+
+import base64
+import json
+import zlib
+from datetime import UTC, datetime
+from typing import NamedTuple
+
+import numpy as np
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.words import listing
+
+MAX_PACKED_BYTES = 1_100_000
+MAX_CHARACTERS = 2000  # of a line
+NAMES = ("nodes", "daemons", "levels", "files")
+NAMED_RANGES = 4
+COPIES = "A line that several files have is shown once."
+LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
+
+
+class Packed(NamedTuple):
+    """The embedded lines, and what the page says about them.
+
+    `ranges` are in milliseconds since 1970 and have `total` lines.  Every line nearer to a finding than `complete_ms`
+    is embedded; that is None if all are.
+    """
+
+    data: str
+    lines: int
+    total: int
+    ranges: list[list[int]]
+    complete_ms: int | None
+
+    def describe(self) -> str:
+        """Say which lines the page has, and so what a search covers."""
+        spans = [wording.brief(_format_iso(since), _format_iso(until)) for since, until in self.ranges[:NAMED_RANGES]]
+        if len(self.ranges) > NAMED_RANGES:
+            spans.append(wording.count(len(self.ranges) - NAMED_RANGES, "later time range"))
+        where = f"that the bundle's logs have for {listing(spans)} ({wording.zone()})"
+        if self.complete_ms is None:
+            return f"This view covers all {wording.count(self.total, 'line')} {where}. {COPIES}"
+        seconds = self.complete_ms // 100 / 10
+        near = f"every line less than {seconds:g} s from a finding" if seconds else "the lines nearest to the findings"
+        return (
+            f"This view covers only {self.lines:,} of the {self.total:,} lines {where}, to limit the size of the page: "
+            f"{near}, and beyond these the rare lines and some examples of the frequent ones. {COPIES}"
+        )
+
+
+def pack(report: Report) -> Packed | None:
+    """Return as many of the lines as the budget holds; None if the report has none."""
+    raw = facts.inner(report, "raw_lines")
+    if not raw:
+        return None
+    texts = [*map(_shorten, raw["texts"])]
+    count = len(texts)
+    while len(data := _compress(raw, texts, count, _find_evidence(report))) > MAX_PACKED_BYTES:
+        count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
+    missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
+    return Packed(data, count, raw["total"], raw["ranges"], min(missing, default=None))
+
+
+def _format_iso(ms: int) -> str:
+    return datetime.fromtimestamp(ms / 1000, UTC).isoformat()
+
+
+def _shorten(text: str) -> str:
+    """Cut a long line.  The script makes invisible characters visible, for the rows that it shows only."""
+    return text if len(text) <= MAX_CHARACTERS else f"{text[:MAX_CHARACTERS]} … (cut)"
+
+
+def _find_evidence(report: Report) -> dict[str, dict[int, str]]:
+    """Return by file and line the finding that cites it; for a line of a diagnosis, the root of its incident."""
+    citing = [(row.get("id"), row) for row in facts.rows(report, "findings")]
+    for incident in facts.rows(report, "incidents"):
+        citing += [(incident.get("root"), one) for one in facts.rows(facts.inner(incident, "diagnosis"), "statements")]
+    found: dict[str, dict[int, str]] = {}
+    for name, row in citing:
+        for line in facts.rows(row, "evidence"):
+            found.setdefault(wording.tame(str(line.get("file"))), {}).setdefault(line.get("line") or 0, str(name))
+    return found
+
+
+def _compress(raw: Row, texts: list[str], count: int, evidence: dict[str, dict[int, str]]) -> str:
+    """Return the first `count` lines in the order of their files, where neighbours are most alike."""
+    order = np.lexsort((raw["line"][:count], raw["file"][:count]))
+    columns = {name: np.array(raw[name])[order].tolist() for name in ("file", "node", "daemon", "level", "mark")}
+    columns |= {name: np.diff(np.array(raw[name])[order], prepend=0).tolist() for name in ("at", "line")}
+    columns |= {name: [wording.tame(value) for value in raw[name]] for name in NAMES}
+    columns |= {"evidence": evidence, "texts": [texts[row] for row in order.tolist()]}
+    return base64.b64encode(zlib.compress(json.dumps(columns, separators=(",", ":")).encode(), LEVEL)).decode()

@@ -1,0 +1,131 @@
+"""The raw lines in the page: which are embedded within the budget, which are marked, and what is hidden in them."""
+
+import json
+import random
+import string
+
+import pytest
+
+from pcmklog.analyze import analyze, build_report, examine
+from pcmklog.privacy.standins import StandIns
+from pcmklog.report import embedded_lines, html, render
+from pcmklog.report.content import raw_lines
+from tests.support.diagnosis import BOUND, line, start
+from tests.support.reports import unpack_lines, with_embedded_lines
+
+FAULT = 1205  # the second in which the start of `shop` fails
+SECRET = "Xy7-geheim!"  # noqa: S105
+RARE = "backupd[9]: snapshot of the volume begins"
+SERVICE_LOG = "n2/var/log/widgetd/widgetd.log"
+
+
+@pytest.fixture(scope="module")
+def examined(tmp_path_factory):
+    """An hour in which n2 logs twice a second, in words that never repeat; its service logs 200 lines a second."""
+    folder, rng = tmp_path_factory.mktemp("raw") / "logs", random.Random(1)
+    noise = [line(n // 2, f"chatty[5]: {''.join(rng.choices(string.ascii_letters, k=40))}") for n in range(7200)]
+    own = [
+        *start(FAULT - 5, "error", BOUND),
+        line(FAULT - 50, RARE),
+        line(FAULT - 40, "sshd[8]: Accepted publickey for root from 10.7.0.9 port 4 ssh2"),
+        line(FAULT - 30, f"deploy[7]: connecting with password={SECRET}"),
+        line(FAULT - 250, "backupd[9]: an hour since the last run"),
+    ]
+    busy = [f"2026-11-02 10:20:{n // 200:02}.{n % 200 * 5:03} INFO served request {n}\n" for n in range(2000)]
+    busy[777] = f"2026-11-02 10:20:03.885 ERROR the key {SECRET} was refused\n    at Keys.load(Keys.java:7)\n"
+    files = {
+        "n2/var/log/messages": sorted([*noise, *own], key=lambda text: text[:19]),
+        "n1/var/log/messages": [line(second, "cron[3]: job ran", "n1") for second in range(0, 3600, 60)],
+        SERVICE_LOG: ["2026-11-02 09:00:00.000 INFO long before\n", *busy],
+    }
+    for name, lines in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text("".join(lines))
+    return examine([folder], jobs=1)
+
+
+def find_row(raw, words):
+    (row,) = (row for row, text in enumerate(raw["texts"]) if words in text)
+    return row
+
+
+def test_every_line_of_every_log_near_an_incident_is_embedded_with_its_place(examined):
+    report = build_report(examined)
+    raw = report["raw_lines"]
+    assert len(raw["texts"]) == raw["total"] == 421 * 2 + 7 + 7 + 2001
+    assert not any("long before" in text for text in raw["texts"])
+    row = find_row(raw, "was refused")
+    assert (raw["files"][raw["file"][row]].endswith(SERVICE_LOG), raw["line"][row]) == (True, 779)
+    assert raw["at"][row] % 60_000 == raw["at"][find_row(raw, "Keys.load")] % 60_000 == 3885
+    assert (raw["daemons"][raw["daemon"][row]], raw["levels"][raw["level"][row]]) == ("widgetd", "error")
+    page = html.render(report)
+    assert sorted(unpack_lines(page)["texts"]) == sorted(raw["texts"])
+    assert f"covers all {raw['total']:,} lines" in page
+
+
+def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
+    raw = build_report(examined)["raw_lines"]
+    expected = {
+        BOUND: raw_lines.TROUBLE,
+        "was refused": raw_lines.TROUBLE,
+        RARE: raw_lines.RARE,
+        "Accepted publickey": raw_lines.ACTIVITY,
+        "an hour since": raw_lines.PLAIN,
+        "served request 500": raw_lines.PLAIN,
+        "Result of start": raw_lines.PLAIN,
+    }
+    assert {words: raw["mark"][find_row(raw, words)] for words in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("module", "limit", "value"),
+    [(raw_lines, "MAX_LINES", 900), (raw_lines, "MAX_BYTES", 60_000), (embedded_lines, "MAX_PACKED_BYTES", 30_000)],
+)
+def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monkeypatch, module, limit, value):
+    whole = build_report(examined)["raw_lines"]
+    monkeypatch.setattr(module, limit, value)
+    report = build_report(examined)
+    packed = embedded_lines.pack(report)
+    texts = {*unpack_lines(html.render(report))["texts"]}
+    assert len(texts) == packed.lines < packed.total == whole["total"]
+    assert len(packed.data) <= embedded_lines.MAX_PACKED_BYTES
+    assert all(whole["texts"][find_row(whole, words)] in texts for words in (RARE, "an hour since", "was refused"))
+    fault = whole["at"][find_row(whole, "Result of start")]
+    promised = {
+        text for text, at in zip(whole["texts"], whole["at"], strict=True) if abs(at - fault) < packed.complete_ms
+    }
+    if module is raw_lines:
+        assert len(promised) > 50
+    assert promised <= texts
+    assert f"only {packed.lines:,} of the {packed.total:,} lines" in packed.describe()
+
+
+def test_the_time_ranges_shrink_where_there_are_too_many_lines_to_scan(examined, monkeypatch):
+    monkeypatch.setattr(raw_lines, "MAX_SCANNED", 100)
+    raw = build_report(examined)["raw_lines"]
+    ((since, until),) = raw["ranges"]
+    assert until - since == 2000 * raw_lines.MIN_REACH_S
+    assert all(since <= at <= until for at in raw["at"])
+
+
+def test_secrets_and_names_are_hidden_inside_the_compressed_lines(examined):
+    shown, hidden, redacted = (
+        with_embedded_lines(html.render(build_report(examined, **options)))
+        for options in ({"secrets": True}, {}, {"redact": StandIns()})
+    )
+    assert f"deploy[7]: connecting with password={SECRET}" in shown
+    assert "the key [hidden by pcmklog] was refused" in hidden
+    assert SECRET not in hidden + redacted
+    assert "10.7.0.9" in hidden
+    assert "10.7.0.9" not in redacted
+    assert "snapshot of the volume" in redacted
+
+
+def test_only_the_page_has_raw_lines(examined):
+    assert "raw_lines" not in build_report(examined, page=False)
+    assert "raw_lines" not in json.loads(render(build_report(examined), "json"))
+
+
+def test_without_an_incident_no_lines_are_embedded(tmp_path):
+    (tmp_path / "messages").write_text(line(0, "pacemakerd[70]:  notice: Starting Pacemaker 2.0.4") + line(1, RARE))
+    assert unpack_lines(html.render(analyze([tmp_path], jobs=1))) is None
