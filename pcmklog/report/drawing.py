@@ -18,9 +18,10 @@ from pcmklog.report.timeline import Figure
 
 WIDTH, LEFT, RIGHT, HEAD, FOOT = 1200, 140, 14, 68, 30
 GAP, ROW, ROWS, APART = 8, 22, 4, 20
-THICK = {"band": 14, "service": 12, "life": 9}
+THICK = {"band": 14, "service": 12, "life": 9, "resource": 11}
+OPTIONAL = ("findings", "life", "resource")  # lanes that are left out where they have nothing to show
 MANY_LANES = 60
-"""A drawing with more lanes than this shows of the daemons those without which nothing runs, as the page does."""
+"""A drawing with more lanes than this shows only the main daemons, and daemons and resources with a fault."""
 
 INK, QUIET, RULE, PAPER, GROUND = "#1b2129", "#59636f", "#d9dee4", "#ffffff", "#f1f3f5"
 STEPS_S = (0.001, 0.01, 0.1, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600, 43200, 86400)
@@ -171,10 +172,10 @@ class _Painter:
         lanes = self.figure["lanes"]
         few = sum(self._owned(lane) for lane in lanes) <= MANY_LANES
         used = {bar[0] for bar in self.figure["bars"]} | {mark[0] for mark in self.figure["marks"]}
-        used = {place for place in used if few or lanes[place]["main"]}
+        used = {place for place in used if few or lanes[place]["main"] or lanes[place]["faulty"]}
         top = float(HEAD)
         for place, lane in enumerate(lanes):
-            empty = (lane["kind"] == "findings" and place not in deep) or (lane["kind"] == "life" and place not in used)
+            empty = place not in (deep if lane["kind"] == "findings" else used) and lane["kind"] in OPTIONAL
             if not self._owned(lane) or empty:
                 continue
             top += GAP if lane["kind"] == "name" and top > HEAD else 0
@@ -237,7 +238,7 @@ class _Painter:
             yield Path(diamond, LOOKS["ring"].colour, fill=LOOKS["ring"].colour, told=_told(told))
 
     def _bars(self) -> Iterator[Shape]:
-        for place, since, until, look, text, told in sorted(self._shown(), key=lambda bar: bar[3] == "dc"):
+        for place, since, until, look, text, told in sorted(self._shown(), key=lambda bar: [*LOOKS].index(bar[3])):
             row, style = self.at[place], LOOKS[look]
             x = self.x(since)
             width = max(self.x(until) - x, 1.5)
@@ -266,23 +267,20 @@ class _Painter:
     def _fencing(self) -> Iterator[Shape]:
         taken: list[tuple[float, float, float]] = []
         for arrow in self.figure["fencing"]:
-            stops = [(at, self.at[place].middle) for at, place in arrow["points"] if place in self.at]
-            if len(stops) < 2 or not self.inside(stops[0][0], stops[-1][0]):
+            (since, place), (until, _) = arrow["points"]
+            if place not in self.at or not self.inside(since, until):
                 continue
-            points = [(self.x(at), y) for at, y in stops]
-            (x0, y0), (x, y) = points[-2:]
-            y += -7 if y0 < y else 7
+            x, y = self.x(until), self.at[place].middle + 7
             colour = LOOKS[arrow["look"]].colour
-            yield Path((*points[:-1], (x, y)), colour, 2, arrow["look"] != "fenced", told=arrow["told"])
-            yield Path(_head(x0, y0, x, y), colour, fill=colour)
-            yield Dot(*points[0], 3, colour, colour)
+            yield Path(((self.x(since), y), (x, y)), colour, 2, arrow["look"] != "fenced", told=arrow["told"])
+            yield Path(_head(x - 1, y, x, y), colour, fill=colour)
             words = cut(arrow["text"], 34)
             long = len(words) * 6.3 + 10
             sides = [("start", x + 8, x, x + long), ("end", x - 8, x - long, x)]
             for anchor, at, begin, end in sides[:: -1 if x > self.width - 220 else 1]:  # where no other has its words
                 if not any(row == y and begin < other_end and end > other for row, other, other_end in taken):
                     taken.append((y, begin, end))
-                    yield Text(at, y - 5, words, 11, colour, anchor)
+                    yield Text(at, y - 13, words, 11, colour, anchor)
                     break
 
     def _findings(self) -> Iterator[Shape]:

@@ -13,7 +13,7 @@ from pcmklog.report.facts import Report
 from pcmklog.report.styles import BANDS, LIVES, LOOKS, SEVERITY
 
 SYMBOLS = {"critical": "x", "error": "square", "warning": "triangle-up", "info": "circle"}
-THICK = {"band": 0.8, "life": 0.5, "service": 0.5}
+THICK = {"band": 0.8, "life": 0.5, "service": 0.5, "resource": 0.5}
 DC = 0.2  # of a lane: the thin bar of the DC lies in the band
 ROW, MARGIN = 20, 110  # pixels
 UNDRAWN = frozenset({"name", "lines"})
@@ -75,7 +75,7 @@ def _marks(data: Data, rows: Rows) -> Iterator[go.Scatter]:
 
 
 def _fencing(data: Data, rows: Rows) -> Iterator[go.Scatter]:
-    """One line for each request, from who asked to the target."""
+    """One line for each request, on the lane of its target."""
     for arrow in data["fencing"]:
         look = LOOKS[arrow["look"]]
         yield go.Scatter(

@@ -1,7 +1,7 @@
 """The rows of the timeline from top to bottom, and the marks that stand on them.
 
-The cluster comes first with the services that were down, then node by node what it saw, its findings and its
-daemons, at last what each node logged.
+The cluster comes first with the services that were down, then node by node what it saw, its resources, its fencing,
+its findings and its daemons, at last what each node logged.
 """
 
 from __future__ import annotations
@@ -17,20 +17,31 @@ CLUSTER = -1
 """The owner of lanes that belong to no node."""
 
 HEIGHTS = {"name": 24, "band": 18, "rings": 16, "edits": 16, "findings": 24, "service": 16, "life": 15, "lines": 22}
+HEIGHTS |= {"resource": 14, "fencing": 28}
 """Kind of lane -> its height in pixels; lanes of findings have one for each row of marks."""
 
 
 SERVICES = 10
 """Services that were down for which there is room."""
 
+RESOURCES, FEW_RESOURCES = 200, 9
+"""Lanes of resources below their nodes: at most, and up to which all are shown at first."""
+
+STACK_FAMILIES = ("ORD", "VER")
+"""Findings about how Corosync and Pacemaker start and stop together."""
+
 
 class Lane(NamedTuple):
-    """A row: `node` is the place of its owner among the nodes; `main` are daemons without which nothing runs."""
+    """A row: `node` is the place of its owner among the nodes; `main` are daemons without which nothing runs.
+
+    Of daemons and resources, the page shows at first only those that are `faulty`.
+    """
 
     node: int
     kind: str
     label: str
     main: bool = False
+    faulty: bool = False
 
 
 class Mark(NamedTuple):
@@ -60,22 +71,27 @@ def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
     """Give the lanes; `banded` are the nodes that have a band of their own."""
     cluster, several = facts.inner(report, "cluster").get("name"), facts.rows(report, "clusters")
     rows = [Lane(CLUSTER, "name", facts.name(report) if several else f"Cluster {cluster}" if cluster else "Cluster")]
+    rows += [Lane(CLUSTER, "service", str(row.get("resource"))) for row in services.down(report)[:SERVICES]]
     rows += [Lane(CLUSTER, "band", "membership")] if banded else []
     rows += [Lane(CLUSTER, "rings", "changes")] if any(rings(report)) else []
     rows += [Lane(CLUSTER, "edits", "configuration")] if config_changes.by_hand(report) else []
     owners = {owner(finding) for finding in facts.rows(report, "findings") if finding.get("at")}
     rows += [Lane(CLUSTER, "findings", "findings")] if None in owners else []
-    rows += [Lane(CLUSTER, "service", str(row.get("resource"))) for row in services.down(report)[:SERVICES]]
-    ran = _daemons(report)
+    ran, placed, faulty = _daemons(report), _resources(report), _find_faulty_daemons(report)
+    fenced = {str(row.get("target")) for row in facts.rows(report, "fencing")}
+    rows += [Lane(CLUSTER, "fencing", "fencing")] if fenced - {*names} else []
     for place, name in enumerate(names):
         rows.append(Lane(place, "name", name))
         rows += [Lane(place, "band", "membership")] if name in banded else []
+        rows += [Lane(place, "resource", resource, faulty=was_down) for resource, was_down in placed.get(name, ())]
+        rows += [Lane(place, "fencing", "fencing")] if name in fenced else []
         rows += [Lane(place, "findings", "findings")] if name in owners else []
-        rows += [
-            Lane(place, "life", daemon, daemons.role(daemon) in ("messaging", "mcp")) for daemon in ran.get(name, ())
-        ]
+        for daemon in ran.get(name, ()):
+            main = daemons.role(daemon) in ("messaging", "mcp")
+            is_needed = main and ((name, None) in faulty or name not in banded)  # nothing else shows that it ran
+            rows.append(Lane(place, "life", daemon, main, is_needed or (name, daemon) in faulty))
     logged = {str(row.get("node")) for strip in facts.rows(report, "density") for row in strip.get("nodes") or ()}
-    rows += [Lane(CLUSTER, "name", "Lines logged")] if logged else []
+    rows += [Lane(CLUSTER, "name", "Lines logged (errors in red)")] if logged else []
     return rows + [Lane(place, "lines", name) for place, name in enumerate(names) if name in logged]
 
 
@@ -153,6 +169,36 @@ def focus(report: Report) -> tuple[int, int] | None:
         return None
     room = max((max(times) - min(times)) * 15 // 100, 20_000)
     return min(times) - 2 * room, max(times) + room
+
+
+def _resources(report: Report) -> dict[str, list[tuple[str, bool]]]:
+    """Give by node the resources that ran there, and whether each is shown at first."""
+    down = {str(row.get("resource")) for row in services.down(report)[:SERVICES]}
+    places = set()
+    for row in facts.rows(report, "services"):
+        name = str(row.get("resource"))
+        order = name not in down, str(row.get("parent") or name)
+        places |= {(order, name, str(run.get("node"))) for run in facts.rows(row, "runs")}
+    found: dict[str, list[tuple[str, bool]]] = {}
+    for _, resource, node in sorted(places)[:RESOURCES]:
+        found.setdefault(node, []).append((resource, resource in down or len(places) <= FEW_RESOURCES))
+    return found
+
+
+def _find_faulty_daemons(report: Report) -> set[tuple[str, str | None]]:
+    """Give node and daemon of those that died or that a finding is about; None stands for the whole stack.
+
+    Daemons that only went down with their node had no fault of their own.
+    """
+    ended = (row for row in facts.rows(report, "timeline") if row.get("how") in ("killed", "exited"))
+    found: set[tuple[str, str | None]] = {(str(row.get("node")), str(row.get("lane"))) for row in ended}
+    for row in facts.rows(report, "findings"):
+        node, code = str(row.get("node")), str(row.get("code"))
+        if facts.severity(row) != "info" and code.startswith(STACK_FAMILIES):
+            found.add((node, None))
+        if facts.severity(row) != "info" and code.startswith((*STACK_FAMILIES, "FRK")) and row.get("daemon"):
+            found.add((node, str(row["daemon"])))
+    return found
 
 
 def _daemons(report: Report) -> dict[str, list[str]]:

@@ -32,8 +32,10 @@ BANDS = {
     "split": Look("network partition", "--band-split", "#d98bbd", "x"),
     "member": Look("member, quorum not logged", "--band-member", "#a9bed6"),
     "down": Look("down", "--band-down", "#d5dae0"),
-    "outage": Look("service unavailable", "--band-outage", "#cf4436", "x"),
     "serving": Look("service running", "--band-serving", "#a9c7a4"),
+    "promoted": Look("promoted", "--band-promoted", "#74ab6c"),
+    "perhaps": Look("service perhaps unavailable", "--band-perhaps", "#eab3ac", "/"),
+    "outage": Look("service unavailable", "--band-outage", "#cf4436", "x"),
     "dc": Look("DC", "--band-dc", "#1b2129"),
 }
 """What a node, a service or the cluster was."""

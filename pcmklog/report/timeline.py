@@ -7,7 +7,9 @@ since 1970 UTC, lanes and nodes are told by their place in the lists of this nam
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
+from itertools import pairwise
 from typing import Any
 
 from pcmklog.report import actions, facts, lanes, node_states, order, services, wording
@@ -19,6 +21,9 @@ from pcmklog.report.styles import FAMILIES, LIVES, LOOKS
 Figure = dict[str, Any]
 LONGEST = 600
 """A raw line that is shown under the pointer is cut after so many characters."""
+
+ENDINGS = {None: "no later stop in these logs", "stopped": "until it was stopped", "failed": "until it failed"}
+ENDINGS |= {"node lost": "until its node was lost"}
 
 
 def figure(report: Report, most: int = 2000) -> Figure | None:
@@ -33,13 +38,14 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
     names, seen = lanes.nodes(report), node_states.views(report)
     rows = lanes.lanes(report, names, set(seen))
     spot = {
-        (lane.node, lane.kind, lane.label if lane.kind in ("life", "service") else ""): at
+        (lane.node, lane.kind, lane.label if lane.kind in ("life", "service", "resource") else ""): at
         for at, lane in enumerate(rows)
     }
     lives = {(names[node], label): at for (node, kind, label), at in spot.items() if kind == "life" and node != CLUSTER}
     room = max((reach[1] - reach[0]) // 50, 1000)
     near = lanes.focus(report)
-    bars = [*_bands(seen, names, spot), *_services(report, spot, reach[1]), *_lives(report, lives, reach[1])]
+    bars = [*_bands(seen, names, spot), *_services(report, spot, reach), *_lives(report, lives, reach[1])]
+    bars += _resources(report, names, spot, reach)
     told, edited = _findings(report, names, spot), lanes.edits(report, spot.get((CLUSTER, "edits", "")))
     rings = [[wording.ms(row["at"]), _ring(row)] for row in lanes.rings(report)]
     return {
@@ -52,6 +58,7 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
                 "kind": lane.kind,
                 "label": wording.one_line(lane.label),
                 "main": lane.main,
+                "faulty": lane.faulty,
                 "height": HEIGHTS[lane.kind],
             }
             for lane in rows
@@ -102,28 +109,62 @@ def _bar(lane: int, spell: Spell, look: str) -> list[Any]:
     return [lane, spell.since, spell.until, look, text, [wording.one_line(line) for line in spell.told]]
 
 
-def _services(report: Report, spot: dict[tuple[int, str, str], int], last: int) -> Iterator[list[Any]]:
-    """Give when services were down, and where they ran after that."""
+def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tuple[int, int]) -> Iterator[list[Any]]:
+    """Give where the services that had an outage ran, and over that when they were down."""
     for row in services.down(report):
         lane = spot.get((CLUSTER, "service", str(row.get("resource"))))
         if lane is None:
             continue
         name = wording.one_line(str(row.get("resource")))
-        outages = [one for one in facts.rows(row, "outages") if one.get("down")]
-        for outage, after in zip(outages, [*outages[1:], None], strict=True):
-            began, ended = wording.ms(outage["down"]) or 0, wording.ms(outage.get("up"))
-            until = max(last if ended is None else ended, began)
-            what = "was stopped" if outage.get("cause") == "stopped" else "was unavailable"
-            told = [f"{name} {what}", wording.one_line(services.length(outage))]
-            yield [lane, began, until, "down" if outage.get("cause") == "stopped" else "outage", "", told]
-            gone = wording.ms(after["down"]) if after else None
-            if row.get("form") == "primitive" and outage.get("to") and ended is not None and (gone or 0) > ended:
-                where = wording.one_line(str(outage["to"]))
-                yield [lane, ended, gone, "serving", f"on {where}", [f"{name} ran on {where}"]]
-        since = wording.ms(row.get("since"))
-        if since is not None and row.get("nodes"):
-            where = wording.one_line(services.place(row))
-            yield [lane, since, max(last, since), "serving", f"on {where}", [f"{name} runs on {where}"]]
+        for since, until, nodes in _list_placements(row, reach):
+            where = wording.one_line(facts.enumerated(nodes))
+            yield [lane, since, until, "serving", f"on {where}", [f"{name} ran on {where}"]]
+        for outage in facts.rows(row, "outages"):
+            if (began := wording.ms(outage.get("down"))) is None:
+                continue
+            until = max(wording.ms(outage.get("up")) or reach[1], began)
+            told = [f"{name} was unavailable", wording.one_line(services.length(outage))]
+            if outage.get("cause") == "stopped":
+                yield [lane, began, until, "down", "", [f"{name} was stopped", *told[1:]]]
+                continue
+            yield [lane, began, until, "outage", "", told]
+            if (earliest := wording.ms(outage.get("down_earliest"))) is not None and earliest < began:
+                yield [lane, earliest, began, "perhaps", "", [f"{name} may have been unavailable already"]]
+
+
+def _list_placements(service: Row, reach: tuple[int, int]) -> Iterator[tuple[int, int, list[str]]]:
+    """Give the periods in which a service ran on the same nodes; of a promotable one, where it was promoted."""
+    runs = facts.rows(service, "runs")
+    runs = [run for run in runs if run.get("role") == "promoted"] or runs
+    steps = [(at, by, str(run.get("node"))) for run in runs for at, by in zip(_span(run, reach), (1, -1), strict=True)]
+    running: Counter[str] = Counter()
+    for (since, by, node), (until, _, _) in pairwise(sorted(steps)):
+        running[node] += by
+        if until > since and +running:
+            yield since, until, sorted(+running)
+
+
+def _span(run: Row, reach: tuple[int, int]) -> tuple[int, int]:
+    since = wording.ms(run.get("since")) or reach[0]
+    return since, max(wording.ms(run.get("until")) or reach[1], since)
+
+
+def _resources(
+    report: Report, names: list[str], spot: dict[tuple[int, str, str], int], reach: tuple[int, int]
+) -> Iterator[list[Any]]:
+    """Give when each resource ran on each node."""
+    index = {name: at for at, name in enumerate(names)}
+    for row in facts.rows(report, "services"):
+        for run in facts.rows(row, "runs"):
+            lane = spot.get((index.get(str(run.get("node")), CLUSTER), "resource", str(row.get("resource"))))
+            if lane is None:
+                continue
+            promoted = run.get("role") == "promoted"
+            told = [f"{row.get('resource')} {'was promoted' if promoted else 'ran'} on {run.get('node')}"]
+            told += [] if run.get("since") else ["its start is not in these logs"]
+            told += [ENDINGS.get(run.get("ending"), f"ended: {run.get('ending')}")]
+            look, label = ("promoted", "promoted") if promoted else ("serving", "")
+            yield [lane, *_span(run, reach), look, label, [*map(wording.one_line, told)]]
 
 
 def _lives(report: Report, places: dict[tuple[str, str], int], last: int) -> list[list[Any]]:
@@ -210,31 +251,20 @@ def _holes(report: Report, names: list[str], reach: tuple[int, int]) -> list[lis
 
 
 def _fencing(report: Report, names: list[str], spot: dict[tuple[int, str, str], int]) -> list[Row]:
-    """Give the arrows: from who asked over who did it to the target."""
+    """Give the arrows: each on the lane of its target, from the request to the result."""
     index = {name: at for at, name in enumerate(names)}
-
-    def lane(name: object) -> int | None:
-        node = index.get(str(name), CLUSTER)
-        return spot.get((node, "band", ""), spot.get((node, "name", ""))) if name else None
-
     arrows: list[Row] = []
     for row in facts.rows(report, "fencing"):
-        wanted, tried, ended = (wording.ms(row.get(key)) for key in ("wanted", "tried", "ended"))
-        began = wanted if wanted is not None else tried if tried is not None else ended
-        if began is None:
+        times = [at for key in ("wanted", "tried", "ended") if (at := wording.ms(row.get(key))) is not None]
+        if not times:
             continue
-        target = row.get("target")
-        stops = [(began, row.get("origin")), (tried if tried is not None else began, row.get("executor"))]
-        points = [[at, lane(name)] for at, name in stops if name and name != target and lane(name) is not None]
-        points = points if len(points) < 2 or points[0][1] != points[1][1] else points[:1]
-        last = max(at for at in (began, tried, ended) if at is not None)
-        points = [*(points or [[began, 0]]), [last, lane(target) or 0]]
+        lane = spot[index.get(str(row.get("target")), CLUSTER), "fencing", ""]
         outcome = str(row.get("outcome") or "no result")
         look = {"succeeded": "fenced", "confirmed": "fenced", "failed": "unfenced"}.get(outcome, "fencing")
-        words = f"{row.get('action') or 'fencing'}: {outcome}"
-        told = wording.one_line(actions.fencing(row))
-        nodes = sorted({index[str(row[key])] for key in ("origin", "executor", "target") if row.get(key) in index})
-        arrows.append({"points": points, "look": look, "text": wording.one_line(words), "told": told, "nodes": nodes})
+        by = f" by {row['executor']}" if row.get("executor") and look == "fenced" else ""
+        words = wording.one_line(f"{row.get('action') or 'fencing'}{by}: {outcome}")
+        points = [[times[0], lane], [max(times), lane]]
+        arrows.append({"points": points, "look": look, "text": words, "told": wording.one_line(actions.fencing(row))})
     return arrows
 
 

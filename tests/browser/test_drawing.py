@@ -60,6 +60,7 @@ def test_filters_hide_what_is_not_wanted_and_show_it_again(browser: Browser) -> 
     script = """
       const seen = () => ['critical', 'error', 'warning'].map((severity) => marks(severity).length);
       const lanes = () => plot.layout.yaxis.ticktext.length;
+      await press('[data-daemons="all"]');
       const told = [[...seen(), lanes()]];
       const filter = (name, value) => `[data-filter="${name}"][data-value="${value}"]`;
       const buttons = [filter('severity', 'critical'), filter('family', 'ORD'), filter('nodes', 1)];
@@ -79,6 +80,31 @@ def test_filters_hide_what_is_not_wanted_and_show_it_again(browser: Browser) -> 
     assert node[3] < family[3]
     assert daemons[3] < node[3]
     assert again[:3] == all_of_it[:3]
+
+
+def test_range_and_filters_come_back_from_the_address(browser: Browser) -> None:
+    state = (
+        "return [location.search, plot.layout.xaxis.range.map(Math.round), plot.layout.yaxis.ticktext, marks('error')];"
+    )
+    script = """
+      await key('+'); await press('[data-daemons="all"]');
+      await press('[data-filter="nodes"][data-value="0"]'); await press('[data-filter="severity"][data-value="error"]');
+    """
+    before = asked(browser, drawn(rich), script + state)
+    assert "hide=node:pcmk-1" in before[0]
+    assert asked(browser, drawn(rich), state, query=before[0]) == before
+
+
+def test_at_first_only_daemons_with_a_fault_have_a_lane_and_the_legend_is_short(browser: Browser) -> None:
+    script = """
+      const lanes = () => plot.layout.yaxis.ticktext.map((label) => label.trim());
+      const first = lanes(), legend = document.getElementById('legend').children.length;
+      await press('[data-daemons="all"]');
+      return [first, legend, lanes()];
+    """
+    first, legend, every = asked(browser, html.render(sample_report(SAMPLE)), script, query="?from=x&daemons=nonsense")
+    assert (first.count("corosync"), every.count("corosync")) == (1, 3)
+    assert 0 < legend <= 12
 
 
 def test_keys_move_zoom_and_go_from_finding_to_finding(browser: Browser) -> None:
@@ -152,7 +178,7 @@ def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Brow
       const drawn = () => plot.data.filter((one) => one.meta === 'event').flatMap((one) => one.customdata)
         .filter(([, place]) => mine(figure.lanes[place])).length;
       const figure = JSON.parse(document.getElementById('figure').textContent);
-      await press('[data-range="all"]');
+      await press('[data-range="all"]'); await press('[data-daemons="all"]');
       return [drawn(), figure.marks.filter((mark) => mark[3] > 1).length];
     """
     marks, together = asked(browser, html.render(report), script)

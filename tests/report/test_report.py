@@ -196,7 +196,7 @@ def test_foreign_text_starts_no_script_and_no_element() -> None:
     page, clean = Page(html.render(evil())), Page(html.render(rich()))
     tags, expected = ([tag for tag, _ in each.elements if tag != "wbr"] for each in (page, clean))  # paths break at /
     assert tags == expected
-    assert len(page.scripts) == 5
+    assert len(page.scripts) == len(html.SCRIPTS)
 
 
 def test_timeline_has_a_lane_for_each_daemon_and_a_mark_for_each_finding() -> None:
@@ -266,7 +266,7 @@ def test_nodes_without_log_are_hatched_where_they_have_none() -> None:
     ]
 
 
-def test_fencing_is_an_arrow_from_who_asked_over_who_did_it_to_the_target() -> None:
+def test_fencing_is_an_arrow_on_a_lane_of_its_target() -> None:
     fenced = {
         "target": "pcmk-2",
         "origin": "pcmk-3",
@@ -279,10 +279,11 @@ def test_fencing_is_an_arrow_from_who_asked_over_who_did_it_to_the_target() -> N
     }
     figure = timeline.figure(rich() | {"fencing": [fenced, fenced | {"outcome": "failed", "executor": None}]})
     assert figure
-    owners = [[figure["lanes"][lane]["label"] for _, lane in arrow["points"]] for arrow in figure["fencing"]]
-    assert owners == [["pcmk-3", "pcmk-1", "pcmk-2"], ["pcmk-3", "pcmk-2"]]
+    (since, lane), (until, same) = figure["fencing"][0]["points"]
+    assert (figure["lanes"][lane]["kind"], same, until - since) == ("fencing", lane, 4000)
+    assert figure["nodes"][figure["lanes"][lane]["node"]]["name"] == "pcmk-2"
     assert [(arrow["look"], arrow["text"]) for arrow in figure["fencing"]] == [
-        ("fenced", "reboot: succeeded"),
+        ("fenced", "reboot by pcmk-1: succeeded"),
         ("unfenced", "reboot: failed"),
     ]
 

@@ -13,9 +13,11 @@
   const CONFIG = { displayModeBar: false, scrollZoom: false, showTips: false, doubleClick: false };
   const DAY = 86400000;
   const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 1.5e4, 3e4, 6e4, 12e4, 3e5, 6e5, 9e5, 18e5, 36e5, 72e5, 216e5, 432e5, DAY];
-  const DATE = 92, THICK = { band: 14, service: 12 };
-  const GAP = 8, ROW = 24, MOST_ROWS = 4, APART = 21, NARROW = 620, MANY_LANES = 60, MANY_NODES = 12, MANY_RINGS = 60, BAR = 9, MOST_MARKS = 1500, MOST_WORDS = 24;
-  const wanted = { nodes: new Set(), severity: new Set(), family: new Set(), show: new Set(), daemons: "all" };
+  const DATE = 92, THICK = { band: 14, service: 12, resource: 11 };
+  const GAP = 8, ROW = 24, MOST_ROWS = 4, APART = 21, NARROW = 620, MANY_RINGS = 60, BAR = 9, MOST_MARKS = 1500;
+  const wanted = { nodes: new Set(), severity: new Set(), family: new Set(), show: new Set(), daemons: "faulty", resources: "faulty" };
+  /* Looks that the name of their lane or their own label explains. */
+  const SELF_EXPLAINING = ["whole", "quorate", "member", "serving", "promoted", "running", "dc", "ring", "edit", "lines", "severe", "fenced", "unfenced", "fencing"];
   const rows = new Map(), margins = new Map();
   const places = figure.findings.map((_, place) => place).sort((a, b) => figure.findings[a].n - figure.findings[b].n);
   let view = figure.near || figure.all, current = null, frame = null, known = null, lanes = [], traces = [];
@@ -58,7 +60,10 @@
   const nodeShown = (node) => node < 0 || !wanted.nodes.has(node);
   const findingShown = (one) => !wanted.severity.has(one.severity) && !wanted.family.has(one.family) &&
     (one.lane < 0 || nodeShown(figure.lanes[one.lane].node)) && (!one.nodes.length || one.nodes.some(nodeShown));
-  const daemonShown = (lane) => wanted.daemons === "all" || (wanted.daemons === "main" && lane.main);
+  const isChosen = (lane, which) => which === "all" || Boolean(lane[which]);
+  const isLaneShown = (lane, place, stack) => nodeShown(lane.node) && ({
+    life: isChosen(lane, wanted.daemons), resource: isChosen(lane, wanted.resources), findings: stack.taken.has(place), rings: !wanted.show.has("ring"), fencing: !wanted.show.has("fencing"),
+  }[lane.kind] ?? true);
 
   function stacked() {
     /* Puts findings that are near each other into rows; what finds no row is counted by a mark of its own. */
@@ -112,8 +117,7 @@
     let top = 0;
     lanes = figure.lanes.map((lane, place) => {
       const kept = Math.max(rows.get(place) || 1, stack.used.get(place) || 1);
-      const shown = nodeShown(lane.node) && (lane.kind !== "life" || daemonShown(lane)) &&
-        (lane.kind !== "findings" || stack.taken.has(place)) && (lane.kind !== "rings" || !wanted.show.has("ring"));
+      const shown = isLaneShown(lane, place, stack);
       if (lane.kind === "findings") rows.set(place, kept);
       if (lane.kind === "name" && top) top += GAP;
       const height = lane.kind === "findings" ? kept * ROW : lane.height;
@@ -198,7 +202,7 @@
       const lane = lanes[place];
       if (!lane.shown || until < view[0] - (view[1] - view[0]) || since > view[1] + (view[1] - view[0])) return;
       if (!by.has(look)) by.set(look, []);
-      by.get(look).push({ since, until, label: text, lane, y: lane.middle, text: told(lines[0], `${stamp(since)} to ${stamp(until)}`, ...lines.slice(1)) });
+      by.get(look).push({ since, until, label: text, lane, y: lane.middle, thick: look === "dc" ? 0 : THICK[lane.kind], text: told(lines[0], `${stamp(since)} to ${stamp(until)}`, ...lines.slice(1)) });
     });
     const labels = [];
     const scale = (plot.clientWidth - margin()) / (view[1] - view[0]);
@@ -257,43 +261,41 @@
     }
   }
 
-  // beside its head an arrow has its words, on the side where no other arrow has them; where there is no room, none
-  function words() {
-    const taken = [], scale = (plot.clientWidth - margin()) / (view[1] - view[0]), sides = new Map();
-    for (const arrow of figure.fencing) {
-      const [at, place] = arrow.points[arrow.points.length - 1], x = (at - view[0]) * scale, wide = safe(arrow.text).length * 6.3 + 10;
-      if (at < view[0] || at > view[1]) continue;
-      const choice = [["top right", x, x + wide], ["top left", x - wide, x]];
-      if (at > view[0] + (view[1] - view[0]) * 0.7) choice.reverse();
-      const found = choice.find(([, from, to]) => !taken.some((other) => other.place === place && from < other.to && to > other.from));
-      if (!found || taken.length >= MOST_WORDS) continue;
-      taken.push({ place, from: found[1], to: found[2] });
-      sides.set(arrow, found[0]);
+  /* Words above the arrows of a lane: equal attempts in a row share theirs, and none lies over another. */
+  function labelFencing(arrows) {
+    const width = plot.clientWidth - margin() - 12, toX = (at) => ((at - view[0]) / (view[1] - view[0])) * width;
+    const runs = [], taken = [];
+    for (const arrow of arrows.slice().sort((a, b) => a.points[0][1] - b.points[0][1] || a.points[0][0] - b.points[0][0])) {
+      const [[since, place], [until]] = arrow.points, last = runs.at(-1);
+      if (last && last.place === place && last.text === arrow.text && toX(since) - toX(last.until) < 120) Object.assign(last, { until, count: last.count + 1 });
+      else runs.push({ place, since, until, text: arrow.text, look: arrow.look, count: 1 });
     }
-    return sides;
+    return runs.flatMap(({ place, since, until, text, look, count }) => {
+      const words = count > 1 ? `${text} ${count} times` : text, long = wide(words, 11) + 10;
+      const isFree = (x) => !taken.some((other) => other.place === place && x < other.to && x + long > other.from);
+      const x = [toX(since), toX(until), toX(since) - long].map((one) => Math.max(0, Math.min(one, width - long))).find(isFree);
+      if (x === undefined) return [];
+      taken.push({ place, from: x, to: x + long });
+      return [{ x: view[0] + (x / width) * (view[1] - view[0]), y: lanes[place].middle - 6, words, look }];
+    });
   }
 
+  /* Each attempt is an arrow on the lane of its target, from the request to the result. */
   function* fenced() {
-    if (wanted.show.has("fencing")) return;
-    const beside = words();
-    for (const look of ["fenced", "unfenced", "fencing"]) {
-      const some = figure.fencing.filter((arrow) => arrow.look === look && arrow.points.every(([, place]) => lanes[place].shown));
+    const arrows = figure.fencing.filter(({ points: [[since, place], [until]] }) => lanes[place].shown && since <= view[1] && until >= view[0]);
+    for (const look of ["fencing", "unfenced", "fenced"]) {
+      const some = arrows.filter((arrow) => arrow.look === look), head = { fenced: "triangle-right", unfenced: "x", fencing: "circle-open" }[look];
       if (!some.length) continue;
-      const x = [], y = [], text = [], label = [], heads = [], sizes = [], sides = [];
-      some.forEach((arrow) => arrow.points.forEach(([at, place], step) => {
-        const last = step === arrow.points.length - 1, before = last ? arrow.points[step - 1] : null;
-        const edge = before && lanes[before[1]].middle < lanes[place].middle ? -7 : before ? 7 : 0;
-        sides.push((last && beside.get(arrow)) || "top right");
-        x.push(at); y.push(lanes[place].middle + (last ? edge : 0)); text.push(told(arrow.text, stamp(at), arrow.told));
-        label.push(last && beside.has(arrow) ? safe(arrow.text) : ""); heads.push(last ? "arrow" : "circle"); sizes.push(last ? 13 : 6);
-        if (last) { x.push(null); y.push(null); text.push(""); label.push(""); heads.push("circle"); sizes.push(0); sides.push("top right"); }
-      }));
+      const points = (of) => some.flatMap((arrow) => [...arrow.points.map((point, end) => of(point, end, arrow)), null]);
       yield {
-        type: "scatter", mode: "lines+markers+text", name: figure.looks[look].words, meta: look, x, y, text: label, textposition: sides, textfont: { size: 11, color: own(look) },
-        line: { color: own(look), width: 2, dash: look === "fenced" ? "solid" : look === "unfenced" ? "dash" : "dot" },
-        marker: { symbol: heads, size: sizes, color: own(look), angleref: "previous" }, hovertext: text, hovertemplate: "%{hovertext}<extra></extra>",
+        type: "scatter", mode: "lines+markers", name: figure.looks[look].words, meta: look, x: points(([at]) => at), y: points(([, place]) => lanes[place].middle + 7),
+        line: { color: own(look), width: 2, dash: look === "fenced" ? "solid" : "dot" },
+        marker: { symbol: some.flatMap(() => ["circle", head, "circle"]), size: some.flatMap(() => [4, 11, 0]), color: own(look), opacity: 1, line: { width: 0 } },
+        hovertext: points(([at], _, arrow) => told(arrow.text, stamp(at), arrow.told)), hovertemplate: "%{hovertext}<extra></extra>",
       };
     }
+    const labels = labelFencing(arrows);
+    yield { type: "scatter", mode: "text", name: "", meta: "fencing words", hoverinfo: "skip", x: labels.map(({ x }) => x), y: labels.map(({ y }) => y), text: labels.map(({ words }) => safe(words)), textposition: "middle right", textfont: { size: 11, color: labels.map(({ look }) => own(look)) } };
   }
 
   function* judged(stack, notes) {
@@ -327,7 +329,7 @@
         const every = hidden.map((place) => figure.findings[place]);
         return { x: every[0].at, y: y(lane, MOST_ROWS), data: ["more", hidden], label: `+${hidden.length}`, text: told(`${hidden.length} more findings`, every.map((one) => one.n).sort((a, b) => a - b).slice(0, 60).join(", "), "Click to zoom in") };
       });
-      yield { ...marks("event", spots, { symbol: "square", size: 20, color: colour("--soft"), line: { width: 1, color: colour("--quiet") } }), mode: "markers+text", text: spots.map(({ label }) => label), textposition: "middle center", textfont: { size: 9, color: colour("--ink") } };
+      yield { ...marks("event", spots, { symbol: "square", size: 20, color: colour("--soft"), line: { width: 1, color: colour("--quiet") } }), name: "", mode: "markers+text", text: spots.map(({ label }) => label), textposition: "middle center", textfont: { size: 9, color: colour("--ink") } };
     }
     stack.found.filter(({ one, row, x }) => one.rank && x > 96 && [40, 62, 84].every((left) => stack.free(one.lane, row, x - left))).forEach(({ one, row }) => {
       notes.push({ x: one.at, y: y(one.lane, row), xanchor: "right", xshift: -13, text: `root cause ${one.rank}`, showarrow: false, bgcolor: colour("--sheet"), borderpad: 1, font: { size: 11, color: colour("--ink") } });
@@ -383,9 +385,10 @@
     const stack = stacked(), total = laidOut(stack), notes = [];
     traces = [...holes(), ...density(), ...rings(total), ...lived(), ...happened(), ...fenced(), ...judged(stack, notes)];
     traces.push({ type: "scatter", mode: "markers", name: "", meta: "axis", hoverinfo: "skip", xaxis: "x2", x: [view[0]], y: [-100], marker: { opacity: 0 } });
+    explain();
     return Plotly.react(plot, traces, layout(total, notes), CONFIG);
   }
-  const soon = () => { if (frame === null) frame = setTimeout(draw, 15); };
+  const soon = () => { if (frame === null) frame = setTimeout(() => { draw(); remember(); }, 15); };
 
   function show(from, to) {
     const middle = (from + to) / 2, half = Math.max((to - from) / 2, 5);
@@ -451,14 +454,37 @@
     rows.clear();
   }
 
-  function choose(which) {
-    wanted.daemons = which;
-    document.querySelectorAll("#tools [data-daemons]").forEach((button) => button.setAttribute("aria-pressed", String(button.dataset.daemons === which)));
+  /* Which daemons or resources have a lane; a value that no button has is ignored. */
+  function choose(what, which) {
+    const buttons = [...document.querySelectorAll(`#tools [data-${what}]`)];
+    if (!buttons.some((button) => button.dataset[what] === which)) return;
+    wanted[what] = which;
+    buttons.forEach((button) => button.setAttribute("aria-pressed", String(button.dataset[what] === which)));
+  }
+
+  /* The address has what differs from the first view: the range in UTC, the lanes, and each filter that hides something. */
+  const filterButtons = [...document.querySelectorAll("#tools [data-filter]")];
+  const nameFilter = ({ dataset: { filter, value } }) => (filter === "nodes" ? `node:${figure.nodes[value].name}` : filter === "show" ? value : `${filter}:${value}`);
+
+  function remember() {
+    const first = figure.near || figure.all, isMoved = view.some((end, side) => Math.round(end) !== first[side]);
+    const [from, to] = view.map((end) => (isMoved ? new Date(Math.round(end)).toJSON() : ""));
+    const [daemons, resources] = [wanted.daemons, wanted.resources].map((which) => (which === "faulty" ? "" : which));
+    window.address.write({ from, to, daemons, resources, hide: filterButtons.filter((button) => button.getAttribute("aria-pressed") === "false").map(nameFilter) });
+  }
+
+  function recall() {
+    const [from, to] = ["from", "to"].map((name) => Date.parse(window.address.get(name)));
+    if (from < to) view = [from, to];
+    ["daemons", "resources"].forEach((what) => choose(what, window.address.get(what)));
+    const hidden = filterButtons.filter((button) => window.address.all("hide").includes(nameFilter(button)));
+    hidden.forEach((button) => press(button, false));
+    if (hidden.length) document.getElementById("filters").open = true;
   }
 
   const SHAPES = {
     critical: "M5 1H11L15 5V11L11 15H5L1 11V5Z", error: "M2 2H14V14H2Z", warning: "M8 0L16 8L8 16L0 8Z", info: "M8 1A7 7 0 1 0 8.01 1Z",
-    event: "M8 4A4 4 0 1 0 8.01 4Z", edit: "M4 4H12V12H4Z", step: "M8 2V14", ring: "M8 1L12 8L8 15L4 8Z", fenced: "M1 8H13M9 4L14 8L9 12", unfenced: "M1 8H4M7 8H10M9 4L14 8L9 12", fencing: "M1 8H3M5 8H7M9 8H13M9 4L14 8L9 12",
+    event: "M8 4A4 4 0 1 0 8.01 4Z", step: "M8 2V14",
   };
 
   function swatch(look) {
@@ -468,7 +494,7 @@
       return element;
     };
     const svg = make("svg", { viewBox: "0 0 16 16", "aria-hidden": "true" }), style = figure.looks[look], own = `var(${style.colour})`;
-    const open = ["event", "edit", "step", "fenced", "unfenced", "fencing"].includes(look);
+    const open = ["event", "step"].includes(look);
     const path = make("path", { d: SHAPES[look] || "M0 3H16V13H0Z" });
     path.style.cssText = `fill:${open ? "none" : look === "hole" ? "var(--hole-ground)" : own};stroke:${open ? own : "none"};stroke-width:2`;
     svg.append(path);
@@ -481,20 +507,17 @@
     return svg;
   }
 
+  /* The legend has only what is in view and does not explain itself. */
   function explain() {
-    const box = document.getElementById("legend"), used = new Set(figure.bars.map((bar) => bar[3]).concat(figure.marks.map((mark) => mark[4]), figure.fencing.map((arrow) => arrow.look)));
-    if (figure.rings.length) used.add("ring");
-    if (figure.holes.length) used.add("hole");
-    if (figure.density.length) used.add("lines").add("severe");
-    if (!figure.bars.some((bar) => bar[3] === "unknown" && figure.lanes[bar[0]].kind === "life")) used.delete("unknown");
-    const item = (picture, words) => {
-      const li = document.createElement("li");
-      li.append(picture, words);
-      box.append(li);
-    };
-    SEVERITIES.filter((severity) => figure.findings.some((one) => one.severity === severity)).forEach((severity) => item(swatch(severity), severity));
-    figure.order.filter((look) => used.has(look) && !SEVERITIES.includes(look)).forEach((look) => item(swatch(look), figure.looks[look].words));
-    document.querySelectorAll("[data-swatch]").forEach((spot) => spot.prepend(swatch(spot.dataset.swatch)));
+    const isInView = (trace) => trace.x.some((x, at) => (trace.base ? trace.base[at] < view[1] && trace.base[at] + x > view[0] : x >= view[0] && x <= view[1]));
+    const used = new Set(traces.filter((trace) => trace.name === figure.looks[trace.meta]?.words && isInView(trace)).map((trace) => trace.meta));
+    const omitted = wanted.daemons === "faulty" ? [...SELF_EXPLAINING, "step", "event"] : SELF_EXPLAINING;
+    const looks = [...new Set([...SEVERITIES, ...figure.order])].filter((look) => used.has(look) && !omitted.includes(look));
+    document.getElementById("legend").replaceChildren(...looks.map((look) => {
+      const item = document.createElement("li");
+      item.append(swatch(look), figure.looks[look].words);
+      return item;
+    }));
   }
 
   function keyed(event) {
@@ -526,14 +549,14 @@
     on("#tools [data-range]", (button) => show(...figure[button.dataset.range]));
     on("#tools [data-move]", (button) => move(button.dataset.move));
     on("#tools [data-step]", (button) => step(Number(button.dataset.step)));
-    on("#tools [data-daemons]", (button) => { choose(button.dataset.daemons); soon(); });
+    ["daemons", "resources"].forEach((what) => on(`#tools [data-${what}]`, (button) => { choose(what, button.dataset[what]); soon(); }));
     on("#tools [data-filter]", (button) => { press(button, button.getAttribute("aria-pressed") !== "true"); rows.clear(); soon(); });
     on("#tools [data-clear]", () => { clear(); soon(); });
     on("button[data-finding]", (button) => {
       const place = figure.findings.findIndex((one) => String(one.id) === button.dataset.finding);
       if (place < 0) return;
       goTo(place);
-      document.getElementById("timeline").scrollIntoView({ block: "start" });
+      window.report.goTo(document.getElementById("timeline"));
       plot.focus({ preventScroll: true });
     });
     plot.on("plotly_click", clicked);
@@ -555,8 +578,8 @@
     plot.dataset.drawn = String(traces.length);
   }
 
-  choose(figure.nodes.length > MANY_NODES ? "none" : figure.lanes.length > MANY_LANES ? "main" : "all");
-  explain();
+  recall();
+  document.querySelectorAll("[data-swatch]").forEach((spot) => spot.prepend(swatch(spot.dataset.swatch)));
   draw().then(connect);
   document.addEventListener("DOMContentLoaded", () => { if (figure.marks.some((mark) => mark[3] > 1)) soon(); });
 })();
