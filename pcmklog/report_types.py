@@ -117,6 +117,7 @@ class Report(TypedDict, total=False):
     snapshots: list[Section]
     events: Section
     raw_lines: Section | None
+    transitions: list[Section]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

@@ -8,9 +8,9 @@ import shutil
 import subprocess
 import tempfile
 from pathlib import Path
-from typing import NamedTuple
 
 from pcmklog.database import atomic_write
+from pcmklog.diagnosis.plans import Score
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"
@@ -18,14 +18,6 @@ PATIENCE = 30  # seconds
 ALL = 1 << 40  # lines
 # Of what it says of a resource the last is what counts, after colocations were looked at.
 SCORE = re.compile(r"^\S+: (\S+) (?:allocation|promotion) score on (\S+): (\S+)$", re.MULTILINE)
-
-
-class Score(NamedTuple):
-    """How much a resource wants to run on a node: `-INFINITY` is never."""
-
-    resource: str
-    node: str
-    score: str
 
 
 def scores(store: Store, source: int | None) -> tuple[Score, ...]:

@@ -20,7 +20,7 @@ where kind in (
 order by scheduler, ts, id
 """
 RESULTS = r"""
-select id, ts, digits, node, kind = 'resource.ok' as ok, rsc, task from (
+select id, ts, digits, node, kind = 'resource.ok' as ok, kind = 'resource.timed_out' as timed_out, rsc, task from (
   select id, ts, digits, kind, coalesce(fields->>'node', node) as node,
     coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z]+)_\d+$', 1))
       as rsc,
@@ -31,6 +31,7 @@ select id, ts, digits, node, kind = 'resource.ok' as ok, rsc, task from (
 where task in ('start', 'stop', 'promote', 'demote', 'migrate_to', 'migrate_from')
 order by ts, id
 """
+SOME_RESULTS = RESULTS.replace("ts is not null", "ts between ? and ?")
 ROLES = frozenset(["Started", "Stopped", "Master", "Slave", "Promoted", "Unpromoted", "blocked", "unmanaged", "FAILED"])
 DONE_BY = {"stop": ("stop",), "demote": ("demote",), "promote": ("promote",)}
 
@@ -99,9 +100,9 @@ def move(row: Row) -> Move:
 class Results:
     """Results of operations by resource and node."""
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, since: float = -inf, until: float = inf) -> None:
         self.by_place: dict[tuple[str, str], list[Row]] = {}
-        for row in store.rows(RESULTS):
+        for row in store.rows(RESULTS) if (since, until) == (-inf, inf) else store.rows(SOME_RESULTS, since, until):
             if row.rsc and row.node:
                 self.by_place.setdefault((row.rsc, row.node), []).append(row)
 

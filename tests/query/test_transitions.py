@@ -7,10 +7,11 @@ import shutil
 import duckdb
 import pytest
 
-from pcmklog.analyze import examine, scheduler_input, transitions
+from pcmklog.analyze import build_report, examine, scheduler_input, transitions
 from pcmklog.model import PcmklogError
 from pcmklog.query import differences, transitions_text
 from pcmklog.query.scores import Score, read
+from pcmklog.report import render
 from tests.support.paths import ROOT
 
 SIMULATED = """Using the original execution date of: 2026-11-22 07:05:37Z
@@ -44,7 +45,7 @@ def test_a_transition_has_its_reasons_actions_and_results(case):
     (found,) = asked(case, "2")
     assert (found.node, found.result) == ("pcmk-2", "complete")
     assert [step.text for step in found.actions] == [
-        "fence pcmk-3",
+        "fence pcmk-3: ok at 07:00:11",
         "move p2 pcmk-3 -> pcmk-1: ok at 07:00:11",
         "move vip pcmk-3 -> pcmk-1: ok at 07:00:11",
     ]
@@ -155,3 +156,53 @@ def test_any_of_many_inputs_is_kept_and_one_that_an_older_database_lacks_is_name
     plans = transitions([tmp_path / "db"], "pe-input-5")
     assert "only the first 200" in transitions_text.as_text(plans, 300)
     assert "only the first 200" in json.loads(transitions_text.as_json(plans))[0]["note"]
+
+
+def timed_out_stop(tmp_path, *left_out):
+    """A move whose stop times out, as Pacemaker 2.1 logs it; the next plan follows within the same second."""
+    scheduler, controller = "n1 pacemaker-schedulerd[9]:  notice: ", "pacemaker-controld[8]:  notice: "
+    counts = "Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=3"
+    lines = [
+        f"17:52.2 {scheduler}Actions: Move       slow    ( n2 -> n1 )",
+        f"17:52.2 {scheduler}Calculated transition 2, saving inputs in /var/lib/pacemaker/pengine/pe-input-2.bz2",
+        f"17:57.2 n2 {controller}Result of stop operation for slow on n2: Timed Out after 5s (Resource agent hung)",
+        f"17:57.3 n1 {controller}Transition 2 action 8 (slow_stop_0 on n2): expected 'ok' but got 'error'",
+        f"17:57.3 n1 {controller}Transition 2 ({counts}, Source=x): Complete",
+        f"17:57.4 {scheduler}Actions: Recover    slow    ( n2 -> n1 )",
+        f"17:57.4 {scheduler}Calculated transition 3, saving inputs in /var/lib/pacemaker/pengine/pe-input-3.bz2",
+        f"17:57.5 {scheduler}Actions: Recover    slow    ( n2 -> n1 )",
+        f"17:57.5 {scheduler}Calculated transition 4, saving inputs in /var/lib/pacemaker/pengine/pe-input-4.bz2",
+        f"18:14.4 n1 {controller}Result of start operation for slow on n1: ok",
+    ]
+    kept = [f"2026-11-22T07:{line[:7]}00+00:00{line[7:]}\n" for line in lines if line[8:10] not in left_out]
+    (tmp_path / "messages").write_text("".join(kept))
+    return [(plan.result, *(step.text for step in plan.actions)) for plan in asked(examine([tmp_path]), "")]
+
+
+def test_a_move_whose_stop_timed_out_failed_and_later_plans_do_not_inherit_that(tmp_path):
+    assert timed_out_stop(tmp_path) == [
+        ("failed", "move slow n2 -> n1: failed at 07:17:57 (the stop on n2 timed out)"),
+        ("replaced by the next plan", "recover slow n2 -> n1: left to the next plan"),
+        ("no result in these logs", "recover slow n2 -> n1: ok at 07:18:14"),
+    ]
+
+
+def test_the_log_of_the_dc_is_enough_to_know_that_an_action_failed(tmp_path):
+    assert timed_out_stop(tmp_path, "n2")[0] == (
+        "failed",
+        "move slow n2 -> n1: failed at 07:17:57 (the stop on n2 failed)",
+    )
+
+
+def test_the_input_tells_why_a_resource_could_not_stay(split):
+    why = [step.text for plan in asked(split, "around end") for step in plan.why if step.ts is None]
+    assert why == []
+
+
+def test_the_page_has_the_transitions_of_an_incident_and_the_json_report_has_not(case):
+    report = build_report(case)
+    ((incident, plans),) = ((row["incident"], row["plans"]) for row in report["transitions"])
+    assert (incident, [plan["number"] for plan in plans]) == (report["incidents"][0]["id"], ["2"])
+    assert "peer is no longer part of the cluster" in plans[0]["why"][0]["text"]
+    assert '<li class="ok">move vip pcmk-3 -&gt; pcmk-1: ok at 07:00:11</li>' in render(report, "html")
+    assert "transitions" not in json.loads(render(report, "json"))

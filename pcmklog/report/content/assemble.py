@@ -43,6 +43,7 @@ from pcmklog.report.content.sections import sections
 from pcmklog.report.content.services import services
 from pcmklog.report.content.settings_matrix import settings
 from pcmklog.report.content.snapshots import snapshots
+from pcmklog.report.content.transitions import collect_transitions
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.report_types import Report, Section
 from pcmklog.rule import Rule
@@ -127,6 +128,7 @@ def report(  # noqa: PLR0913 - all that was found
     if page:
         result |= {"events": events(store, findings), "origins": _origins(store, told)}
         result["raw_lines"] = collect_raw_lines(store, told_as, findings, list_cited(told, result["incidents"]))
+        result["transitions"] = collect_transitions(store, told_as, findings, parts)
     readable = cast("Report", result)
     with in_report_zone(readable):
         return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}
