@@ -1,8 +1,9 @@
 """python -m benchmarks.report [BUNDLE ...]: how large the HTML report is, and how it feels in a browser.
 
-Without arguments it takes the shipped samples, one of them told 44 times in a row, which is 50,000 events, and a
-bundle of a million events that it makes.  Of each page it tells the bytes; the time from the beginning of the
-navigation to the end of the page's scripts, when the timeline is drawn; the marks that are drawn (elements of SVG); and
+Without arguments it takes the shipped samples, one of them told 44 times in a row, which is 50,000 events, that
+sample with a million lines of another program around its incident, and a bundle of a million events that it makes.
+Of each page it tells the bytes; the time from the beginning of the
+navigation until the timeline is drawn and the log is unpacked; the marks that are drawn (elements of SVG); and
 the times from a click to the next picture when the view is zoomed, a filter is pressed and a word is looked for.  It
 needs chromium.
 """
@@ -10,12 +11,14 @@ needs chromium.
 from __future__ import annotations
 
 import json
+import random
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Iterator
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -35,6 +38,7 @@ from pcmklog.store import Store
 MILLION = 480 << 20  # bytes of a made bundle with about a million events
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
 STORY, TIMES = "corosync3-killed-and-fenced.tar.gz", 44
+INCIDENT = datetime(2026, 11, 22, 7, tzinfo=UTC)  # of that story
 BROWSER = (
     "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
     "--enable-logging=stderr", "--v=0", "--window-size=1400,2000", "--remote-debugging-port=0",
@@ -42,6 +46,7 @@ BROWSER = (
 # A picture is there when plotly has drawn, the browser has laid out, and the next frame begins.
 WATCH = """
 addEventListener('load', async () => {
+  await window.report.logReady;
   const seen = { open: performance.now() }, get = (id) => document.getElementById(id);
   const plot = get('plot'), text = get('log-text');
   const frame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 0)));
@@ -123,12 +128,24 @@ def of_story(bundle: Path, times: int, folder: Path) -> Path:
     return page
 
 
+def flooded(bundle: Path, folder: Path) -> Path:
+    """The bundle unpacked, with a log of a million lines in the 90 s around its incident."""
+    shutil.unpack_archive(bundle, folder, filter="data")
+    rng, log = random.Random(1), next(folder.glob("**/pcmk-1/var/log")) / "messages-shop"
+    with log.open("w") as file:
+        for number in range(1_000_000):
+            at = (INCIDENT + timedelta(microseconds=90 * number - 60_000_000)).isoformat(timespec="microseconds")
+            file.write(f"{at} pcmk-1 shop[77]: order {rng.getrandbits(64):x} took {rng.randrange(900)} ms\n")
+    return folder
+
+
 def pages() -> Iterator[tuple[str, Callable[[Path], Path]]]:
     for bundle in map(Path, sys.argv[1:] or SAMPLES):
         yield bundle.name, lambda folder, bundle=bundle: of_bundle(bundle, folder)
     if not sys.argv[1:]:
         story = next(bundle for bundle in SAMPLES if bundle.name == STORY)
         yield f"{STORY} x {TIMES}", lambda folder: of_story(story, TIMES, folder)
+        yield "a million lines near the incident", lambda folder: of_bundle(flooded(story, folder / "flood"), folder)
         yield "a million events", lambda folder: of_bundle(make(folder / "million", MILLION), folder)
 
 

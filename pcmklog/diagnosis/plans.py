@@ -249,7 +249,8 @@ def add_placement_reasons(store: Store, plan: Plan) -> Plan:
 
 
 def _move(move: Move) -> str:
-    where = f" {move.source} -> {move.target}" if move.source and move.target else f" on {move.target or move.source}"
+    moves = move.source and move.target and move.source != move.target
+    where = f" {move.source} -> {move.target}" if moves else f" on {move.target or move.source}"
     return f"{move.action} {move.resource}{where if move.source or move.target else ''}"
 
 

@@ -91,7 +91,7 @@ def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
             is_needed = main and ((name, None) in faulty or name not in banded)  # nothing else shows that it ran
             rows.append(Lane(place, "life", daemon, main, is_needed or (name, daemon) in faulty))
     logged = {str(row.get("node")) for strip in facts.rows(report, "density") for row in strip.get("nodes") or ()}
-    rows += [Lane(CLUSTER, "name", "Lines logged (errors in red)")] if logged else []
+    rows += [Lane(CLUSTER, "name", "Recognised lines (errors in red)")] if logged else []
     return rows + [Lane(place, "lines", name) for place, name in enumerate(names) if name in logged]
 
 
@@ -122,7 +122,7 @@ def edits(report: Report, lane: int | None) -> list[Mark]:
     found = []
     for row in config_changes.by_hand(report) if lane is not None else ():
         at, proof = wording.ms(row["at"]) or 0, row.get("evidence") or {}
-        title = f"{config_changes.what(row)}, changed by {config_changes.who(row)}"
+        title = f"{config_changes.what(row)}, {config_changes.describe_author(row)}"
         place = facts.place(proof) if proof else ""
         found.append(Mark(lane or 0, at, at, 1, "edit", title, wording.one_line(str(proof.get("text") or "")), place))
     return found
@@ -192,9 +192,10 @@ def _find_faulty_daemons(report: Report) -> set[tuple[str, str | None]]:
     """
     ended = (row for row in facts.rows(report, "timeline") if row.get("how") in ("killed", "exited"))
     found: set[tuple[str, str | None]] = {(str(row.get("node")), str(row.get("lane"))) for row in ended}
+    lost = {str(row.get("node")) for row in facts.rows(report, "timeline") if row.get("how") == "lost"}
     for row in facts.rows(report, "findings"):
         node, code = str(row.get("node")), str(row.get("code"))
-        if facts.severity(row) != "info" and code.startswith(STACK_FAMILIES):
+        if facts.severity(row) != "info" and code.startswith(STACK_FAMILIES) and node not in lost:
             found.add((node, None))
         if facts.severity(row) != "info" and code.startswith((*STACK_FAMILIES, "FRK")) and row.get("daemon"):
             found.add((node, str(row["daemon"])))

@@ -23,7 +23,8 @@ LONGEST = 600
 """A raw line that is shown under the pointer is cut after so many characters."""
 
 ENDINGS = {None: "no later stop in these logs", "stopped": "until it was stopped", "failed": "until it failed"}
-ENDINGS |= {"node lost": "until its node was lost"}
+ENDINGS |= {"node lost": "until its node was lost", "no quorum": "until quorum was lost"}
+ENDINGS |= {"recovery": "until it was stopped for a recovery", "unknown": "how it ended is not in these logs"}
 
 
 def figure(report: Report, most: int = 2000) -> Figure | None:
@@ -127,9 +128,18 @@ def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tupl
             if outage.get("cause") == "stopped":
                 yield [lane, began, until, "down", "", [f"{name} was stopped", *told[1:]]]
                 continue
-            yield [lane, began, until, "outage", "", told]
-            if (earliest := wording.ms(outage.get("down_earliest"))) is not None and earliest < began:
-                yield [lane, earliest, began, "perhaps", "", [f"{name} may have been unavailable already"]]
+            earliest, latest = (wording.ms(outage.get(key)) or began for key in ("down_earliest", "down_latest"))
+            certain = min(max(latest, began), until)
+            if earliest < certain:
+                yield [
+                    lane,
+                    earliest,
+                    certain,
+                    "perhaps",
+                    "",
+                    [f"{name} went down at some time in this period", *told[1:]],
+                ]
+            yield [lane, certain, until, "outage", "", told]
 
 
 def _list_placements(service: Row, reach: tuple[int, int]) -> Iterator[tuple[int, int, list[str]]]:

@@ -196,7 +196,7 @@ def test_the_log_of_the_dc_is_enough_to_know_that_an_action_failed(tmp_path):
 
 def test_the_input_tells_why_a_resource_could_not_stay(split):
     why = [step.text for plan in asked(split, "around end") for step in plan.why if step.ts is None]
-    assert why == []
+    assert why == ["p1, p2, vip cannot run on pcmk-1: pcmk-1 is shutting down"]
 
 
 def test_the_page_has_the_transitions_of_an_incident_and_the_json_report_has_not(case):

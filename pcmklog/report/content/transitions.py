@@ -8,6 +8,7 @@ from pcmklog.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, l
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.evidence import time
 from pcmklog.findings.incidents import Incident
+from pcmklog.model import Finding
 from pcmklog.report_types import Section
 from pcmklog.store import Store
 
@@ -19,12 +20,14 @@ LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "schedu
 """Reasons that come after those from the input, from changes and from the scheduler's decisions."""
 
 
-def collect_transitions(store: Store, incidents: Sequence[Incident], parts: Sequence[Cluster]) -> list[Section]:
+def collect_transitions(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], parts: Sequence[Cluster]
+) -> list[Section]:
     """Return the key `transitions`: a row for each of the gravest incidents during which something was planned."""
     sizes, budget, rows = {row.id: row.bytes for row in store.table("source")}, MAX_INPUT_BYTES, []
     for incident in incidents[:MAX_INCIDENTS]:
         own = next((part.store for part in parts if any(one.id == incident.root for one in part.findings)), store)
-        plans = _find_plans(own, incident)
+        plans = _find_plans(own, incident, [one for one in findings if one.id in incident.findings])
         shown = []
         for plan in _choose(plans):
             size = sizes.get(plan.source) or 0
@@ -35,12 +38,14 @@ def collect_transitions(store: Store, incidents: Sequence[Incident], parts: Sequ
     return rows
 
 
-def _find_plans(store: Store, incident: Incident) -> list[Plan]:
+def _find_plans(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[Plan]:
     """Return the plans with actions that were under way or made between the incident's begin and its recovery."""
     if incident.began is None:
         return []
     began = min([incident.began, *(row.began for row in incident.outages if row.began)])
-    ended = max([incident.ended or began, *(row.ended for row in incident.outages if row.ended)]) + REACTION_S
+    # A warning, such as a ban after failures, may last to the end of the logs.
+    ends = [one.until if one.until and one.severity in ("critical", "error") else one.at for one in findings]
+    ended = max(filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began) + REACTION_S
     plans = list_plans(store, began - LOOK_BACK_S, ended + LOOK_AHEAD_S)
     return [plan for plan in plans if plan.actions and plan.until >= began and plan.ts <= ended]
 
