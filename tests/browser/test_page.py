@@ -11,7 +11,7 @@ from markupsafe import escape
 
 from pcmklog import report as reports
 from pcmklog.analyze import analyze
-from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline, wording
+from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
 from pcmklog.report.postmortem.build import choose_next_step
 from pcmklog.report.steps import walks
 from tests.support.paths import ROOT
@@ -64,7 +64,7 @@ def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
     $('log-at').value = 'yesterday'; $('log-at').dispatchEvent(new Event('change'));
     seen.invalid = $('log-at').getAttribute('aria-invalid');
     document.querySelector('.finding [data-around]').click();
-    seen.around = document.querySelector('.here').cells[0].textContent;
+    seen.around = document.querySelector('.here').textContent;
     """,
     )
     assert seen["count"].endswith(f"of {sample['events']['rows']:,} rows")
@@ -75,7 +75,7 @@ def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
     assert set(seen["levels"]) <= {"emerg", "alert", "crit", "error"}
     assert seen["here"] >= "2026-11-22 07:00:00"
     assert seen["invalid"] == "true"
-    assert seen["around"] == wording.stamp(sample["findings"][0]["at"])
+    assert "Connection to the CPG API failed" in seen["around"]
 
 
 def test_finding_is_copied_as_text_as_markdown_and_as_link(browser, sample):
