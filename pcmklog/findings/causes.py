@@ -69,6 +69,7 @@ class Graph(NamedTuple):
     about_bundle: tuple[str, ...]
     of_any_age: tuple[str, ...]
     restating: tuple[str, ...]
+    closing: tuple[str, ...]
 
 
 @cache

@@ -200,7 +200,8 @@ def _is_remark(group: Sequence[Finding]) -> bool:
 def _incident(number: int, group: Sequence[Finding], outages: tuple[Row, ...]) -> Incident:
     by_id = {f.id: f for f in group}
     headline = min(
-        group, key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id)
+        group if outages else _without_last_word(group),
+        key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id),
     )
     roots = causes.roots([f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in group])
     root = next((by_id[one.id] for one in roots if not _is_later(one, headline, by_id)), headline)
@@ -216,6 +217,15 @@ def _incident(number: int, group: Sequence[Finding], outages: tuple[Row, ...]) -
         nodes=tuple(sorted(nodes)),
         outages=outages,
     )
+
+
+def _without_last_word(group: Sequence[Finding]) -> Sequence[Finding]:
+    """Leave out a state that only ends the story of a wrong setting: it has no cause and no effect, and came last."""
+    last = max(group, key=lambda f: f.at or 0.0)
+    led = {cause for f in group for cause in f.caused_by}
+    is_loose = last.code in causes.graph().closing and not last.caused_by and last.id not in led
+    has_story = any(causes.is_setting(f) and f.id in led and f.severity != "warning" for f in group)
+    return [f for f in group if f is not last] if is_loose and has_story else group
 
 
 def _is_later(root: Finding, headline: Finding, by_id: Mapping[str, Finding]) -> bool:

@@ -70,3 +70,9 @@ def test_names_are_listed_in_natural_order_and_a_long_list_is_cut():
     assert listing(sorted(nodes)) == f"{', '.join(nodes[:10])} and 22 more"
     said = ["node10 was lost at 07:00", "node2 came back at 07:01"]
     assert listing(said) == " and ".join(said)
+
+
+def test_a_loss_of_quorum_at_the_end_does_not_head_the_story_of_a_wrong_setting():
+    story = finding("VER302", severity="error"), finding("ORD107", 5.0, severity="error")
+    findings, known = found(*story, finding("QRM501", 20.0, severity="critical"))
+    assert [one.code for one in findings if one.id == known[0].headline] == ["ORD107"]

@@ -11,7 +11,7 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. Compare the files:
+1. Give all nodes the same file. Compare the files first, and decide which one is right:
    @hash-corosync-conf
 2. Copy the right one to all nodes:
    @copy-corosync-conf

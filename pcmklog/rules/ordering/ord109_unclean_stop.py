@@ -16,7 +16,7 @@ only after fencing.
    @show-fencing-history
 2. Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. If its log says nothing, look outside the system: in the event log of its BMC or, for a virtual machine, in the
+3. Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in the
    hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
 4. Check file systems and DRBD before the node runs resources again.
