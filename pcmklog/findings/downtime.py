@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, extended, grouped
 from pcmklog.model import Finding
-from pcmklog.state.presence import Absence
+from pcmklog.state.presence import Absence, describe_return
 from pcmklog.store import Row
 from pcmklog.words import clock, duration, listing, natural
 
@@ -98,12 +98,8 @@ def _merge(rows: Sequence[Row]) -> Row:
     resources = tuple(dict.fromkeys(row.resource for row in rows))
     is_coarse = first.is_coarse or last.is_coarse
     seconds = None if last.ended is None else last.ended - first.began
-    stops = [
-        row.stopped
-        for row in rows
-        if row.stopped is not None
-        and (row.source == first.source or row.began < coalesce(first.ended, first.began + MOMENT_S))
-    ]
+    firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
+    stops = [row.stopped for row in firsts if row.stopped is not None and row.source == first.source]
     whole = first._replace(
         resource=first.parent if len(resources) > 1 else first.resource,
         role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
@@ -247,11 +243,3 @@ def describe_returns(absences: Iterable[Absence]) -> Iterator[str]:
             alike.setdefault(words, []).append(absence.node)
     for words, nodes in alike.items():
         yield f"{listing(nodes)} {words if len(nodes) == 1 else words.replace(' has ', ' have ')}."
-
-
-def describe_return(absence: Absence) -> str:
-    """Return `booted at 07:00:21 and rejoined at 07:00:40`; nothing if the logs show neither."""
-    booted = "" if absence.booted is None else f"booted at {clock(absence.booted)}"
-    if absence.rejoined is None:
-        return booted and f"{booted} and has not rejoined the cluster in these logs"
-    return f"{booted and f'{booted} and '}rejoined the cluster at {clock(absence.rejoined)}"

@@ -20,6 +20,7 @@ from pcmklog.findings.suppress import find_excuse, usual_errors
 from pcmklog.model import Event, Finding
 from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.state.episodes import COUNTED, repeats
+from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, times
 
@@ -88,7 +89,8 @@ def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: 
             merge = MergeRule(
                 entry.superseded_by, "fault" if entry.fallback else "", EPISODE_GAP_S, EPISODE_GAP_S, once=is_sporadic
             )
-            yield Candidate(_build_finding(entry, episode, severity), Origin.LINE, merge, excuse)
+            finding = add_recovery(store, _build_finding(entry, episode, severity), [episode[-1].event])
+            yield Candidate(finding, Origin.LINE, merge, excuse)
 
 
 def _is_rare_error(event: Event) -> bool:

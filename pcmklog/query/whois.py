@@ -10,9 +10,11 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pcmklog.clock.raw_lines import RawLine, ends
+from pcmklog.findings.downtime import describe_length
 from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.state.presence import describe_return, find_absence
 from pcmklog.store import Row, Store
-from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local
+from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local, shown_in
 
 
 class Moment(NamedTuple):
@@ -125,13 +127,19 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
             Moment(
                 row.ts,
                 f"lost by {row.observer}"
-                + (f", back at {clock(row.back, store.zone)}" if row.back else ", no member again in these logs"),
+                + (
+                    f", rejoined the cluster at {clock(row.back, store.zone)}"
+                    if row.back
+                    else ", no member again in these logs"
+                ),
             )
             for row in store.rows(ENDS, node.name)
         ],
-        "Fencing": [Moment(row.ts, _fencing(row, node.name, store.zone)) for row in store.rows(FENCINGS, node.name)],
+        "Fencing": [Moment(row.ts, _fencing(store, row, node.name)) for row in store.rows(FENCINGS, node.name)],
         "DC": [Moment(row.ts, f"DC until {clock(row.until, store.zone)}") for row in store.rows(DC, node.name)],
-        "Resources": [Moment(row.began, f"{row.resource}: {_outage(row)}") for row in store.rows(MOVES, node.name)],
+        "Resources": [
+            Moment(row.began, f"{row.resource}: {_outage(row, store.zone)}") for row in store.rows(MOVES, node.name)
+        ],
     }
     of_it = [one for one in findings if node.name in (one.node, *one.nodes)]
     names = [each for each in (node.name, *(node.aliases or ()), *(node.addresses or ())) if each]
@@ -187,7 +195,7 @@ def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
         "Down in all": duration(row.downtime) if row.downtime else "",
     }
     chapters = {
-        "Unavailable": [Moment(each.began, _outage(each)) for each in store.rows(OUTAGES, row.resource)],
+        "Unavailable": [Moment(each.began, _outage(each, store.zone)) for each in store.rows(OUTAGES, row.resource)],
         "Operations": [
             Moment(each.ts, f"{each.task or 'operation'} on {each.node}: {_result(each)}")
             for each in store.rows(RESULTS, row.resource)
@@ -240,18 +248,24 @@ def _pattern(names: Iterable[str]) -> re.Pattern[bytes]:
     return re.compile(rf"(?<![\w.-])(?:{some}){ENDING}".encode("utf-8", "replace"), re.MULTILINE)
 
 
-def _fencing(row: Row, name: str, zone: Zone) -> str:
+def _fencing(store: Store, row: Row, name: str) -> str:
     how = f"({row.action}) " if row.action else ""
     by = "".join(f" {word} {who}" for word, who in (("by", row.executor), ("at the request of", row.origin)) if who)
-    back = f"; back at {clock(row.returned, zone)}" if row.returned else ""
+    absence = find_absence(store, row.target, row.ended) if row.outcome in ("succeeded", "confirmed") else None
+    with shown_in(store.zone):
+        returned = describe_return(absence) if absence else ""
+    back = returned and f"; {returned}"
     whom = "" if row.target == name else f"of {row.target} "
     return f"fencing {whom}{how}{row.outcome}{by}{back}" + (f": {row.reason}" if row.reason else "")
 
 
-def _outage(row: Row) -> str:
+def _outage(row: Row, zone: Zone) -> str:
     where = f" on {row.source}" if row.source else ""
-    up = f"up on {row.target} after {duration(row.seconds)}" if row.target else "no later start in these logs"
-    return f"down{where} ({row.cause}), {up}"
+    with shown_in(zone):
+        length = describe_length(row)
+    return (
+        f"down{where} ({row.cause}) {length}; {f'up on {row.target}' if row.target else 'no later start in these logs'}"
+    )
 
 
 def _when(ts: float | None, zone: Zone) -> str:

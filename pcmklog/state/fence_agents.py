@@ -25,7 +25,7 @@ LEAD = re.compile(
     r"(?:\d{4}-\d\d-\d\d[ T][\d:.,]+ *)?(?:(?:ERROR|CRITICAL|WARNING|Error)\b *:? *)?(?:Failed: *)?(?:Message: *)?"
 )
 SAID = """
--- needs fencing.agent_failed, fencing.agent_said, log.unexplained
+-- needs fencing.agent_failed, fencing.agent_said, log.unexplained, agent.complained
 select id, ts, node, coalesce(fields->>'agent', daemon) as agent, coalesce(fields->>'text', text) as said,
   kind <> 'fencing.agent_said' and (starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')) as failed
 from event
@@ -34,7 +34,7 @@ where kind = 'fencing.agent_said' and contains(text, 'stderr') or kind = 'fencin
   starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')
   or regexp_matches(text, '^(ERROR: )?(Failed: |Unable to connect/login|Connection (timed|lost))'))
   -- the plugins of cluster-glue log their errors themselves
-  or kind = 'log.unexplained' and level <> 'warning' and starts_with(daemon, 'external/')
+  or kind in ('log.unexplained', 'agent.complained') and level <> 'warning' and starts_with(daemon, 'external/')
 order by ts nulls first, id
 """
 

@@ -8,9 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from math import inf
 
-from pcmklog.database.rows import coalesce, hole, ordered
 from pcmklog.model import Line
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.answers import (
@@ -26,7 +24,8 @@ from pcmklog.state.answers import (
     ends_too_soon,
     report_of,
 )
-from pcmklog.state.members import names
+from pcmklog.state.node_losses import unplanned as unplanned  # noqa: PLC0414 - others import it from here
+from pcmklog.state.presence import describe_return, find_absence
 from pcmklog.state.properties import fencing_disabled
 from pcmklog.state.stacks import has_pacemaker, stack_of
 from pcmklog.state.transitions import Transition, transitions
@@ -38,7 +37,6 @@ REACTION = 300.0  # seconds in which the cluster reacts
 ANSWERED = 60.0  # seconds of logs after a loss that show whether it does
 FENCED = 120.0  # seconds between the loss of a node and its fencing, in either order
 SLACK = 2.0
-TRAIL = 130.0  # seconds after its shutdown in which the members see a node leave
 LIVED_ON = 15.0  # seconds after which a node that still logs was alive
 HOUR = 3600.0
 MOST = 20
@@ -127,7 +125,7 @@ def _case(store: Store, lost: Lost, plans: list[Transition]) -> Case:
         _noticed(store, lost),
         *((_computed(store, lost, plans, plan), _planned(store, lost, plans, plan)) if scheduled else ()),
         tried,
-        _worked(lost, tried),
+        _worked(store, lost, tried),
     )
     return Case("node", lost.node, lost.node, lost.ts, f"{lost.node} {did} at {clock(lost.ts)}", answers)
 
@@ -249,17 +247,17 @@ def _tried(store: Store, lost: Lost, plan: Transition | None) -> Answer:
     return Answer(question, NO, "No fencer was requested to fence it.")
 
 
-def _worked(lost: Lost, tried: Answer) -> Answer:
+def _worked(store: Store, lost: Lost, tried: Answer) -> Answer:
     question = "Did fencing succeed?"
     done = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
     if done is not None:
         took = f" {duration(done.ended - done.tried)} after the request" if done.ended and done.tried else ""
         by = f" by {done.executor}" if done.executor else ""
-        back = (
-            f"; {lost.node} was back at {clock(done.returned)}"
-            if done.returned
-            else f"; no later line in this log shows {lost.node} again"
-        )
+        absence = find_absence(store, lost.node, done.ended)
+        returned = describe_return(absence) if absence else ""
+        back = f"; {lost.node} {returned}" if returned else f"; no later line in this log shows {lost.node} again"
+        if done.returned and not returned:
+            back = f"; Corosync started on {lost.node} at {clock(done.returned)}"
         how = "It was confirmed by hand" if done.outcome == "confirmed" else "Yes"
         proofs = tuple(done.events[:2]) + ((done.returned_event,) if done.returned_event else ())
         return Answer(question, YES, f"{how}, at {clock(done.ended)}{by}{took}{back}.", proofs)
@@ -285,23 +283,3 @@ def proofs_of(cases: list[Case]) -> Iterator[int | Line]:
     for case in cases:
         for answer in case.answers:
             yield from answer.proofs
-
-
-def unplanned(store: Store) -> Iterator[Row]:
-    """The departures that no shutdown explains."""
-    known = names(store)
-    stops = (row for row in store.table("operation") if row.kind == "shutdown" and None not in (row.began, row.ended))
-    planned = [(row.node, row.began - 10, row.ended) for row in stops]
-    asked = (row for row in store.table("state") if row.aspect == "shutdown" and row.value == "asked")
-    planned += [(row.node, row.since, row.until) for row in asked]
-    for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
-        if event.ts is not None:
-            planned.append((coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts))
-    planned.sort(key=lambda span: -span[1])
-    until: dict[str, float] = {}
-    for row in ordered(store.table("departure"), "ts", "observer"):
-        while planned and planned[-1][1] <= row.ts:
-            node, _, end = planned.pop()
-            until[node] = max(until.get(node, -inf), end + TRAIL)
-        if row.heeded and row.ts > until.get(row.node, -inf):
-            yield row

@@ -13,10 +13,10 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, hole, record, row_type
+from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
 from pcmklog.database.stamps import stamps
 from pcmklog.sequences.life import seconds, whole
-from pcmklog.state.lost import unplanned
+from pcmklog.state.members import names
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.store import Query, Row, Store, once
 
@@ -26,6 +26,7 @@ HOLD = 0.2
 TOKEN_COEFFICIENT_MS = 650  # is added to totem.token for each node of the nodelist beyond two (totemconfig.c)
 CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
 REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the token
+TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
 QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
 FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
 MAX_SEARCHED = 20
@@ -313,3 +314,23 @@ def _read_token_timeout(store: Store, node: str) -> int | None:
     members = sum(row.source == token.source for row in addresses)
     coefficient = store.setting("corosync.conf", "totem.token_coefficient", node)
     return ms + max(0, members - 2) * int(coalesce(coefficient and whole(coefficient.value), TOKEN_COEFFICIENT_MS))
+
+
+def unplanned(store: Store) -> Iterator[Row]:
+    """The departures that no shutdown explains."""
+    known = names(store)
+    stops = (row for row in store.table("operation") if row.kind == "shutdown" and None not in (row.began, row.ended))
+    planned = [(row.node, row.began - 10, row.ended) for row in stops]
+    asked = (row for row in store.table("state") if row.aspect == "shutdown" and row.value == "asked")
+    planned += [(row.node, row.since, row.until) for row in asked]
+    for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
+        if event.ts is not None:
+            planned.append((coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts))
+    planned.sort(key=lambda span: -span[1])
+    until: dict[str, float] = {}
+    for row in ordered(store.table("departure"), "ts", "observer"):
+        while planned and planned[-1][1] <= row.ts:
+            node, _, end = planned.pop()
+            until[node] = max(until.get(node, -inf), end + TRAIL_S)
+        if row.heeded and row.ts > until.get(row.node, -inf):
+            yield row

@@ -15,6 +15,7 @@ from pcmklog.state.intervals import VOID, spells
 from pcmklog.state.node_losses import list_departures
 from pcmklog.state.status_facts import stated
 from pcmklog.store import Row, Store, once
+from pcmklog.words import clock
 
 State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"]
 SLACK_S = 2.0
@@ -70,6 +71,12 @@ def find_absences(store: Store) -> list[Absence]:
     return sorted(found, key=lambda absence: (absence.left, absence.node))
 
 
+def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
+    """Return the absence of a node that it was lost or fenced in at this time."""
+    own = (one for one in reversed(find_absences(store)) if one.node == node)
+    return next((one for one in own if at is not None and one.left <= at), None)
+
+
 def _find_lasting_join(node: str, left: float, joins: Near, leaves: Near, fencings: Near) -> Row | None:
     """Return the first join after a time, unless the news of the node's own fencing made it leave again."""
     join = joins.after(node, left)
@@ -88,7 +95,8 @@ def _list_leaves(store: Store) -> Iterator[Row]:
     signs += [(boot.node, boot.last, False, True, False) for boot in store.table("boot")]
     resets = Near(record(id=0, node=node, ts=ts) for node, ts, *_ in signs)
     lives = (life for life in store.table("life") if life.role == "messaging")
-    ended = (life for life in lives if life.how not in ("running", *NO_START))
+    ran = (life for life in lives if life.how != "failed" or life.ready is not None or life.began is None)
+    ended = (life for life in ran if life.how not in ("running", *NO_START))
     signs += [(life.node, coalesce(life.ended, life.last), False, True, life.how == "stopped") for life in ended]
     for row in list_departures(store):
         # The loser of a fence race missed the winner, which never left.
@@ -131,9 +139,8 @@ def _list_joins(store: Store) -> Iterator[Row]:
 
 def _list_boots(store: Store) -> Iterator[Row]:
     yield from (record(id=boot.event, node=boot.node, ts=boot.ts) for boot in store.table("boot"))
-    for event in store.events("kernel.booted", "system.booted"):
-        if event.kind == "kernel.booted" or event.pid in (None, 1):  # a user's systemd logs the same
-            yield record(id=event.id, node=event.node, ts=event.ts)
+    for event in store.events("kernel.booted", "system.booted", "syslog.started"):
+        yield record(id=event.id, node=event.node, ts=event.ts)
 
 
 @once
@@ -175,8 +182,17 @@ def _describe_absent(store: Store, absence: Absence, corosync: Row | None) -> No
         return NodeState(node, "booted", absence)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
-            return NodeState(node, "separated", absence)
+            is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in spells(store, "members")
+            return NodeState(node, "unknown" if is_restarted else "separated", absence)
         if corosync.how not in ("running", "lost"):
             return NodeState(node, "stopped" if corosync.how == "stopped" else "no corosync", absence, corosync.ended)
     # Only the log of a peer that goes on would show that it rejoined.
     return NodeState(node, "down" if max(others, default=-inf) >= absence.left else "unknown", absence)
+
+
+def describe_return(absence: Absence) -> str:
+    """Return `booted at 07:00:21 and rejoined at 07:00:40`; nothing if the logs show neither."""
+    booted = "" if absence.booted is None else f"booted at {clock(absence.booted)}"
+    if absence.rejoined is None:
+        return booted and f"{booted} and has not rejoined the cluster in these logs"
+    return f"{booted and f'{booted} and '}rejoined the cluster at {clock(absence.rejoined)}"

@@ -34,7 +34,7 @@ def test_a_node_is_found_by_all_its_names(case, name, what):
     (found,) = asked(case, name)
     assert (found.name, found.what) == ("pcmk-3", what)
     assert found.facts["Addresses"] == "10.20.0.23"
-    assert "back at 07:00:21" in found.chapters["Fencing"][0].text
+    assert "booted at 07:00:21 and has not rejoined" in found.chapters["Fencing"][0].text
     assert any("FEN601" in moment.text for moment in found.chapters["Findings"])
     assert found.first.text.startswith("Nov 22 06:59:22")
 

@@ -9,13 +9,13 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce, grouped
 from pcmklog.database.stamps import stamps
 from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.downtime import describe_outage, describe_parts, describe_return, merge_outages
+from pcmklog.findings.downtime import describe_outage, describe_parts, merge_outages
 from pcmklog.findings.evidence import time
 from pcmklog.findings.incidents import Incident
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
 from pcmklog.report_types import Section
-from pcmklog.state.presence import NodeState, find_node_states
+from pcmklog.state.presence import NodeState, describe_return, find_node_states
 from pcmklog.state.status_facts import Stated, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, natural
@@ -124,7 +124,6 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
             facts[:] = [*(one for one in facts if one.snapshot == fact.snapshot), fact]
     states = find_node_states(store)
     unlogged = [node.name for node in store.table("node") if not node.has_logs]
-    end = _find_end(store)
     is_complete = len(store.table("node")) > 1 and all(
         name in states and states[name].state != "member" for name in unlogged
     )
@@ -136,7 +135,7 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
             place = Place("unpromoted" if is_unpromoted else "running", _sort(service.nodes), _sort(service.promoted))
         elif down and down.cause == "stopped" and (name, down.began) not in faults:
             place = Place("stopped")
-        elif down is None or not is_complete or coalesce(end, -inf) - coalesce(down.stopped, down.latest) < REACTION_S:
+        elif down is None or not is_complete or not _has_settled(store, coalesce(down.stopped, down.latest)):
             place = Place("unknown")
         else:
             place = Place("down")
@@ -145,6 +144,12 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
             place = _read_place(facts, place)
         places[name] = place
     return places
+
+
+def _has_settled(store: Store, since: float) -> bool:
+    """Return whether the logs show all that the cluster did after a time: they go on, or it became idle."""
+    states = (event for event in store.events("controller.state") if coalesce(event.ts, -inf) >= since)
+    return coalesce(_find_end(store), -inf) - since >= REACTION_S or any("-> S_IDLE" in event.text for event in states)
 
 
 def _read_place(facts: Sequence[Stated], logged: Place) -> Place:

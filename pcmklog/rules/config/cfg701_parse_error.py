@@ -30,6 +30,7 @@ from pcmklog.database.near import near
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.sequences.model import version_key
+from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -88,7 +89,7 @@ def parse_error(store: Store) -> Iterator[Finding]:
         echoes: list[Row] = []
         if first.node and first.ts and (until := group[-1].ts):
             echoes = _echoes(store).between([first.node], first.ts - 1, until + 2)[:MOST_ECHOES]
-        yield Finding(
+        finding = Finding(
             first.node,
             f"{'CMAN' if first.kind.startswith('cman') else 'Corosync'} refused its configuration on {first.node} at "
             f"{clock(first.ts)}: {_reason(first)}.",
@@ -96,6 +97,7 @@ def parse_error(store: Store) -> Iterator[Finding]:
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             advice=NO_KEY if first.kind == "corosync.key_unreadable" else "",
         )
+        yield add_recovery(store, finding, [first])
     yield from _broken_files(store, told)
 
 

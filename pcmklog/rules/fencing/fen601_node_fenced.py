@@ -39,6 +39,7 @@ CONFIRMED = """
 1. Make sure that <node> was really off when its fencing was confirmed.
 2. Find out why no fencing device did it, and test the devices.
 """.strip()
+TERMINATED = ("termination was requested", "fencing was requested")  # the scheduler's reason, old and new
 ANSWER = 3.0  # seconds from the last word of a device to the result
 CRASHED = "1. Read the kernel's last messages in the dump of <node>, by default in /var/crash."
 LEFT_OFF = "1. Switch <node> on by hand, and find out why its fencing device could not."
@@ -47,7 +48,7 @@ UNSEEN = """
 2. Start all nodes together next time.
 """.strip()
 BY_HAND = """
-1. Find out who requested the fencing, and why: it was done with a command, not by the cluster.
+1. Find out who requested the fencing, and why: it was asked for with a command, not decided by the cluster.
 2. Check that the node is back and runs its resources:
    @show-status
 """.strip()
@@ -87,6 +88,8 @@ def _special(store: Store, operation: Operation) -> tuple[str, str, tuple[int, .
             return ": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,)
         if event.fields.get("target") == operation.target:
             return "; it could not be switched on again", LEFT_OFF, (event.id,)
+    if any(words in row.text for row in operation.rows for words in TERMINATED):
+        return ", on request: its node attribute terminate was set", BY_HAND, ()
     unseen = any("has not been seen" in row.text for row in operation.rows)
     return (": it had not joined since the cluster started", UNSEEN, ()) if unseen else ("", "", ())
 

@@ -10,8 +10,8 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. Correct what the agent complained about: login, address, plug, permission, or a time limit that is too short
-   (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
+1. Repair the fencing of <node>: correct the login, address, plug or permission that the fence agent complained about,
+   or a time limit that is too short (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
 2. Check that the device answers, with the parameters of its configuration:
    @query-fence-agent on='the node that tried it'
 3. Fence the node by hand:
@@ -25,6 +25,7 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
@@ -130,8 +131,9 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
         if fact.state.startswith("failed"):
             later = "; a later attempt succeeded" if "successful" in fact.state else ""
-            what = f"{what} failed{f' ({fact.reason})' if fact.reason else ''}{later}"
+            what = f"{what} failed{f' ({fact.reason})' if fact.reason else ''}"
             finding = status_finding(fact, fact.name, what, severity="warning" if later else None)
+            finding = replace(finding, title=f"{finding.title.removesuffix('.')}{later}.")
             yield history_candidate(store, fact, finding)
         elif fact.state == "pending":
             finding = status_finding(fact, fact.name, f"{what} had not finished", variant="pending", severity="warning")

@@ -30,7 +30,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fence_agents import complaints, plain
+from pcmklog.state.fence_agents import SPECIFIC, complaints, plain
 from pcmklog.state.fencing_operations import Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock, times
@@ -170,6 +170,8 @@ def _finding(group: list[Trouble], failed: list[float]) -> Finding:
     count = f" ({times(len(group))})" if len(group) > 1 else ""
     disk = next((one.disk for one in group if one.disk), None)
     why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
+    at_once = (one.why for one in group if (one.ts or 0.0) - (at or 0.0) <= AT_ONCE and SPECIFIC.search(one.why))
+    why = max(at_once, key=len, default=why)  # the system's own answer says more than that the agent failed
     when = f" at {clock(at)}" if at is not None else ""
     return Finding(
         first.node,

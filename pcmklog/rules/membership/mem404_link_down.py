@@ -40,6 +40,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
 from pcmklog.state.fencing_operations import operations
 from pcmklog.state.member_losses import Stops, member_names
+from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.undated import moment, timed
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, duration, listing, times
@@ -144,7 +145,9 @@ def link_down(store: Store) -> Iterator[Finding]:
         else:
             groups.append([event])
     for moments in _flapping(groups):
-        yield _late_network(store, moments) or _finding(store, moments, known, logged)
+        events, is_repeated = [event for group in moments for event in group], len(moments) > 1
+        late = _late_network(store, moments)
+        yield late or add_recovery(store, _finding(store, moments, known, logged), events, is_repeated=is_repeated)
     fallen = [(event.ts or 0.0, {event.node, _peer(event, known)}) for group in groups for event in group]
     yield from _unplugged(store, fallen)
     yield from _unusable(store, known)
@@ -320,7 +323,8 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     else:
         what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
     again = f", {times(len(moments))} until {clock(moment(last))}" if len(moments) > 1 else ""
-    silent = len(peers) == 1 and not peers.keys() & logged
+    back = find_recovery(store, group)
+    silent = len(peers) == 1 and not peers.keys() & logged and not (back and back.seconds <= JOINS)
     or_peer = f", unless {next(iter(peers))} itself was down (no logs of it)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)
     cards = [row.id for row in fallen]
