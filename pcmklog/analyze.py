@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
-from pcmklog.options import Options
+from pcmklog.options import Options, warn_of_unknown
 from pcmklog.report_types import Report
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ __all__ = [
     "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
     "derive", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
     "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
-    "whois",
+    "whois", "why",
 ]  # fmt: skip
 
 
@@ -156,6 +156,23 @@ def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
 
     done = examine(paths, **options)
     found = check_clusters(done)
+    clean = _redactor_for(done, options)
+    return clean(found) if clean else found
+
+
+def why(
+    paths: Sequence[Path], name: str | None = None, at: str | None = None, **options: Unpack[Options]
+) -> dict[str, Any]:
+    """Explain why a resource is stopped or was moved, or a node fenced; `at` is a time as typed on the command line."""
+    from pcmklog.why.lone import ask_file, is_lone_cib
+
+    if at is None and is_lone_cib(paths, options):
+        warn_of_unknown(options)
+        return ask_file(Path(paths[0]), name, secrets=options.get("secrets", False))
+    from pcmklog.why.bundle import ask_bundle
+
+    done = _open_or_examine(paths, options)
+    found = ask_bundle(done.store, done.findings, name, at)
     clean = _redactor_for(done, options)
     return clean(found) if clean else found
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from functools import cmp_to_key
+from itertools import zip_longest
 from typing import NamedTuple
 
 from pcmklog.placement.expressions import Context
@@ -126,7 +127,9 @@ def _compare_entries(one: Entry, other: Entry) -> int:
 
 def replay(cib: Cib, instance: Instance, entries: list[Entry], given: Circumstances) -> None:
     """Apply the entries of a history to a new instance."""
-    for entry in entries:
+    for entry, following in zip_longest(entries, entries[1:]):
+        if following and entry.call >= 0 and entry[1:] == following[1:]:
+            continue  # a failure is recorded twice: as the last operation and as the last failure
         rc = DEGRADED.get(entry.rc, entry.rc)
         if entry.status == PENDING:
             _apply_pending(instance, entry)

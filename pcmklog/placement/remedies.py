@@ -97,7 +97,9 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
     if reason.kind in ("offline", "shutdown-lock"):
         is_cluster_node = node.kind == "cluster"
         return (
-            _write_step("Start the cluster on the node", "@start-cluster", node=node.name) if is_cluster_node else None
+            _write_step("Once you know why the node is down, start the cluster there", "@start-cluster", node=node.name)
+            if is_cluster_node
+            else None
         )
     sentence = "If the work on the node is finished, let it run resources again"
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged

@@ -38,6 +38,33 @@ def strike_roots(cib: Cib, status: Status, strikes: Strikes) -> None:
         finder.strike(cib.resources.get(state.id) or cib.implicit[state.id], state)
 
 
+def list_node_reasons(cib: Cib, status: Status, node: str) -> list[Reason]:
+    """Return what keeps every resource from a node; the reasons name no resource."""
+    return list(_check_node(cib, status, status.nodes[node]))
+
+
+def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
+    name, attributes = state.name, cib.nodes[state.name].attributes
+    is_connectable = state.kind != "cluster" and name in status.resources  # see propagation.py
+    if name in status.lost:
+        yield Reason("offline", "", name, (), f"{name} is lost")
+    elif state.unclean_because and (state.is_seen or not is_connectable):
+        yield Reason("unclean", "", name, (), f"{name} is unclean because {state.unclean_because}")
+    elif state.is_pending:
+        yield Reason("pending", "", name, (), f"{name} has not finished joining the cluster")
+    elif not state.is_online and not is_connectable:
+        yield Reason("offline", "", name, (), f"{name} is offline")
+    elif state.is_shutting_down and state.is_online:
+        yield Reason("shutdown", "", name, attributes.ids("shutdown"), f"{name} is shutting down")
+    if state.standby_after:
+        text = f"{name} is in standby because {state.standby_after} failed there with on-fail=standby"
+        yield Reason("standby", "", name, (), text, subject=state.standby_after)
+    elif state.is_standby:
+        yield Reason("standby", "", name, attributes.ids("standby"), f"{name} is in standby")
+    if state.is_in_maintenance:
+        yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
+
+
 def describe_failure(failure: Failure) -> str:
     """Return a failure in words, such as `the start of db failed on node1 (error: port in use)`."""
     entry = failure.entry
@@ -60,7 +87,7 @@ class _Finder:
     def __init__(self, cib: Cib, status: Status, strikes: Strikes) -> None:
         self.cib, self.status, self.strikes = cib, status, strikes
         self.node_reasons = [
-            reason for name in sorted(strikes.nodes) for reason in self._check_node(status.nodes[name])
+            reason for name in sorted(strikes.nodes) for reason in list_node_reasons(cib, status, name)
         ]
         self.unhealthy = [reason for name in sorted(strikes.nodes) for reason in self._check_health(name)]
         self.remote_nodes = sorted(name for name in strikes.nodes if cib.nodes[name].kind != "cluster")
@@ -111,27 +138,6 @@ class _Finder:
             for node in sorted(held.difference(state.promoted_on)) if resource.is_promotable else ():
                 self.strikes.add(reason._replace(role=PROMOTED, node=node))
         self.strikes.held[resource.id] = frozenset(held)
-
-    def _check_node(self, state: NodeState) -> Iterator[Reason]:
-        name, attributes = state.name, self.cib.nodes[state.name].attributes
-        is_connectable = state.kind != "cluster" and name in self.status.resources  # see propagation.py
-        if name in self.status.lost:
-            yield Reason("offline", "", name, (), f"{name} is lost")
-        elif state.unclean_because and (state.is_seen or not is_connectable):
-            yield Reason("unclean", "", name, (), f"{name} is unclean because {state.unclean_because}")
-        elif state.is_pending:
-            yield Reason("pending", "", name, (), f"{name} has not finished joining the cluster")
-        elif not state.is_online and not is_connectable:
-            yield Reason("offline", "", name, (), f"{name} is offline")
-        elif state.is_shutting_down and state.is_online:
-            yield Reason("shutdown", "", name, attributes.ids("shutdown"), f"{name} is shutting down")
-        if state.standby_after:
-            text = f"{name} is in standby because {state.standby_after} failed there with on-fail=standby"
-            yield Reason("standby", "", name, (), text, subject=state.standby_after)
-        elif state.is_standby:
-            yield Reason("standby", "", name, attributes.ids("standby"), f"{name} is in standby")
-        if state.is_in_maintenance:
-            yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
 
     def _check_health(self, node: str) -> Iterator[tuple[Reason, int]]:
         """Yield the reason and the score of a node whose health attributes are negative together."""

@@ -1,0 +1,77 @@
+"""`pcmklog why`: why a resource is stopped, moved or restarted, and why a node was fenced."""
+
+from __future__ import annotations
+
+import re
+from enum import StrEnum
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FINE, app, reader, sentences
+from pcmklog.cli.names import completed
+from pcmklog.cli.options import Reading, grouped
+from pcmklog.cli.terminal import columns, out, paged
+from pcmklog.cli.words import AT, NOUNS, parted
+from pcmklog.model import PcmklogError
+
+BEFORE_TIME = ("at", "around")
+FILLERS = NOUNS | {"is", "was", "not", "stopped", "down", "running", "promoted", "moved", "restarted", "fenced"}
+
+
+class Form(StrEnum):
+    """What the answer can be written as."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
+@app.command()
+@grouped
+def why(
+    words: Annotated[
+        list[str],
+        typer.Argument(metavar="BUNDLE [RESOURCE|NODE]", show_default=False, hidden=True, autocompletion=completed),
+    ],
+    *,
+    at: Annotated[
+        str | None, typer.Option("--at", metavar="TIME", help="Explain the state at a time or a finding (f3).")
+    ] = None,
+    fmt: Annotated[Form, typer.Option("--format", "-f", help="What to write.")] = Form.TEXT,
+    reading: Reading,
+) -> int:
+    """Explain why a resource is stopped or moved, or a node fenced.
+
+    pcmklog why BUNDLE vip
+
+    BUNDLE may be a lone cib.xml or pe-input-N.bz2.  The answer is a chain of reasons, root first, with their ids in the
+    CIB, who set them and when, and the commands that lift them.  Without a name, all that does not run or is not
+    promoted is explained.  A time is written as for `timeline`.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
+    """
+    with sentences(debug=reading.debug):
+        bundles, rest = parted(words)
+        if not rest and len(bundles) == 2 and re.fullmatch(r"[\w-]+", str(bundles[1])) and bundles[0].is_file():
+            rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
+        name, at = _split_words(rest, at)
+        from pcmklog.analyze import why as ask
+        from pcmklog.why.text import render_json, render_text
+
+        with reader(reading) as options:
+            answer = ask(bundles, name, at, **options)
+        with paged():
+            out(render_json(answer) if fmt is Form.JSON else render_text(answer, columns(100)))
+        return FINE
+
+
+def _split_words(words: list[str], at: str | None) -> tuple[str | None, str | None]:
+    """Return the name and the time in words such as `is vip stopped at 14:05`."""
+    begin = next((n for n, word in enumerate(words) if word in BEFORE_TIME or (n and AT.fullmatch(word))), len(words))
+    time = " ".join(word for word in words[begin:] if word not in BEFORE_TIME)
+    names = [word for word in words[:begin] if begin == 1 or word not in FILLERS]
+    if len(names) > 1:
+        raise PcmklogError(f"Name one resource or node, not {' and '.join(names)}.")
+    if begin < len(words) and (at or not time):
+        raise PcmklogError("Give one time: pcmklog why BUNDLE vip --at 14:05.")
+    return names[0] if names else None, at or time or None

@@ -1,0 +1,105 @@
+"""Turn reasons into the steps of a chain: each with its CIB ids, who set it and when, and what lifts it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pcmklog.placement.explain import Placement
+from pcmklog.placement.reasons import Reason
+from pcmklog.placement.remedies import lift_step
+from pcmklog.placement.roots import describe_failure
+from pcmklog.words import IN_UTC, Zone, local, version_key
+
+if TYPE_CHECKING:
+    from pcmklog.advice.environment import Environment
+    from pcmklog.store import Store
+
+Json = dict[str, Any]
+# By the property cluster-infrastructure.
+STACKS = {"corosync": "corosync", "cman": "cman", "heartbeat": "heartbeat", "classic openais (with plugin)": "plugin"}
+
+
+def format_time(ts: float | None, zone: Zone) -> str | None:
+    """Return a time in ISO 8601; None if it is not known or is no possible time."""
+    try:
+        return None if ts is None else local(ts, zone).isoformat(timespec="seconds")
+    except (ValueError, OverflowError, OSError):
+        return None
+
+
+def list_failures(placement: Placement, resource: str) -> list[Reason]:
+    """Return the last failure on each node on which a resource is FAILED, in the form of reasons."""
+    state = placement.resources[resource]
+    last = {each.node: each for each in state.failures if each.node in state.failed_on or each.resource != resource}
+    return [
+        Reason("failure", resource, node, (each.entry.element.id,), describe_failure(each), at=each.entry.at or None)
+        for node, each in last.items()
+        if state.failed
+    ]
+
+
+@dataclass
+class Chains:
+    """Builds chains for one CIB.  `ts` is its time; without a `store` nothing is known about changes."""
+
+    placement: Placement
+    store: Store | None = None
+    ts: float | None = None
+    zone: Zone = IN_UTC
+
+    def build(self, reasons: Iterable[Reason], *, with_lifts: bool = True) -> list[Json]:
+        """Return a step for each distinct reason, in the same order."""
+        distinct: dict[object, Reason] = {}
+        for reason in reasons:
+            distinct.setdefault(reason.identity, reason)
+        return [self._build_step(reason, with_lift=with_lifts) for reason in distinct.values()]
+
+    def _build_step(self, reason: Reason, *, with_lift: bool) -> Json:
+        return {
+            "kind": reason.kind,
+            "resource": reason.resource or None,
+            "node": reason.node,
+            "role": reason.role,
+            "text": reason.text,
+            "is_root": not reason.after,
+            "ids": list(reason.ids),
+            "line": next(filter(None, map(self.placement.cib.line_of, reason.ids)), None),
+            "failed_at": format_time(reason.at, self.zone),
+            "set_by": None if reason.after else self._find_origin(reason),
+            "lift": self._render_lift(reason) if with_lift else None,
+        }
+
+    def _find_origin(self, reason: Reason) -> Json | None:
+        if self.store is None or not reason.ids:
+            return None
+        from pcmklog.changes.origins import find_origin  # noqa: PLC0415 - a lone CIB does not need the store
+
+        change = find_origin(self.store, reason.ids, self.ts)
+        if change is None:
+            return None
+        known = {"user": change.user, "tool": change.tool, "node": change.node, "command": change.command}
+        return {"time": format_time(change.ts, self.zone), **{name: value or None for name, value in known.items()}}
+
+    def _render_lift(self, reason: Reason) -> str | None:
+        step = lift_step(reason, self.placement.cib)
+        if step is None:
+            return None
+        from pcmklog.advice.render import render_advice  # noqa: PLC0415 - a healthy cluster needs no advice
+
+        return render_advice(f"1. {step}", self._environment, lambda _: None).removeprefix("1. ") or None
+
+    @cached_property
+    def _environment(self) -> Environment:
+        """What the bundle says about stack, shell and releases; the CIB fills the gaps and names the release."""
+        from pcmklog.advice.environment import detect_environment, stack_environment  # noqa: PLC0415
+
+        properties = self.placement.cib.properties
+        own = stack_environment(STACKS.get(properties.text("cluster-infrastructure").lower()))
+        known = detect_environment(self.store) if self.store else own
+        releases = {**own.releases, **known.releases}
+        if release := version_key(properties.text("dc-version").partition("-")[0])[:3]:
+            releases["pacemaker"] = (release, release)
+        return replace(known, facts={**own.facts, **known.facts, "manager": "pacemaker"}, releases=releases)
