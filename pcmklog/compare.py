@@ -12,9 +12,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from rich.console import Console
+from rich.table import Column, Table
+from rich.text import Text
+
 from pcmklog.model import PcmklogError
 from pcmklog.report import facts, wording
-from pcmklog.report.cells import cut, padded, taken
 from pcmklog.report.content.settings_matrix import TOLD
 from pcmklog.report.facts import Row
 from pcmklog.report.markup import plain
@@ -25,7 +28,7 @@ from pcmklog.store import Store
 FORMATS = ("text", "md", "json")
 NOTABLE = 1.0  # seconds by which a step took longer or shorter
 MOST = 40  # rows of a table in text and Markdown
-WIDEST = 48  # cells of a column
+LEAST_CELLS = 6  # of a column with its gap, however narrow the terminal
 SETTINGS = f"""
 select file, path, list_sort(list_distinct(list(value))) as found from setting where {TOLD}
 group by file, path order by file, path
@@ -330,21 +333,27 @@ def _heads(compared: Row) -> Iterator[str]:
 
 
 def _text(compared: Row, width: int) -> Iterator[str]:
-    yield from (cut(wording.one_line(line), width) for line in _heads(compared))
+    for line in _heads(compared):
+        yield from _lay_out([(wording.one_line(line),)], width)
     for title, heads, rows in _tables(compared):
-        shown = [tuple(cut(cell, WIDEST) for cell in row[:-1]) + row[-1:] for row in (heads, *rows[:MOST])]
-        wide = [max(taken(row[column]) for row in shown) for column in range(len(heads))]
         yield ""
-        yield cut(title, width)
-        for row in shown if rows else ():
-            yield cut(
-                "  " + "  ".join(padded(cell, size) for cell, size in zip(row, wide, strict=True)), width
-            ).rstrip()
+        yield from _lay_out([(title,)], width)
+        if rows:
+            yield from (f"  {line}" for line in _lay_out([heads, *rows[:MOST]], width - 2))
         if len(rows) > MOST:
             yield f"  ... and {len(rows) - MOST} more, see --format json"
     if not _differ(compared):
         yield ""
         yield "No differences."
+
+
+def _lay_out(rows: Sequence[tuple[str, ...]], width: int) -> list[str]:
+    """Return the lines of a table of this width, in which long cells are wrapped and nothing is cut."""
+    table = Table.grid(*(Column(overflow="fold") for _ in rows[0]), padding=(0, 2))
+    for row in rows:
+        table.add_row(*map(Text, row))
+    lines = Console(width=max(width, LEAST_CELLS * len(rows[0]))).render_lines(table, pad=False)
+    return ["".join(piece.text for piece in line).rstrip() for line in lines]
 
 
 def _markdown(compared: Row) -> Iterator[str]:

@@ -154,3 +154,10 @@ def test_which_were_compared_is_told_and_which_have_none_like_them():
         "no counterpart in the other bundle",
     ]
     assert "Startups and shutdowns compared" in render(found, "text")
+
+
+def test_a_narrow_table_is_wrapped_and_loses_no_word(tmp_path):
+    found = compare([start(tmp_path / "a"), start(tmp_path / "b", release="3.1.8", timeout="5000", late=30)])
+    narrow, wide = (render(found, "text", width) for width in (40, 400))
+    assert max(map(len, narrow.splitlines())) <= 40
+    assert sorted("".join(narrow.split())) == sorted("".join(wide.split()))

@@ -31,7 +31,13 @@ def meant(words: list[str], names: Iterable[str]) -> list[str]:
     """The arguments as typer takes them: without any the help is shown, and a bundle without a command is analysed."""
     first = words[0] if words else "--help"
     bundle = first.startswith("-") or "." in first or "/" in first or Path(first).exists()
-    return ["analyze", *words] if bundle and first not in {*OWN, *names} else words or [first]
+    if bundle and first not in {*OWN, *names}:
+        return ["analyze", *words]
+    if first == "help":
+        return [*words[1:], "--help"]
+    if first == "rules" and not {"list", "show", *OWN} & {*words[1:]}:  # alone it lists them, with a code it shows one
+        return ["rules", "show" if words[1:] and not words[1].startswith("-") else "list", *words[1:]]
+    return words or [first]
 
 
 def complete_bundle(names: Iterable[str]) -> None:

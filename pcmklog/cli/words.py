@@ -27,7 +27,7 @@ OTHERS = {
     "timeline BUNDLE": "events history status when",
     "lines BUNDLE NAME": "cat ctx find grep journal less log logs search tail",
     "sql BUNDLE": "ask db queries query select",
-    "BUNDLE": "check info open report run scan summary",
+    "BUNDLE": "info open report run scan summary",
     "BUNDLE --database FILE": "save session",
 }
 """What other tools call commands that are here too."""

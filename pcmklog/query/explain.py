@@ -2,21 +2,27 @@
 
 from __future__ import annotations
 
+import re
 import shutil
+import textwrap
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from pcmklog import packaged
 from pcmklog.bundle import open_bundle
 from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.findings.origins import function
 from pcmklog.model import PcmklogError
 from pcmklog.reading.catalog import Catalog, Template
 from pcmklog.reading.ingest import read
+from pcmklog.report.upstream import documentation
 from pcmklog.report.wording import one_line
 from pcmklog.rule import Rule
 from pcmklog.store import Row, Store
 
+RULE_CODE = re.compile(r"[A-Za-z]{2,5}\d{3}")
+WIDTH = 80
 TEMPLATES = "select line, template, text from raw_event where template >= 0 order by line"
 
 
@@ -54,13 +60,36 @@ def _logged(text: str, catalog: Catalog) -> list[Row]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
+def describe_kind(kind: str) -> str:
+    """Return in a sentence or two what events of a kind mean; empty for a kind of the user's own subjects."""
+    table = packaged.table(__package__, "meanings.toml")
+    subject, _, event = kind.partition(".")
+    if meaning := table["kinds"].get(subject, {}).get(event):
+        return str(meaning)
+    about = table["subjects"].get(subject)
+    return f"{event.replace('_', ' ').capitalize()}. The line is about {about}." if about else ""
+
+
+def describe_rule(code: str, rules: Sequence[Rule]) -> str:
+    """Return the manual page of a rule.  Raises PcmklogError if there is none with this code."""
+    found = next((rule for rule in rules if rule.code == code.upper()), None)
+    if found is None:
+        raise PcmklogError(f"There is no rule {code}; `pcmklog rules list` lists them.")
+    page = documentation(found.code)
+    more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
+    heading = f"{found.code} {found.name} ({found.severity})"
+    return f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}"
+
+
 def as_text(found: Meaning) -> str:
     """The meaning in a few lines."""
     template = found.template
     if template is None:
         return f"{one_line(found.line)}\n  not recognised\n"
     product, _, path = template.origin.partition(" ")
+    indent = " " * 12
     rows = [
+        ("meaning", f"\n{indent}".join(textwrap.wrap(describe_kind(template.kind), WIDTH - len(indent)))),
         ("reports", template.kind),
         ("wording", template.text),
         ("source", f"{product}: {path}" if path else product),

@@ -247,7 +247,7 @@ def test_version_is_the_package_version(run):
 
 @pytest.mark.parametrize(
     "arguments",
-    [["nonsense"], ["analyze"], ["analyze", "--nonsense", "x"], ["analyze", "x", "--format", "pdf"], ["rules"]],
+    [["nonsense"], ["analyze"], ["analyze", "--nonsense", "x"], ["analyze", "x", "--format", "pdf"], ["rules", "X"]],
     ids=" ".join,
 )
 def test_bad_usage_is_one_line_and_exit_2(run, arguments):

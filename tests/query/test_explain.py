@@ -4,6 +4,10 @@ import re
 
 import pytest
 
+from pcmklog.cli import meant
+from pcmklog.packaged import table
+from pcmklog.query.explain import as_text, describe_kind, explain
+from tests.support.catalog import CATALOG
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
@@ -53,3 +57,35 @@ def test_lines_say_on_request_where_they_come_from(run):
 def test_the_page_says_of_each_proof_where_it_comes_from(run):
     page = run("analyze", BUNDLE, "--output", "-", "--format", "html").stdout
     assert 'title="Logged by pacemaker 2.1.3 daemons/fenced/fenced_remote.c, finalize_op()"' in page
+
+
+def test_a_message_gets_its_meaning_in_words():
+    (found,) = explain("Token has not been received in 2737 ms", CATALOG, [])
+    assert as_text(found).splitlines()[1].startswith("  meaning   The token is overdue")
+
+
+def test_every_kind_has_a_meaning_and_every_meaning_a_kind():
+    kinds = {template.kind for template in CATALOG.templates}
+    assert [kind for kind in kinds if not describe_kind(kind)] == []
+    written = table("pcmklog.query", "meanings.toml")["kinds"]
+    assert {f"{subject}.{event}" for subject in written for event in written[subject]} <= kinds
+
+
+def test_a_code_gets_the_page_of_its_rule(run):
+    done = run("explain", "fen602")
+    assert (done.returncode, done.stdout.split()[:2]) == (0, ["FEN602", "fencing-failed"])
+
+
+@pytest.mark.parametrize(
+    ("typed", "taken"),
+    [
+        ("help", "--help"),
+        ("help rules show", "rules show --help"),
+        ("rules", "rules list"),
+        ("rules --rules mine", "rules list --rules mine"),
+        ("rules FEN602", "rules show FEN602"),
+        ("rules --help", "rules --help"),
+    ],
+)
+def test_help_and_rules_need_no_further_word(typed, taken):
+    assert meant(typed.split(), ["rules"]) == taken.split()

@@ -1,4 +1,4 @@
-"""`pcmklog explain`: what a log line means."""
+"""`pcmklog explain`: what a log line or the code of a rule means."""
 
 from __future__ import annotations
 
@@ -15,14 +15,15 @@ from pcmklog.model import PcmklogError
 
 @app.command()
 def explain(
-    words: Annotated[list[str], typer.Argument(metavar="LINE", show_default=False, hidden=True)] = [],  # noqa: B006 - typer copies it
+    words: Annotated[list[str], typer.Argument(metavar="LINE|CODE", show_default=False, hidden=True)] = [],  # noqa: B006 - typer copies it
     *,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     debug: DebugOption = False,
 ) -> int:
-    """Explain a log line: what it reports, and who reads it.
+    """Explain a log line, or the code of a rule.
 
-    Its source file and function, the releases with this wording, and the rules that read it.
+    What the line means, its source file and function, the releases with this wording, and the rules that read it.
+    For a code such as FEN602 the page of the rule.
 
     pcmklog explain "Forked child 2143 for process cib"
 
@@ -32,7 +33,7 @@ def explain(
     """
     with sentences(debug=debug):
         from pcmklog.analyze import load_messages, load_rules
-        from pcmklog.query.explain import as_text
+        from pcmklog.query.explain import RULE_CODE, as_text, describe_rule
         from pcmklog.query.explain import explain as explained
 
         if not words and sys.stdin.isatty():
@@ -40,6 +41,11 @@ def explain(
         text = " ".join(words) or sys.stdin.read()
         if not text.strip():
             raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
+        if RULE_CODE.fullmatch(text.strip()):
+            page = describe_rule(text.strip(), load_rules(rules))
+            with paged():
+                out(page)
+            return FINE
         found = [*explained(text, load_messages(rules), load_rules(rules))]
         with paged():
             out("\n".join(map(as_text, found)))

@@ -9,7 +9,6 @@ import typer
 from pcmklog.cli.app import HELP, PLAIN, app, sentences
 from pcmklog.cli.options import DebugOption, RulesOption
 from pcmklog.cli.terminal import out, paged
-from pcmklog.model import PcmklogError
 
 rules_app = typer.Typer(help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
 app.add_typer(rules_app, name="rules")
@@ -35,15 +34,9 @@ def rules_show(
 ) -> None:
     """Explain one rule: pcmklog rules show ORD101."""
     with sentences(debug=debug):
-        from pcmklog.report.upstream import documentation
+        from pcmklog.query.explain import describe_rule
         from pcmklog.rule import rules as all_rules
 
-        found = {r.code: r for r in all_rules(rules)}.get(code.upper())
-        if found is None:
-            message = f"There is no rule {code}; `pcmklog rules list` lists them."
-            raise PcmklogError(message)
-        page = documentation(found.code)
-        more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
-        heading = f"{found.code} {found.name} ({found.severity})"
+        page = describe_rule(code, all_rules(rules))
         with paged():
-            out(f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}")
+            out(page)
