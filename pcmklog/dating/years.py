@@ -23,6 +23,7 @@ from pcmklog.store import Query, Row, Store
 YEARLESS = 1000
 SLACK = 2 * 86400.0  # zones, and stamps written after the time that limits them
 COLLECTED = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
+RECENT = 31 * 86400.0  # a failure that is repeated later proves no year
 COPIED = 330 * 86400.0
 HALF_ZONE = 15 * 3600.0  # no zone is further from UTC
 SOURCES = """
@@ -59,16 +60,16 @@ from raw_event r join source s on s.id = r.source
 where r.year < 1000 and r.local >= epoch(timestamp '2000-02-29') and r.local < epoch(timestamp '2000-03-01')
 group by s.id, s.path order by s.id
 """
-# The scheduler names the time of a failure with its year; one that it repeats months later tells nothing.
+# The scheduler names the time of a failure with its year, and repeats it for as long as the failure is kept.
 FAILURES = r"""
 with told as (
   select source, local,
     try_strptime(regexp_extract(fields->>'at', '\w+ +\d+ [\d:]+ \d{4}'), '%b %d %H:%M:%S %Y') as named
   from raw_event where kind in ('resource.failure_recorded', 'resource.unrecoverable') and year < 1000
 )
-select s.node, max(named) as at from told join source s on s.id = told.source
-where year(named) between 2000 and 2200 and month(named) = month(make_timestamp((local * 1000000)::bigint))
-group by s.id, s.node order by s.id
+select s.node, epoch(max(named)) as named, arg_max(local, (named, local)) as local
+from told join source s on s.id = told.source
+where year(named) between 2000 and 2200 group by s.id, s.node order by s.id
 """
 EPOCHS = "select node, min(epoch) as first, max(epoch) as last from epoch_line group by node"
 
@@ -79,9 +80,13 @@ def find(store: Store, given: int | None) -> None:
     yearless = [s for s in sources if s.last_year < YEARLESS]
     votes = _votes(store)
     moments = _moments(store, [s for s in sources if s.last_year >= YEARLESS])
+    repeats = _date_repeated_failures(store) if yearless and not moments else []
+    moments += [(node, at) for node, at, age in repeats if age <= RECENT]
     found: dict[int, tuple[int, str, int]] = {}
     for source in yearless:
         year = _year(source, votes.get(source.id, Counter()), moments)
+        if repeats and not moments and not (year and _is_fresh(source, year[0])):  # the first year after the failure
+            year = _latest(source, max(at for _, at, _ in repeats) + COPIED), "near", 1
         if year is not None:
             found[source.id] = year
     _parts(store, found)
@@ -178,11 +183,18 @@ def _moments(store: Store, dated: list[Row]) -> list[tuple[str | None, float]]:
     """Moments with a year: ends of files that have it, epochs in lines, output of `date`, changes of a CIB."""
     moments = [(s.node, at) for s in dated for at in (s.first_local, s.last_local)]
     moments += [(row.node, at) for row in store.rows(EPOCHS) for at in (row.first, row.last)]
-    dates = store.rows(DATES)
-    if not moments and not any(row.at for row in dates):
-        dates = store.rows(FAILURES)
-    moments += [(row.node, row.at.replace(tzinfo=UTC).timestamp()) for row in dates if row.at]
+    moments += [(row.node, row.at.replace(tzinfo=UTC).timestamp()) for row in store.rows(DATES) if row.at]
     return moments
+
+
+def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float]]:
+    """Return node, earliest possible time and the age of the failure for lines that name a failure with its year."""
+    found = []
+    for row in store.rows(FAILURES):
+        year = datetime.fromtimestamp(row.named, UTC).year
+        at = in_year(row.local, year + (in_year(row.local, year) < row.named - SLACK))
+        found.append((row.node, at, at - row.named))
+    return found
 
 
 def _at_end(source: Row, moment: float) -> int | None:

@@ -81,7 +81,7 @@ with complaint as (
 select c.id, e.ts, c.node, c.rsc, c.unnamed,
   regexp_replace(coalesce(e.fields->>'text', e.text), '^ocf-exit-reason:', '') as text,
   max(a.id) as sent,
-  coalesce(nullif(any_value(c.task), ''),
+  coalesce(nullif(any_value(c.task), ''), if(ends_with(arg_max(a.op_key, a.id), '_monitor_0'), 'probe', null),
     regexp_extract(arg_max(a.op_key, a.id), '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task
 from complaint c join event e using (id) left join result r on r.rsc = regexp_replace(c.rsc, ':\d+$', '')
 left join asked a on a.node = c.node and a.id < c.id and starts_with(a.op_key, c.rsc || '_')
@@ -105,6 +105,7 @@ SPEAKS_OF = {
         |\b(?:is|are|went)\ (?:down|dead|gone)\b
         |\bhas\ (?:failed|crashed|died)|\bcrashed\b|\bdaemon\b.*\bdead""",
 }
+DEFAULT_TASK = "start"
 AT_ONCE = 1.0  # seconds
 RUNS = 120.0  # seconds from what an agent said to the result of that operation
 SAID = ("process.said", "agent.complained", "agent.signalled", "mount.failed")
@@ -131,7 +132,7 @@ def task_of(text: str) -> str:
     ['stop', 'monitor', 'start']
     """
     found = [(match.start(), task) for task, words in WORDS.items() if (match := words.search(text))]
-    return min(found)[1] if found else "start"
+    return min(found)[1] if found else DEFAULT_TASK
 
 
 @once
@@ -140,10 +141,10 @@ def _said(store: Store) -> Near:
 
 
 def operation(store: Store, row: Row) -> str:
-    """That of a complaint; where its line speaks of none, one that the agent wrote just before may."""
+    """That of a complaint; where its line speaks of none, the agent's line just before may.  Else empty."""
     near = _said(store).between([row.node], (row.ts or 0.0) - AT_ONCE, row.ts or 0.0)
     texts = (row.text, *(e.text for e in reversed(near) if e.id < row.id and hole(e, "rsc", "agent") == row.rsc))
-    return task_of(next((text for text in texts if any(words.search(text) for words in WORDS.values())), ""))
+    return next((task_of(text) for text in texts if any(words.search(text) for words in WORDS.values())), "")
 
 
 def ended_well(store: Store, said: Event) -> bool:
@@ -164,11 +165,7 @@ def ended_well(store: Store, said: Event) -> bool:
     if not later or not _is_good(later[0]):
         return False
     done = _operation_of(later[0])[1]
-    return (
-        (done == "probe" and task_of(said.text) == "monitor")
-        or done == task_of(said.text)
-        or (said.level == "warning" and done in ("start", "promote", "probe"))
-    )
+    return done in ("start", "promote", "probe") or done == task_of(said.text)
 
 
 @once

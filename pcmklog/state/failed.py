@@ -94,15 +94,17 @@ def _case(facts: Facts, group: list[Failure]) -> Case:
     told = facts.store.rows(TOLD, list(first.events))
     own = (first.events[0],)
     count = f", {times(len(group))} until {clock(group[-1].ts)}" if len(group) > 1 else ""
+    operation = f"{first.task if first.is_task_read else 'an operation'} of {first.rsc}"
+    doubt = "" if first.is_task_read else "; no line says which"
     answers = (
-        Answer("Which operation failed?", YES, f"{first.task} of {first.rsc}.", own),
+        Answer("Which operation failed?", YES if first.is_task_read else UNKNOWN, f"{operation}{doubt}.", own),
         Answer("On which node?", YES, f"{first.node}.", own),
-        Answer("When?", YES, f"At {clock(first.ts)}{count}.", tuple(f.events[0] for f in group[:4])),
+        Answer("When?", YES, f"{first.when.capitalize()}{count}.", tuple(f.events[0] for f in group[:4])),
         _result(first, told),
         _printed(facts, first),
         _done(facts, first),
     )
-    title = f"{first.task} of {first.rsc} failed on {first.node} at {clock(first.ts)}{count}"
+    title = f"{operation} failed on {first.node} {first.when}{count}"
     return Case("resource", first.rsc, first.node, first.ts, dated(title), answers)
 
 

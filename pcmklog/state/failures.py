@@ -10,9 +10,10 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import hole
-from pcmklog.state.complaints import complaints, operation
+from pcmklog.state.complaints import DEFAULT_TASK, complaints, operation
 from pcmklog.state.reasons import CODE_NAME, plain, untimed, words
 from pcmklog.store import Row, Store, once
+from pcmklog.words import clock
 
 MOMENT = 3.0  # seconds in which controller, transition and scheduler report one failure
 ROUND = 15.0  # ... and the manager of Proxmox HA, which looks every ten seconds
@@ -87,7 +88,9 @@ NEAR = 60.0  # seconds
 class Failure(NamedTuple):
     """One operation that failed on one node, with the events that prove it; `sure` if one of them is its result.
 
-    `quoted` is whether the reason is what its agent said.
+    `quoted` is whether the reason is what its agent said.  `is_time_read` is false where the scheduler only repeats
+    the failure without its date: it happened then or at any time before.  `is_task_read` is false where nothing names
+    the operation, not even the words of the agent.
     """
 
     ts: float | None
@@ -99,6 +102,13 @@ class Failure(NamedTuple):
     events: tuple[int, ...]
     sure: bool = True
     quoted: bool = False
+    is_time_read: bool = True
+    is_task_read: bool = True
+
+    @property
+    def when(self) -> str:
+        """Its time in words, as exactly as it is known."""
+        return f"{'at' if self.is_time_read or self.ts is None else 'at or before'} {clock(self.ts)}"
 
 
 class _Group(NamedTuple):
@@ -298,7 +308,11 @@ def _explained(store: Store, told: Sequence[tuple[str, _Group]]) -> Iterator[Fai
         given = "" if late and plain(given).lower() in PLAIN else plain(given)
         quoted = bool(agent) and (not given or CODE_NAME.fullmatch(given) is not None)
         reason = agent if quoted else given or ("" if late else result)
-        yield Failure(group.ts, node, first.rsc, first.task, reason, late, tuple(dict.fromkeys(events)), quoted=quoted)
+        is_repeated = first.kind == "resource.failure_recorded" and _began(first, {}) is None
+        proofs = tuple(dict.fromkeys(events))
+        yield Failure(
+            group.ts, node, first.rsc, first.task, reason, late, proofs, quoted=quoted, is_time_read=not is_repeated
+        )
 
 
 def _begun(told: Sequence[tuple[str, _Group]]) -> list[int]:
@@ -336,7 +350,10 @@ def _complaints(store: Store, known: Sequence[Failure]) -> Iterator[Failure]:
             continue
         task = row.task or operation(store, row)
         events = tuple(event for event in (row.id, row.sent) if event is not None)
-        failure = Failure(row.ts, row.node, row.rsc, task, plain(row.text), timed_out=False, events=events, sure=False)
+        failure = Failure(
+            row.ts, row.node, row.rsc, task or DEFAULT_TASK, plain(row.text),
+            timed_out=False, events=events, sure=False, is_task_read=bool(task),
+        )  # fmt: skip
         told[row.node, row.rsc] = last[row.node] = failure
     yield from told.values()
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from pcmklog.clock.seasons import get_utc_offset
 from pcmklog.store import Store
 
-# A status command is run on one node, or nobody says where: then the zone that the nodes have in common counts.
+TIMES = """
+select 'snapshot' as tab, rowid as place, id as snapshot, node, local, zone from snapshot where local is not null
+union all
+select 'snapshot_fact', f.rowid, f.snapshot, s.node, f.local, f.zone
+from snapshot_fact f join snapshot s on s.id = f.snapshot where f.local is not null
+"""
 DATED = """
-update {table} set ts = local - coalesce(zone, (
-  select z.utc_offset from node_zone z where z.node = coalesce({whose}, z.node)
-  order by z.node limit 1
-), 0)
-where local is not null
+update {table} set ts = t.ts from (select unnest(?::bigint[]) as place, unnest(?::double[]) as ts) t
+where t.place = {table}.rowid
 """
 NAMED = """
 update {table} set {column} = a.node from node_alias a where a.host = {table}.{column}
@@ -33,5 +36,27 @@ def settle(store: Store) -> None:
     store.execute(
         NAMED.format(table="snapshot_fact", column="name") + " and snapshot_fact.subject in ('node', 'fencing')"
     )
-    store.execute(DATED.format(table="snapshot", whose="snapshot.node"))
-    store.execute(DATED.format(table="snapshot_fact", whose="null"))
+    _convert_times(store)
+
+
+def _convert_times(store: Store) -> None:
+    """Fill `ts`.  A time without a zone is in that of the node that ran the command, else of the first node.
+
+    Some releases name the zone for a part of their times only.  If nothing tells the zone of the nodes, all times of
+    such output stay as they are printed, like those of the logs.
+    """
+    rows = store.rows(TIMES)
+    zones = {row.node: row for row in sorted(store.table("node_zone"), key=lambda row: row.node)}
+    partly_named = {row.snapshot for row in rows if row.zone is None}
+    times: dict[str, dict[int, float]] = {}
+    for row in rows:
+        own = zones.get(row.node) or next(iter(zones.values()), None)
+        if own is None:
+            east = 0.0 if row.snapshot in partly_named else row.zone
+        elif row.zone is None:
+            east = get_utc_offset(own.zone, row.local) if own.zone else own.utc_offset
+        else:
+            east = row.zone
+        times.setdefault(row.tab, {})[row.place] = row.local - east
+    for table, converted in times.items():
+        store.execute(DATED.format(table=table), [*converted], [*converted.values()])

@@ -66,7 +66,7 @@ def test_a_stop_that_only_the_executor_saw_time_out(tmp_path):
 
 def test_an_agent_alone_is_heard_with_less_confidence(tmp_path):
     (finding,) = found(loaded(tmp_path, {"node1/messages": f"{SHAPES['syslog']}\n"}), "RSC802")
-    assert "apparently" in finding.title
+    assert "reported an error" in finding.title
     assert finding.confidence < 0.9
 
 

@@ -24,7 +24,7 @@ from pcmklog.parsers.explained import explains
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
 from pcmklog.parsers.status import answers
-from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine, in_one_zone
+from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine
 
 __all__ = ["Fact", "Moment", "Snapshot", "TextLine", "bare", "begins_output", "find", "is_status"]
 
@@ -266,7 +266,6 @@ def _only_member(snapshot: Snapshot) -> str:
 def _read(parser: StatusParser | None, lines: list[TextLine], host: str, command: str) -> Iterator[Snapshot]:
     snapshot = parser.read(lines) if parser is not None and lines else None
     if snapshot is not None:
-        in_one_zone(snapshot)
         if host and ADDRESS.fullmatch(snapshot.host):
             mine = snapshot.host
             snapshot.facts = [fact._replace(node=host) if fact.node == mine else fact for fact in snapshot.facts]

@@ -73,18 +73,6 @@ class Snapshot:
         self.facts.append(Fact(line, subject, name.strip()[:LONGEST], state, **texts))  # type: ignore[arg-type]
 
 
-def in_one_zone(found: Snapshot) -> None:
-    """Leaves all times without a zone where some have none.
-
-    One command printed them by one clock: some releases name its zone for a part of them only.  What that zone is, the
-    logs of the node say, whose times often have none either.
-    """
-    zones = {one.zone for one in (found.at, *(fact.at for fact in found.facts)) if one}
-    if None in zones and len(zones) > 1:
-        found.at = found.at and found.at._replace(zone=None)
-        found.facts = [fact._replace(at=fact.at._replace(zone=None)) if fact.at else fact for fact in found.facts]
-
-
 def without_spares(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:
     """The facts without the stopped replicas of bundles that run: there may be more of them than nodes."""
     found = list(facts)

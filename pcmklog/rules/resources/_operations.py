@@ -11,7 +11,7 @@ from pcmklog.state.failures import Failure, failures
 from pcmklog.state.fence_agents import is_device
 from pcmklog.state.mounts import is_busy
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, times
+from pcmklog.words import listing, times
 
 READS = (
     "resource.ok",
@@ -82,6 +82,10 @@ WAITED = """1. Correct what the agent of <resource> complained about before its 
 2. If the service was only slow, raise the timeout of its start.
 3. Clean up the failure:
    @clean-up-on-node"""
+COMPLAINED = """1. See whether an operation of <resource> failed, and which:
+   @show-status
+2. Read what the agent and the service logged at that time:
+   @read-log"""
 # `crm_resource --force-start` runs no fence agent.
 DEVICE = """1. Look up the parameters of the device, and run its agent by hand with them:
    @show-fence-devices on=node
@@ -136,6 +140,8 @@ class Episode(NamedTuple):
 
     @property
     def _advice(self) -> str:
+        if not any(f.is_task_read for f in self.failures):
+            return COMPLAINED
         reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
         refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
         return remedy(reasons, tasks, fences=self.fences, busy=self.busy) or (WAITED if refused else "")
@@ -152,7 +158,7 @@ class Episode(NamedTuple):
         if other := next((rsc for rsc, text in own.items() if text != reason), None):
             both = (f"{rsc}: {_short(own[rsc], LONGEST // 2)}" for rsc in (next(iter(own)), other))
             why = f" ({'; '.join(both)})"
-        return f"{self._what()} at {clock(self.at)}{count}{why}{'' if why.endswith('…') else '.'}"
+        return f"{self._what()} {self.failures[0].when}{count}{why}{'' if why.endswith('…') else '.'}"
 
     def _what(self) -> str:
         names = list(dict.fromkeys(f.rsc for f in self.failures))
@@ -163,6 +169,8 @@ class Episode(NamedTuple):
         if all(f.timed_out for f in self.failures):
             called = CALLED.get(tasks[0], tasks[0]) if len(tasks) == 1 else "operations"
             return f"The {called} of {what} {place} {self.node} timed out"
+        if not any(f.is_task_read for f in self.failures):
+            return f"The agent of {what} reported an error on {self.node}"
         seemingly = "" if any(f.sure for f in self.failures) else " apparently"
         done = listing(FAILED.get(task, f"failed to {task}") for task in tasks)
         return f"{what}{seemingly} {done.replace(' and could not be ', ' and ')} {place} {self.node}"

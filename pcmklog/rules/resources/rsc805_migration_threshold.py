@@ -21,10 +21,12 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.state.failures import failures
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 PROOFS = 12
+REACTION_S = 120.0  # from a failure to the calculation that it causes
 QUERY = """
 -- needs resource.banned
 select fields->>'node' as node, min(ts) as first, max(ts) as last,
@@ -40,9 +42,12 @@ order by 2, 1
 def migration_threshold(store: Store) -> Iterator[Finding]:
     """The bans of each node."""
     for row in store.rows(QUERY):
+        own = (f.ts for f in failures(store) if f.node == row.node and f.is_time_read and f.ts is not None)
+        is_new = row.first is None or any(abs(row.first - ts) <= REACTION_S for ts in own)
+        when = "at" if is_new else "at or before"  # the scheduler repeats the line for as long as the failures count
         yield Finding(
             row.node,
-            f"{listing(row.resources)} can no longer run on {row.node}: migration-threshold reached at "
+            f"{listing(row.resources)} can no longer run on {row.node}: migration-threshold reached {when} "
             f"{clock(row.first)}.",
             at=row.first,
             until=row.last if row.last is not None and row.last > row.first else None,
