@@ -5,6 +5,7 @@ Each line of it names its host, and has the time of that host's clock.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
@@ -18,6 +19,7 @@ from pcmklog.store import Row, Store, once
 if TYPE_CHECKING:
     from pcmklog.reading.scanner.headers import Heads
 
+PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
 LONGEST = 64  # bytes of a name
 # The hosts of logs with several nodes: which node each is, and what is known of its clock.
 HOSTS = """
@@ -56,7 +58,11 @@ def named(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[list[str],
     from pcmklog.reading.scanner.headers import Heads, classify_stamps, find_stamp_ends  # noqa: PLC0415 - few bundles have such a log
 
     block = np.frombuffer(text, np.uint8)
-    begins = np.minimum(find_stamp_ends(block, starts, classify_stamps(block, starts)) + 1, ends)
+    stamps = starts.copy()
+    for index in np.flatnonzero(block[starts] == ord("<")).tolist():  # as in a converted journal
+        if priority := PRIORITY.match(text, starts[index]):
+            stamps[index] = priority.end()
+    begins = np.minimum(find_stamp_ends(block, stamps, classify_stamps(block, stamps)) + 1, ends)
     reach = np.arange(LONGEST)
     words = block[np.minimum(begins[:, None] + reach, len(block) - 1)]
     over = np.maximum.accumulate((words <= ord(" ")) | (reach >= (ends - begins)[:, None]), axis=1)

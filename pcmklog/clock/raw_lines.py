@@ -18,9 +18,10 @@ from pcmklog.clock.offsets import load_unsteady_clocks
 from pcmklog.clock.owners import hosts, named, spread
 from pcmklog.clock.seasons import compute_utc_offsets
 from pcmklog.clock.spans import spans
+from pcmklog.clock.unwrapped import Span, unwrap_chunk
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
-from pcmklog.parsers import formats, unwrap_blocks
+from pcmklog.parsers import formats
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.signs import Sign
@@ -176,8 +177,9 @@ def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Li
     """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
         text = unpacked(store.frames.read(chunk.place, chunk.size))
-        wanted = [*parts(text)]
-        whole = unpack_chunk(store, chunk, text) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
+        if not (wanted := [*parts(text)]):
+            continue
+        whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
         before = counted = 0
         for begin, end in wanted:
             first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
@@ -237,11 +239,14 @@ def _is_usual(chunk: Row) -> bool:
     return chunk.format in COMMON or any(chunk.format == known.NAME for known in formats())
 
 
-def unpack_chunk(store: Store, chunk: Row, text: bytes = b"") -> Lines:
-    """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already."""
+def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = ()) -> Lines:
+    """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already.
+
+    If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
+    """
     text = text or unpacked(store.frames.read(chunk.place, chunk.size))
     starts, ends = _grid(np.frombuffer(text, np.uint8))
-    shown = b"" if _is_usual(chunk) else b"".join(readable for _, readable in unwrap_blocks([text], plain))
+    shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):
         shown = plain(text)  # line for line the same
     grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))
@@ -296,7 +301,7 @@ def _read_timestamps(text: bytes, grid: tuple[np.ndarray, np.ndarray], chunk: Ro
         times = np.where(is_iso, _iso(columns), times)
         zones[room] = np.where(is_iso, _read_zones(block, behind, ends[room], first_zone), first_zone)
     faces[room] = times + fraction
-    for index in np.flatnonzero(np.isnan(faces)).tolist():
+    for index in np.flatnonzero(np.isnan(faces) & (ends > starts)).tolist():
         faces[index], zones[index] = _parsed(text, (int(starts[index]), int(ends[index])), year, month)
     before = np.maximum.accumulate(np.where(np.isnan(faces), -1, np.arange(len(faces))))
     return np.where(before >= 0, faces[before], chunk.first_face), np.where(before >= 0, zones[before], first_zone)

@@ -3,11 +3,13 @@
 import json
 import random
 from itertools import islice
+from math import inf
 
 import pytest
 
 from benchmarks import exports
 from pcmklog import pipeline
+from pcmklog.clock import raw_lines
 from pcmklog.parsers import chain
 from pcmklog.parsers.exports import embedded, json_arrays, json_records
 from pcmklog.parsers.records import UNDATED, Finder
@@ -15,6 +17,7 @@ from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
 from pcmklog.parsers.timestamps.times import parse_column_time, parse_time
 from pcmklog.reading import blocks
 from pcmklog.store import Store
+from pcmklog.surroundings.search import search_system_logs
 from tests.support.paths import ROOT
 from tests.support.reading import notes, read_file
 
@@ -57,6 +60,9 @@ def test_events_and_other_lines_have_their_line_time_and_node(tmp_path, name):
     events = store.rows("select node, logged, source, line from event order by line")
     assert [(one.node, one.logged) for one in events] == [(one.host, stamp(one)) for one in LOSSES]
     assert all(LOST in store.raw_lines(one.source, one.line, one.line)[0] for one in events)
+    hits = search_system_logs(store, raw_lines.find_chunks(store, -inf, inf), [b"COMMAND="])
+    commands = [record for record in RECORDS if record.program == "sudo"]
+    assert [(hit.node, hit.ts) for hit in hits] == [(one.host, stamp(one)) for one in commands]
 
 
 def stamp(record):
