@@ -22,6 +22,7 @@ from pcmklog.findings.identities import BASES, BY_TIME, Identities, find_shared_
 from pcmklog.model import SEVERITIES, Finding, Link
 
 STAMP_SLACK = 2.0  # seconds: stamps of whole seconds, and witnesses that write late
+MAX_LEAD_S = 1.0  # by which an effect may be stamped before its cause, since stamps are cut to seconds
 LONG = 60.0  # seconds that a fault lasts from which on it may be a cause at any time
 EARLIEST = 2.0  # what the first of several independent faults is worth
 
@@ -80,7 +81,7 @@ def graph() -> Graph:
         for rank, entry in enumerate(table.entries("edge")):
             entry.require("cause", "effect", "within")
             terms = (
-                entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -STAMP_SLACK), rank,
+                entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -MAX_LEAD_S), rank,
                 entry.flag("same_node"), entry.flag("dated"), entry.get("variant", ""), entry.get("daemon", ""),
                 entry.choice("by", tuple(BASES)),
             )  # fmt: skip

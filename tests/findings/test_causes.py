@@ -228,3 +228,8 @@ def test_a_full_shared_memory_keeps_pacemaker_from_the_messaging_layer():
 
 def test_a_pacemakerd_that_outlived_its_corosync_is_in_the_way_of_the_next_one():
     assert parents(finding("ORD101"), finding("ORD110", at=30.0)) == {"ORD101": None, "ORD110": "ORD101"}
+
+
+def test_a_fault_is_not_the_cause_of_what_was_logged_more_than_a_second_before_it():
+    assert parents(finding("FRK203", at=15.4), finding("FRK201", at=16.7))["FRK203"] is None
+    assert parents(finding("FRK203", at=15.0), finding("FRK201", at=15.9))["FRK203"] == "FRK201"

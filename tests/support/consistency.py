@@ -6,6 +6,8 @@ from datetime import datetime
 
 SLACK_S = 1.0
 """Many timestamps have whole seconds."""
+DATED_BY_ITS_END = {("MEM405", None), ("SYS960", "crash-dump")}
+"""Codes and variants whose title says that their time is when they were over: a pause, and the saving of a dump."""
 ASKED_LOGS = re.compile(r"the logs of (?P<nodes>.+?)(?: from (?P<since>[\d-]+ [\d:]+) to (?P<until>[\d:]+))?")
 
 
@@ -29,7 +31,8 @@ def _causes_after_effects(report):
         if _is_after(effect["at"], effect["until"]):
             yield f"{effect['id']} {effect['code']} ends before it begins"
         for cause in (by_id[name] for name in effect["caused_by"]):
-            if _is_after(cause["at"], effect["until"] or effect["at"]):
+            is_told_late = (cause["code"], cause["variant"]) in DATED_BY_ITS_END
+            if not is_told_late and _is_after(cause["at"], effect["until"] or effect["at"]):
                 yield f"{cause['code']} at {cause['at']} is the cause of {effect['code']} at {effect['at']}"
     for incident in report["incidents"]:
         for said in (incident["diagnosis"] or {}).get("statements", ()):
