@@ -78,7 +78,7 @@ with called as (
   where ts is not null and (kind in ('node.unclean', 'fencing.blocked')
     or (kind = 'fencing.not_matched' and text like '%was not expected%'))
 )
-select c.id, c.ts, c.node
+select c.id, c.ts, c.node, c.kind
 from called c
 where c.node is not null
   and exists (
@@ -236,7 +236,8 @@ def _needs(store: Store) -> Iterator[Need]:
         events = tuple(event for event in (row.id, row.last_event) if event is not None)
         yield Need(row.ts, row.node, "lost Corosync while Pacemaker ran", events)
     for row in store.rows(UNCLEAN):
-        yield Need(row.ts, row.node, "went down uncleanly", (row.id,))
+        why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
+        yield Need(row.ts, row.node, why, (row.id,))
     unheeded = {(row.node, row.observer, round(row.ts)) for row in store.rows(UNHEEDED)}
     for loss in losses(store):
         if any((loss.peer, loss.observer, round(loss.ts) + near) in unheeded for near in (-1, 0, 1)):
