@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from pcmklog.clock.local_time import LocalTimes, zone_of
+from pcmklog.dating.assumed import is_year_assumed
 from pcmklog.model import Event, Finding
 from pcmklog.state.fence_agents import is_device
 from pcmklog.store import Store, once
@@ -139,7 +140,7 @@ class Arguments:
     def format_time(self, seconds: float) -> list[str]:
         """Return such a time as journalctl takes it, to the minute; a year that was guessed stays a placeholder."""
         moment = self.node_time(seconds)
-        guessed = bool(self.events) and all(event.source in _undated_sources(self.store) for event in self.events)
+        guessed = self.finding.at is not None and is_year_assumed(self.store, self.finding.at)
         return [f"{'<year>' if guessed else moment.year}-{moment:%m-%d %H:%M}:00"] if moment else []
 
 
@@ -151,12 +152,6 @@ def is_valid(name: str, value: str) -> bool:
 @once
 def _local_times(store: Store) -> LocalTimes:
     return LocalTimes(weakref.proxy(store))  # the cache must not keep the store alive
-
-
-@once
-def _undated_sources(store: Store) -> frozenset[int]:
-    proved = {row.source for row in store.table("year_proof")}
-    return frozenset(row.id for row in store.table("source") if not row.first_year and row.id not in proved)
 
 
 @once

@@ -120,7 +120,7 @@ def advice_on(tmp_path, code, **files):
         ("FEN604/bad", "pcmk_host_map", "--reboot"),
         ("FEN603/bad", "--name stonith-enabled", "fencing-enabled"),
         ("QRM504/bad", "corosync-cfgtool -R", "cman_tool"),
-        ("FRK203/bad", "--since '2026-11-22 06:51:00' --until '2026-11-22 06:58:00' -t kernel", r" -[kb]\b"),
+        ("FRK203/bad", "--since '<year>-11-22 06:51:00' --until '<year>-11-22 06:58:00' -t kernel", r" -[kb]\b"),
         ("FRK204/bad", "'^(Nov 22 07:2|Nov 22 07:3)' /var/log/messages", "journalctl"),
     ],
 )
