@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from functools import cached_property
 from types import MappingProxyType
 from typing import NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.placement.explain import explain
 from pcmklog.placement.history import find_input, load_placement
 from pcmklog.placement.model import Cib, Resource, Value
 from pcmklog.placement.values import parse_duration_ms
@@ -60,6 +62,9 @@ class Setup:
         self.store = store
         self.input = find_input(store)
         self.placement = load_placement(store, self.input.source) if self.input else None
+        if self.input and self.placement and self.placement.cib.has_status and not self.input.has_status:
+            # An empty status is what cib.xml has on disk; to the scheduler it would mean that no node is there.
+            self.placement = explain(replace(self.placement.cib, has_status=False, has_quorum=True))
 
     # ------------------------------------------------------------------ CIB
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -10,10 +11,10 @@ from pcmklog.diagnosis.ranking import find_agent_complaint
 from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S
 from pcmklog.diagnosis.triggers import REACTION_S, describe_change
-from pcmklog.model import Finding, Line
-from pcmklog.placement.history import find_input, load_placement
-from pcmklog.rules.resources._blocked import list_holds, locate_reason, rank_roots
+from pcmklog.model import Finding
+from pcmklog.rules.resources._blocked import locate_reason, rank_roots
 from pcmklog.state.blocked import FAILED, NODE_GONE, Blockage, find_blockages
+from pcmklog.state.resource_units import find_unmanaged_deaths
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -26,7 +27,9 @@ def explain_placement(store: Store, findings: Sequence[Finding]) -> tuple[list[S
     """Return the statements on the findings of an incident, and the finding of a service that is blocked to the end."""
     pairs = [(one, blockage) for one in findings if (blockage := find_blockage(store, one))]
     pairs.sort(key=lambda pair: (not pair[1].is_present, pair[0].severity == "warning"))
-    statements = [one for _, blockage in pairs[:MAX_BLOCKAGES] for one in _explain_blockage(store, blockage)]
+    statements: list[Statement] = []
+    for finding, blockage in pairs[:MAX_BLOCKAGES]:
+        statements += _explain_blockage(store, blockage, is_sequel=bool(finding.caused_by))
     statements += (one for finding in findings for one in _explain_unmanaged_death(store, finding))
     statements += _find_closed_nodes(store, findings)
     present = (finding for finding, blockage in pairs if blockage.is_present and finding.severity != "warning")
@@ -41,7 +44,7 @@ def find_blockage(store: Store, finding: Finding) -> Blockage | None:
     return min(own, key=lambda one: abs((one.at or 0.0) - (finding.at or 0.0)), default=None)
 
 
-def _explain_blockage(store: Store, blockage: Blockage) -> Iterator[Statement]:
+def _explain_blockage(store: Store, blockage: Blockage, *, is_sequel: bool) -> Iterator[Statement]:
     """Yield the chain as causes, root first, and the changes that made its roots.
 
     That a node is gone is in the title, and is a cause only where there is no other.
@@ -49,8 +52,12 @@ def _explain_blockage(store: Store, blockage: Blockage) -> Iterator[Statement]:
     roots = [reason for reason in rank_roots(blockage) if reason not in blockage.later]
     roots = ([reason for reason in roots if reason.kind not in NODE_GONE] or roots)[:MAX_ROOTS]
     links = [reason for reason in blockage.chain if reason.after][-MAX_LINKS:]
-    for reason in (*roots, *links):
-        yield Statement("cause", "inferred", None, None, _cite(reason), locate_reason(store, blockage, reason))
+    for place, reason in enumerate((*roots, *links)):
+        text = _cite(reason)
+        if is_sequel and not place:  # the causes before it are about the node or operation that failed
+            text = f"{blockage.resources[0]} could not be recovered because {text}"
+        text = re.sub(r"^(?:the|in) ", lambda found: found[0].capitalize(), text)
+        yield Statement("cause", "inferred", None, None, text, locate_reason(store, blockage, reason))
     for reason in roots:
         yield from _find_origins(store, reason.ids, blockage.at, blockage.at)
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
@@ -61,13 +68,13 @@ def _explain_blockage(store: Store, blockage: Blockage) -> Iterator[Statement]:
 
 
 def _explain_unmanaged_death(store: Store, finding: Finding) -> Iterator[Statement]:
-    """Yield the setting that kept the cluster from recovering a service, and who made it."""
-    used = find_input(store, finding.at) if finding.variant == "died-unmanaged" else None
-    placement = load_placement(store, used.source) if used else None
-    if used and placement:
-        for reason in list_holds(placement, finding.resources[0], finding.node)[:1]:
-            proof = Line(used.source, placement.cib.line_of(reason.ids[0]) or 1)
-            yield Statement("worse", "inferred", None, None, f"the cluster left it alone: {_cite(reason)}", proof)
+    """Yield how a unit ended, the setting that kept the cluster from recovering it, and who made that."""
+    deaths = find_unmanaged_deaths(store) if finding.variant == "died-unmanaged" else ()
+    for death in (one for one in deaths if one.failed.id in finding.evidence):
+        for event in store.known({proof for proof in finding.evidence[:1] if isinstance(proof, int)}).values():
+            yield Statement("cause", "inferred", event.ts, event.node, f"systemd: {event.text}", event.id)
+        for reason, line in death.holds[:1]:
+            yield Statement("worse", "inferred", None, None, f"the cluster left it alone: {_cite(reason)}", line)
             yield from _find_origins(store, reason.ids, finding.at, None)
 
 

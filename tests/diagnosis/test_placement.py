@@ -76,3 +76,10 @@ def test_a_ban_during_planned_work_counts_only_if_the_cluster_waited(tmp_path, s
         text = cib(FENCE + primitive("shop"), ban("shop", "n1"), nodes="n1 n2", status=status, top=top)
         (tmp_path / f"pe-input-{number}").write_text(text)
     assert list_told(analyze([tmp_path], page=False)) == told
+
+
+def test_a_missing_quorum_that_is_ignored_is_not_given_as_the_reason(tmp_path):
+    text = cib(FENCE + primitive("shop"), properties={"no-quorum-policy": "ignore"}, status=online("a") + online("b"))
+    (tmp_path / "cib.xml").write_text(text.replace('have-quorum="1"', 'have-quorum="0"'))
+    (title,) = [one["title"] for one in analyze([tmp_path], page=False)["findings"] if one["code"] == "RSC810"]
+    assert "quorum" not in title

@@ -24,6 +24,6 @@ def summarize_checks(stores: Iterable[Store]) -> Section:
                 failed += ({"name": result.name, "text": trap.text} for trap in result.traps[:MAX_TRAPS])
                 labels.append(result.entry["label"])
     return {
-        "summary": f"The configuration has {listing(labels)}; see pcmklog check." if labels else "",
+        "summary": listing(labels),
         "failed": failed,
     }

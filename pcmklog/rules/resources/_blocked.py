@@ -8,21 +8,21 @@ from math import ceil, inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
-from pcmklog.placement.history import find_input, load_placement
-from pcmklog.rules.resources._outside import Death, list_deaths
+from pcmklog.placement.history import load_placement
 from pcmklog.state.blocked import Blockage, was_lost
 from pcmklog.state.failures import failures
+from pcmklog.state.resource_units import Death, find_unmanaged_deaths
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
-    from pcmklog.placement.explain import Placement, Reason
+    from pcmklog.placement.explain import Reason
 
 NAMED = 4
 MAX_ROOTS = 3  # in a title, and steps in the advice
 MAX_PROOFS = 8
 NOTICED_S = 300.0  # from the death of a service to a monitor that still runs
-MAX_DEATHS = 20  # the latest; each may need a CIB of its own
+EXIT_S = 120.0  # from the end of a unit's main process to its failure, in which systemd kills the rest
 PHRASES = {
     **dict.fromkeys(("ban", "rule", "anti-colocation"), "the constraint {subject}"),
     "target-role": "the disabled {subject}", "clone-max": "the instance limit of {subject}",
@@ -37,6 +37,7 @@ PHRASES = {
     "offline": "the absence of {nodes}", "unclean": "the loss of {nodes}",
 }  # fmt: skip
 """Completes "because of ..." for each kind of root reason, the most telling first."""
+OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
 SHOW_STATUS = "See the state of the cluster:\n   @show-status"
 SEE_REASONS = "See all reasons, and who set them:\n   "
@@ -78,7 +79,7 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
         advice=ENDED if has_ended else _write_advice(store, blockage),
         # Whoever took the nodes away, or has enabled the other resource again, may have known what that would stop.
         severity="warning" if intent == "absence" or (intent == "dragged" and has_ended) else None,
-        extra={"resource": names[0], **_name_moment(blockage)},
+        extra={"resource": names[0], **_name_time(blockage)},
         resources=names,
         variant="dragged-down" if intent == "dragged" else "blocked",
     )
@@ -88,11 +89,11 @@ def _list_names(names: Sequence[str]) -> str:
     return listing([*names[:NAMED], *([f"{len(names) - NAMED} more"] if len(names) > NAMED else [])])
 
 
-def _name_moment(blockage: Blockage) -> dict[str, str]:
+def _name_time(blockage: Blockage) -> dict[str, str]:
     """Return the time of a past blockage as `pcmklog why --at` takes it."""
     if blockage.is_present or blockage.input.ts is None:
         return {}
-    return {"moment": datetime.fromtimestamp(ceil(blockage.input.ts), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")}
+    return {"when": datetime.fromtimestamp(ceil(blockage.input.ts), UTC).strftime("%Y-%m-%dT%H:%M:%SZ")}
 
 
 def _name_roots(store: Store, blockage: Blockage) -> str:
@@ -100,10 +101,10 @@ def _name_roots(store: Store, blockage: Blockage) -> str:
     for reason in (reason for reason in rank_roots(blockage) if reason not in blockage.later):
         is_lost = reason.kind == "offline" and was_lost(store, reason.node or "", blockage.at)
         subject = "resources" if reason.subject == "rsc_defaults" else reason.subject or reason.node or reason.resource
-        phrase = PHRASES.get("unclean" if is_lost else reason.kind, reason.kind).replace("{subject}", subject)
+        phrase = PHRASES.get("unclean" if is_lost else reason.kind, OTHER).replace("{subject}", subject)
         groups.setdefault(phrase, []).append(reason.node or "")
     phrases = [phrase.replace("{nodes}", listing(sorted(nodes))) for phrase, nodes in groups.items()]
-    return listing([*phrases[:MAX_ROOTS], *(["more"] if len(phrases) > MAX_ROOTS else [])])
+    return listing([*phrases[:MAX_ROOTS], *(["more"] if len(phrases) > MAX_ROOTS else [])]) or OTHER
 
 
 def _write_advice(store: Store, blockage: Blockage) -> str:
@@ -122,39 +123,28 @@ def _number(steps: Sequence[str]) -> str:
 
 
 def report_unmanaged_deaths(store: Store) -> Iterator[Finding]:
-    """Yield the services whose unit failed while the cluster was told to leave them alone, and no monitor noticed."""
-    if not store.has("unit.failed") or find_input(store) is None:
-        return
-    for death in [one for one in list_deaths(store) if not _was_noticed(store, one)][-MAX_DEATHS:]:
-        used = find_input(store, death.ts)
-        placement = load_placement(store, used.source) if used else None
-        state = placement.resources.get(death.resource) if placement else None
-        if not used or not placement or not state or death.node not in state.running_on:
-            continue
-        if state.is_managed and death.node not in state.held_on:
-            continue
-        holds = list_holds(placement, death.resource, death.node)
-        lines = filter(None, (placement.cib.line_of(name) for reason in holds for name in reason.ids))
+    """Yield the services that died while they were unmanaged, unless a monitor that still ran has noticed it."""
+    for death in (one for one in find_unmanaged_deaths(store) if not _was_noticed(store, one)):
+        failed = death.failed
+        exits = store.events("unit.main_exited", node=failed.node)
+        own = [
+            one.id for one in exits if one.fields.get("unit") == failed.unit and -1 < failed.ts - (one.ts or 0) < EXIT_S
+        ]
         yield Finding(
-            death.node,
-            f"{death.resource} died on {death.node} at {clock(death.ts)} while it was unmanaged, so the cluster did "
-            f"not recover it: {death.text}.",
-            at=death.ts,
-            until=death.restarted,
-            evidence=(death.event, *dict.fromkeys(Line(used.source, line) for line in lines)),
-            severity=None if death.restarted is None else "warning",
-            extra={"resource": death.resource, "unit": death.unit.removesuffix(".service")},
+            failed.node,
+            f"{death.resource} died on {failed.node} at {clock(failed.ts)} while it was unmanaged, so the cluster did "
+            "not recover it.",
+            at=failed.ts,
+            until=death.restart.ts if death.restart else None,
+            evidence=(*own[-1:], failed.id, *(line for _, line in death.holds)),
+            severity="warning" if death.restart else None,
+            extra={"resource": death.resource, "unit": failed.unit.removesuffix(".service")},
             resources=(death.resource,),
             variant="died-unmanaged",
         )
 
 
-def list_holds(placement: Placement, resource: str, node: str | None) -> list[Reason]:
-    """Return the settings by which the cluster leaves a resource on a node alone."""
-    reasons = (one for one in placement.reasons(resource) if one.ids)
-    return [one for one in reasons if one.kind == "unmanaged" or (one.kind, one.subject) == ("maintenance", node)]
-
-
 def _was_noticed(store: Store, death: Death) -> bool:
-    own = (one for one in failures(store) if (one.rsc.partition(":")[0], one.node) == (death.resource, death.node))
-    return any(abs((one.ts or inf) - death.ts) <= NOTICED_S for one in own)
+    place = death.resource, death.failed.node
+    own = (one for one in failures(store) if (one.rsc.partition(":")[0], one.node) == place)
+    return any(abs((one.ts or inf) - death.failed.ts) <= NOTICED_S for one in own)

@@ -31,11 +31,12 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
 from pcmklog.state.blocked import find_blockages
-from pcmklog.state.status_facts import Stated, by_snapshot, of_one_time, stated
+from pcmklog.state.status_facts import Stated, by_snapshot, has_dated_logs, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 DOWN = ("stopped", "failed", "blocked")
+CIB_TOOL = "the CIB"
 NAMED = 4
 PROOFS = 12
 
@@ -55,6 +56,8 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
     """Yield a finding for each snapshot that shows more stopped resources than are `told` already."""
     running = [fact for fact in stated(store) if fact.subject == "resource" and fact.node and fact.state not in DOWN]
     for facts in by_snapshot(store):
+        if facts[0].tool == CIB_TOOL and has_dated_logs(store):  # what is left has a finding from the logs
+            continue
         new = [
             fact
             for fact in down(facts)
@@ -80,6 +83,8 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
 
 def _why(facts: list[Stated]) -> str:
     """What in the same output keeps resources from running."""
+    if facts[0].tool == CIB_TOOL:  # what does so in a CIB is a blockage
+        return ""
     said = {(fact.subject, fact.name, fact.state) for fact in facts}
     nodes = {fact.state for fact in facts if fact.subject == "node" and fact.action != "guest"}
     if ("quorum", "", "no") in said:
