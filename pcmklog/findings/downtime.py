@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, extended, grouped
@@ -16,6 +17,7 @@ from pcmklog.words import clock, duration, listing, natural
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began, resource, role"
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
 REACTION_S = 3.0  # from a finding to the stop that it leads to
+ROLES = 2  # started and promoted: so many outages of a resource can be under way at once
 MAX_SENTENCES = 4
 MAX_MEMBERS = 4  # of a group, that are named
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
@@ -49,31 +51,39 @@ def assign_outages(
         if row.cause != "stopped" and place >= 0 and row.began <= dated[place][2] + AFTER_S:
             found[dated[place][1]][row] = None
     by_resource, by_group = grouped(outages, "resource"), grouped(outages, "parent")
+    members = {group: {row.resource for row in rows} for group, rows in by_group.items()}
     timed = {row for own in found for row in own}
     for own, findings in zip(found, groups, strict=True):
-        for finding in findings:
-            named = (row for name in finding.resources for row in (*by_resource[name.split(":")[0]], *by_group[name]))
+        for finding in (one for one in findings if one.at is not None and one.severity != "info"):
+            since, until = finding.at or 0.0, (finding.until or finding.at or 0.0) + REACTION_S
+            names = {member for name in finding.resources for member in members.get(name, [name.split(":")[0]])}
+            named = (row for name in sorted(names) for row in _select(by_resource[name], since, until, earlier=ROLES))
             own.update((row, None) for row in named if row not in timed and _is_about(finding, row))
         for row in [row for row in own if row.parent]:
-            own.update((other, None) for other in by_group[row.parent] if _went_down_with(row, other))
+            near = _select(by_group[row.parent], row.began - AFTER_S, coalesce(row.stopped, row.latest) + AFTER_S)
+            own.update((other, None) for other in near if other.cause == "stopped" and _overlap(row, other))
     return [tuple(sorted(own, key=lambda row: (row.began, row.resource, row.role))) for own in found]
 
 
+def _select(outages: Sequence[Row], since: float, until: float, earlier: int = 0) -> Sequence[Row]:
+    """Return the outages that began in a time range, and so many `earlier` ones; all are in order of time."""
+    first, last = (
+        search(outages, at, key=attrgetter("began")) for search, at in ((bisect_left, since), (bisect_right, until))
+    )
+    return outages[max(0, first - earlier) : last]
+
+
 def _is_about(finding: Finding, outage: Row) -> bool:
-    """Return whether a finding that names a resource is about this outage of it."""
-    if finding.at is None or finding.severity == "info":
-        return False
-    if finding.at - MOMENT_S > coalesce(outage.ended, inf) or outage.began > (finding.until or finding.at) + REACTION_S:
-        return False
+    """Return whether a finding that names a resource is about this outage, which had begun by then."""
+    at = finding.at or 0.0
     # A probe may fail for a resource that was stopped on purpose long ago.
-    return not finding.operation or outage.began >= finding.at - AFTER_S
+    return bool(
+        at - MOMENT_S <= coalesce(outage.ended, inf) and (not finding.operation or outage.began >= at - AFTER_S)
+    )
 
 
-def _went_down_with(outage: Row, other: Row) -> bool:
-    """Return whether another member of a group was stopped for the same recovery or move."""
-    overlaps = other.began <= coalesce(outage.ended, inf) and outage.began <= coalesce(other.ended, inf)
-    near = outage.began - AFTER_S <= other.began <= coalesce(outage.stopped, outage.latest) + AFTER_S
-    return bool(other.cause == "stopped" and overlaps and near)
+def _overlap(one: Row, other: Row) -> bool:
+    return bool(other.began <= coalesce(one.ended, inf) and one.began <= coalesce(other.ended, inf))
 
 
 def merge_outages(outages: Iterable[Row]) -> list[Row]:

@@ -15,7 +15,7 @@ from pcmklog.findings import causes
 from pcmklog.findings.downtime import OUTAGES, assign_outages
 from pcmklog.findings.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
-from pcmklog.state.presence import Absence, find_absences
+from pcmklog.state.presence import Absence, list_absences
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
@@ -42,11 +42,11 @@ class Incident:
     returned: Mapping[str, float] = field(default_factory=dict)  # when fenced nodes were seen again
     absences: tuple[Absence, ...] = ()
 
-    def covers(self, *times: float | None) -> bool:
-        """Return whether one of the times lies in the incident, or within seconds of it."""
+    def covers(self, at: float | None) -> bool:
+        """Return whether a time lies in the incident, or within seconds of it."""
         if self.began is None or self.ended is None:
             return False
-        return any(at is not None and self.began - BEFORE <= at <= self.ended + NEAR for at in times)
+        return at is not None and self.began - BEFORE <= at <= self.ended + NEAR
 
     def renamed(self, names: Mapping[str, str]) -> Incident:
         """The incident with other ids of its findings."""
@@ -57,12 +57,14 @@ class Incident:
 def known_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """The incidents with what the store knows of services and fenced nodes."""
     found = incidents(findings, store.rows(OUTAGES))
-    return [_add_absences(incident, find_absences(store)) for incident in found]
+    return [_add_absences(store, incident) for incident in found]
 
 
-def _add_absences(incident: Incident, absences: Sequence[Absence]) -> Incident:
-    near = (one for one in absences if one.node in incident.nodes and incident.covers(one.left, one.fenced))
-    own = tuple(one for one in near if not one.is_planned or one.left <= (incident.ended or 0.0) + 1)
+def _add_absences(store: Store, incident: Incident) -> Incident:
+    if incident.began is None or incident.ended is None:
+        return incident
+    near = list_absences(store, incident.nodes, incident.began - BEFORE, incident.ended + NEAR)
+    own = tuple(one for one in near if not one.is_planned or one.left <= incident.ended + 1)
     signs = ((one.node, min(filter(None, (one.booted, one.rejoined)), default=None)) for one in own if one.fenced)
     return replace(incident, absences=own, returned={node: at for node, at in signs if at is not None})
 

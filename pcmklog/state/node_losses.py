@@ -110,10 +110,13 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
 def list_departures(store: Store) -> list[Row]:
     """Return the rows of `departure` that count, and the lost connections to remote nodes, each with `is_planned`."""
     faults = {*unplanned(store)} if store.table("departure") else ()
+    fenced = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
+    ends = [*((row.target, row.ended) for row in fenced), *((boot.node, boot.last) for boot in store.table("boot"))]
+    resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
     rows = [
         (row.node, row.observer, row.ts, row.event, row.back, row not in faults)
         for row in store.table("departure")
-        if row.heeded
+        if row.heeded and not (row in faults and _is_seen_by_loser(row, resets))
     ]
     returns = Near(event._replace(node=hole(event, "node")) for event in store.events("remote.announced"))
     for event in store.events("controller.remote_lost"):
@@ -122,6 +125,15 @@ def list_departures(store: Store) -> list[Row]:
             rows.append((node, event.node or "", event.ts, event.id, back and back.ts, False))
     departure = row_type(("node", "observer", "ts", "event", "back", "is_planned"))
     return sorted((departure(*row) for row in rows), key=lambda row: (row.ts, row.observer))
+
+
+def _is_seen_by_loser(departure: Row, resets: Near) -> bool:
+    """Return whether the loser of a fence race missed the winner, which never left."""
+    until = min(coalesce(departure.back, inf), departure.ts + REBOOT_S)
+    is_reset = resets.has(
+        departure.node, departure.ts - FENCING_S, min(coalesce(departure.back, inf), departure.ts + FENCING_S)
+    )
+    return resets.has(departure.observer, departure.ts, until) and not is_reset
 
 
 def _collect_signs(store: Store) -> Iterator[_Signs]:
@@ -135,12 +147,17 @@ def _collect_signs(store: Store) -> Iterator[_Signs]:
         boot = near_boots.first(node, since)
         return boots.pop(boot.id, None) if boot and boot.last <= until + SLACK_S else None
 
+    distinct: list[Row] = []
     latest: dict[str, Row] = {}
     for row in list_departures(store):
         before = latest.get(row.node)
-        if before and row.ts < min(coalesce(before.back, inf), before.ts + CONSENSUS_S):
-            continue  # another peer saw the same
-        latest[row.node], until = row, coalesce(row.back, inf)
+        if not before or row.ts >= min(coalesce(before.back, inf), before.ts + CONSENSUS_S):  # else a second witness
+            distinct.append(row)
+            latest[row.node] = row
+    following = Near(extended(row, id=row.event) for row in distinct)
+    for row in distinct:
+        later = following.after(row.node, row.ts)
+        until = min(coalesce(row.back, inf), max(row.ts, later.ts - CONSENSUS_S) if later else inf)
         fencing = near_fencings.first(row.node, row.ts - REBOOT_S, until + SLACK_S)
         boot = take_boot(row.node, row.ts - REBOOT_S, until)
         yield _Signs(row.node, row, fencing and fencings.pop(fencing.id, None), boot)
@@ -190,6 +207,7 @@ class _Dater:
         else:
             return NodeLoss(node, row.ts, None, row.event, last) if row and not self._is_managed(row) else None
         observers = {row.observer} if row else {*self._nodes}
+        noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
         return NodeLoss(node, min(since, onset.latest), onset, signs.event, last)
 

@@ -41,6 +41,12 @@ class Onset(NamedTuple):
         """Whether a line dates it, or it is estimated."""
         return "seen" if self.earliest == self.latest else "assumed"
 
+    def no_earlier_than(self, limit: float) -> Onset:
+        """Return the onset of something that is known to have been up until `limit`."""
+        if self.ts >= limit:
+            return self if self.earliest is None else self._replace(earliest=max(self.earliest, limit))
+        return self._replace(ts=limit, earliest=limit, latest=max(self.latest, limit))
+
     def no_later_than(self, limit: float) -> Onset:
         """Return the onset of something that is known to have been down by `limit`."""
         if self.latest <= limit:

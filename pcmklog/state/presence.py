@@ -5,7 +5,7 @@ A machine that has booted is not yet a member, and a member whose Pacemaker is d
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
@@ -21,7 +21,6 @@ State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no 
 SLACK_S = 2.0
 REBOOT_S = 30.0  # by which a boot may precede the news of the loss or the fencing
 REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
-FENCING_S = 600.0  # from the loss of a node to its fencing
 SHUTDOWN_S = 5.0  # in which a node and its peers log that it left
 NO_START = ("refused", "unknown")
 
@@ -71,10 +70,21 @@ def find_absences(store: Store) -> list[Absence]:
     return sorted(found, key=lambda absence: (absence.left, absence.node))
 
 
+def list_absences(store: Store, nodes: Iterable[str], since: float, until: float) -> list[Absence]:
+    """Return the absences of nodes that left or were fenced in a time range."""
+    return [*dict.fromkeys(row.absence for row in _index_absences(store).between(nodes, since, until))]
+
+
+@once
+def _index_absences(store: Store) -> Near:
+    absences = enumerate(find_absences(store))
+    return Near(record(id=n, node=one.node, ts=ts, absence=one) for n, one in absences for ts in (one.left, one.fenced))
+
+
 def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
     """Return the absence of a node that it was lost or fenced in at this time."""
-    own = (one for one in reversed(find_absences(store)) if one.node == node)
-    return next((one for one in own if at is not None and one.left <= at), None)
+    row = None if at is None else _index_absences(store).last(node, at)
+    return row.absence if row else None
 
 
 def _find_lasting_join(node: str, left: float, joins: Near, leaves: Near, fencings: Near) -> Row | None:
@@ -93,20 +103,11 @@ def _list_leaves(store: Store) -> Iterator[Row]:
     fenced = [row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed") and row.ended]
     signs = [(row.target, row.ended, True, False, False) for row in fenced]
     signs += [(boot.node, boot.last, False, True, False) for boot in store.table("boot")]
-    resets = Near(record(id=0, node=node, ts=ts) for node, ts, *_ in signs)
     lives = (life for life in store.table("life") if life.role == "messaging")
     ran = (life for life in lives if life.how != "failed" or life.ready is not None or life.began is None)
     ended = (life for life in ran if life.how not in ("running", *NO_START))
     signs += [(life.node, coalesce(life.ended, life.last), False, True, life.how == "stopped") for life in ended]
-    for row in list_departures(store):
-        # The loser of a fence race missed the winner, which never left.
-        until = min(coalesce(row.back, inf), row.ts + FENCING_S)
-        if (
-            not resets.has(row.observer, row.ts, until)
-            or resets.has(row.node, row.ts - FENCING_S, until)
-            or row.is_planned
-        ):
-            signs.append((row.node, row.ts, False, False, row.is_planned))
+    signs += [(row.node, row.ts, False, False, row.is_planned) for row in list_departures(store)]
     for number, (node, ts, is_fencing, is_own, is_planned) in enumerate(signs):
         if ts is not None:
             yield record(id=number, node=node, ts=ts, is_fencing=is_fencing, is_own=is_own, is_planned=is_planned)

@@ -11,7 +11,9 @@ import re
 from bisect import bisect_left
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from heapq import merge
 from math import inf
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from pcmklog.database.near import Near
@@ -31,7 +33,8 @@ with told as (
   from event
   where kind in (
     'resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result',
-    'transition.action_confirmed', 'resource.unexpected_result', 'resource.execution_requested', 'resource.action_sent'
+    'transition.action_confirmed', 'resource.unexpected_result', 'resource.execution_requested', 'resource.action_sent',
+    'resource.cancelled'
   ) and ts is not null
 ), own as (
   select distinct node from told
@@ -76,7 +79,13 @@ REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the
 PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
 MAX_SEARCHED = 20
 """For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
+MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
+PAUSE_S = 5.0  # a monitor is also cancelled just before each stop
 MAX_SEARCH_S = 600.0
+
+
+Config = dict[str, dict[str, str]]
+"""Class, type and the wrappers of each primitive in the CIB."""
 
 
 class Moment(NamedTuple):
@@ -126,6 +135,7 @@ class Service:
     stopping: dict[str, tuple[Moment, str]] = field(default_factory=dict)  # when its stop on a node began, and why
     failed: dict[str, Onset] = field(default_factory=dict)  # by the node where a monitor failed
     intervals: dict[str, float] = field(default_factory=dict)  # of its monitor, by node
+    paused: dict[str, float] = field(default_factory=dict)  # since when no monitor runs on a node, as in maintenance
     outages: list[Outage] = field(default_factory=list)
     runs: list[Row] = field(default_factory=list)
 
@@ -146,8 +156,10 @@ class Service:
         had = role.nodes.get(node)
         if had is not None or not role.known:
             at = Moment(max(onset.ts, had.ts if had else -inf), onset.event)
+            others = [run.until for run in self.runs[-MAX_COPIES:] if run.role == role.name and run.node != node]
             self.end_run(role, node, at, cause)
             if not role.nodes and role.down is None:
+                onset = onset.no_earlier_than(max(others)) if others and had else onset  # it was the last copy
                 role.down = Outage(role.name, onset, node, cause)
                 self.outages.append(role.down)
         role.known = True
@@ -168,7 +180,12 @@ class Service:
 class _Tracker:
     """Follows all services through the results of operations and the losses of nodes, in order of time."""
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, config: Config) -> None:
+        self._units = {
+            f"{keys.get('type', '').removesuffix('.service')}.service": name
+            for name, keys in config.items()
+            if keys.get("class") in ("systemd", "service")
+        }
         self.services: dict[str, Service] = {}
         self._store = store
         self._quorum = spells(store, "quorum")
@@ -190,13 +207,21 @@ class _Tracker:
         reactions = [row.ended for row in self._store.table("fencing") if row.ended]
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
-        for row in self._store.rows(RESULTS):
+        units = (
+            (event for event in self._store.events("unit.failed", "unit.started") if event.ts is not None)
+            if self._units
+            else ()
+        )
+        rows: Iterator[Row] = merge(self._store.rows(RESULTS), units, key=attrgetter("ts"))
+        for row in rows:
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])
                 at += 1
             if place := bisect_left(reactions, row.ts):
                 self._recover_from(reactions[place - 1])
-            if row.rsc and row.task:
+            if row.kind.startswith("unit."):
+                self._apply_unit(row)
+            elif row.rsc and row.task:
                 self._apply(self._get_service(row.rsc), row)
         for loss in losses[at:]:
             self._lose(loss)
@@ -234,6 +259,21 @@ class _Tracker:
                 if not role.nodes and not is_known_down:
                     service.up(role, loss.node, Moment(loss.since, plan.id), is_found=True)
 
+    def _apply_unit(self, event: Row) -> None:
+        """Apply what systemd logs of a resource's unit while no monitor watches it."""
+        service = self.services.get(self._units.get(event.fields.get("unit", ""), ""))
+        if (
+            service is None
+            or event.ts - service.paused.get(event.node, inf) < PAUSE_S
+            or event.node in service.stopping
+        ):
+            return
+        at = Moment(event.ts, event.id, is_coarse=event.ts % 1 == 0)
+        if event.kind == "unit.failed":
+            service.off(service.running, event.node, at.to_onset()._replace(sign="last words"), "failed")
+        elif service.running.down and service.running.down.source == event.node:
+            service.up(service.running, event.node, at)
+
     def _apply(self, service: Service, row: Row) -> None:
         """Apply one result, or the request for an operation."""
         at = Moment(row.ts, row.id, row.is_coarse)
@@ -246,6 +286,9 @@ class _Tracker:
             if row.task in ("stop", "demote") and is_running and row.node not in service.stopping:
                 service.stopping[row.node] = at, self._explain_stop(row)
             return
+        if row.kind == "resource.cancelled":
+            service.paused.setdefault(row.node, row.ts)
+            return
         result = _result(row)
         if result == "neither":
             return
@@ -256,6 +299,7 @@ class _Tracker:
                 self._stopped(service, row, at, ok=result in ("ok", "off"))
             case "monitor" | "probe":
                 self._watched(service, row, at, result)
+        service.paused.pop(row.node, None)
 
     def _explain_stop(self, row: Row) -> str:
         """Return the cause of an outage that begins with a stop."""
@@ -318,10 +362,13 @@ class _Tracker:
 
 def note_services(store: Store) -> None:
     """Fill `service`, `outage` and `resource_run`."""
-    tracker = _Tracker(store)
+    config: Config = {}
+    for row in store.rows(PRIMITIVES):
+        config.setdefault(row.name, {})[row.key] = row.value
+    tracker = _Tracker(store, config)
     tracker.follow()
     if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
-        _write(store, services)
+        _write(store, services, config)
 
 
 def _precedes(loss: NodeLoss, result: Row) -> bool:
@@ -349,7 +396,9 @@ def _bound_failure(service: Service, row: Row, *, is_late: bool) -> Onset:
     timeout = read_timeout(row.ms, row.waited) if is_late else None
     began = row.ts - (timeout or 0.0)
     since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
-    if interval is None or (is_late and not timeout):
+    if (paused := service.paused.get(row.node, inf)) < row.ts - PAUSE_S:  # the first monitor after a pause
+        onset = Onset(max(began, since), max(paused - (interval or 0.0), since), row.ts, "monitor", row.id)
+    elif interval is None or (is_late and not timeout):
         onset = Onset(max(began, since), None, row.ts, "monitor", row.id)
     elif is_late:
         onset = Onset(max(began, since), max(began - interval, since), row.ts, "monitor", row.id)
@@ -358,10 +407,7 @@ def _bound_failure(service: Service, row: Row, *, is_late: bool) -> Onset:
     return onset._replace(noticed=row.ts, is_coarse=row.is_coarse)
 
 
-def _write(store: Store, services: list[Service]) -> None:
-    config: dict[str, dict[str, str]] = {}
-    for row in store.rows(PRIMITIVES):
-        config.setdefault(row.name, {})[row.key] = row.value
+def _write(store: Store, services: list[Service], config: Config) -> None:
     forms = {row.name: row.form for row in store.rows(FORMS)}
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
     _date_by_last_words(store, services, config)
@@ -398,27 +444,22 @@ def _write(store: Store, services: list[Service]) -> None:
     store.add("resource_run", [run for service in services for run in service.runs])
 
 
-def _date_by_last_words(store: Store, services: list[Service], config: dict[str, dict[str, str]]) -> None:
+def _date_by_last_words(store: Store, services: list[Service], config: Config) -> None:
     """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
-    found = [(one, service.name) for service in services for one in service.outages if one.onset.sign == "monitor"]
-    for outage, name in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
+    found = [(one, service) for service in services for one in service.outages if one.onset.sign == "monitor"]
+    for outage, service in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
         onset = outage.onset
         noticed = coalesce(onset.noticed, onset.latest)
         from pcmklog.state.last_words import find_last_words  # noqa: PLC0415 - only where a monitor failed
 
         # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
         since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
-        since = max([since, *(run.since for run in _list_runs(services, name, outage.source, noticed))])
-        names = name, config.get(name, {}).get("type", "")
+        starts = (run.since for run in service.runs if run.node == outage.source and run.since is not None)
+        since = max([since, *(start for start in starts if start <= onset.latest - 1)])
+        names = service.name, config.get(service.name, {}).get("type", "")
         if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
             seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
             outage.onset = seen._replace(noticed=noticed)
-
-
-def _list_runs(services: list[Service], name: str, node: str, until: float) -> Iterator[Row]:
-    """Yield the runs of a service on a node that had begun by a time."""
-    runs = next(service.runs for service in services if service.name == name)
-    return (run for run in runs if run.node == node and run.since is not None and run.since <= until)
 
 
 def _list_outages(service: Service) -> Iterator[Outage]:

@@ -8,7 +8,7 @@ from tests.support.logs import bundle
 
 CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
-<resources><group id="shop">
+<resources><primitive id="web" class="systemd" type="nginx"/><group id="shop">
 <primitive id="db" class="ocf" provider="heartbeat" type="mysql"/>
 <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"/>
 </group></resources><constraints/></configuration></cib>"""
@@ -213,3 +213,30 @@ def test_a_later_stop_on_request_is_no_fault(analyze):
     assert [(row["text"], row["well"]) for row in report["present"]["services"]] == [
         ("shop was stopped on request.", True)
     ]
+
+
+def cancel(at, rsc):
+    return controller(
+        at, "n1", f"Result of monitor operation for {rsc} on n1: Cancelled | call=7 key={rsc}_monitor_20000"
+    )
+
+
+def test_the_first_monitor_after_maintenance_bounds_the_begin_by_the_pause(analyze):
+    assert "(it went down between 10:00:20 and 10:01:40)" in texts(analyze(cancel(40, "db"), *FAILED))[0]
+
+
+def test_a_unit_that_dies_in_maintenance_is_down_until_it_is_started_by_hand(analyze):
+    died = (60, "n1", "systemd[1]: nginx.service: Failed with result 'signal'.")
+    started = (90, "n1", "systemd[1]: Started nginx.service - A web server.")
+    report = analyze(result(20, "n1", "start", "web"), cancel(40, "web"), died, started)
+    (outage,) = next(row["outages"] for row in report["services"] if row["resource"] == "web")
+    assert (outage["cause"], outage["down"][11:19], outage["seconds"]) == ("failed", "10:01:00", 30)
+
+
+def test_the_winner_of_a_fence_race_was_not_lost(analyze):
+    missed = [corosync(300, "n1", "[TOTEM ] A new membership (1.9) was formed. Members left: 2"),
+              corosync(300, "n1", "[QUORUM] Members[1]: 1"),
+              (300.2, "n1", "pacemaker-schedulerd[64]:  notice: Actions: Move  web  ( n2 -> n1 )")]  # fmt: skip
+    report = analyze(*missed, *boot(320), nodes=("n1",))
+    assert [row["resources"] for row in report["impact"]] == [["db", "vip"]]
+    assert [row["node"] for row in report["present"]["nodes"]] == ["n1"]

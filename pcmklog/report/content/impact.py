@@ -127,6 +127,8 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
     is_complete = len(store.table("node")) > 1 and all(
         name in states and states[name].state != "member" for name in unlogged
     )
+    changes = (coalesce(row.stopped, row.latest) for row in open_outages.values())
+    is_settled = _has_settled(store, max(changes, default=-inf))
     places = {}
     for name in names:
         service, down = services[name], open_outages.get((name, "started"))
@@ -135,7 +137,7 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
             place = Place("unpromoted" if is_unpromoted else "running", _sort(service.nodes), _sort(service.promoted))
         elif down and down.cause == "stopped" and (name, down.began) not in faults:
             place = Place("stopped")
-        elif down is None or not is_complete or not _has_settled(store, coalesce(down.stopped, down.latest)):
+        elif down is None or not is_complete or not is_settled:
             place = Place("unknown")
         else:
             place = Place("down")

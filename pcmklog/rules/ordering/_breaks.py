@@ -12,7 +12,7 @@ from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, re
 from pcmklog.database.stamps import stamps
 from pcmklog.state.node_losses import find_node_losses
 from pcmklog.state.process_index import starts
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
 OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
@@ -62,11 +62,16 @@ def nodes(store: Store) -> list[Break]:
     return found
 
 
+@once
+def _index_losses(store: Store) -> Near:
+    return Near(record(id=0, node=one.node, ts=one.since, loss=one) for one in find_node_losses(store) if one.onset)
+
+
 def _date_break(store: Store, found: Break) -> Break:
     """Return a break that is dated by the last line of the cluster's daemons with the time when the node went down."""
     last, back, found = found.at, coalesce(found.back, inf), found._replace(last=found.at)
-    losses = (loss for loss in find_node_losses(store) if loss.node == found.node and loss.onset)
-    loss = next((loss for loss in losses if last - NEAR <= loss.since <= back + NEAR), None)
+    row = _index_losses(store).first(found.node, last - NEAR, back + NEAR)
+    loss = row.loss if row else None
     onset = loss.onset if loss else None
     if loss is None or onset is None:
         return found._replace(
