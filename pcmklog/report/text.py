@@ -40,7 +40,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 """Parts of an incident with their labels, and their ranks in the first incident and in the others."""
 
 LEFT_OUT = "(The report has more.)"
-BLANK = re.compile(r" (?![A-Z]+\d+\])")  # where a line may break: not within [f1 ORD101]
+BLANK = re.compile(r" (?![A-Z]+\d+\]|s\b)")  # where a line may break: not within [f1 ORD101] or 14 s
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 STYLES = {
     "critical": "1;31", "error": "31", "warning": "33", "info": "36",

@@ -83,7 +83,7 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
     assert "reboot" not in report["verdict"]["next"]
     page = html.render(report)
     assert "<script>x" not in page
-    assert 'class="row cause"' in page
+    assert 'class="row of-cause"' in page
     assert "### Cause" in markdown.render(report)
 
 

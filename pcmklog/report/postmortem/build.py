@@ -34,9 +34,10 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
     rows = facts.rows(report, "incidents")
     in_full = [row for at, row in enumerate(rows[:MAX_INCIDENTS]) if at == 0 or facts.severity(row) in GRAVE]
     incidents = [*_write_incidents(report, in_full, by_id, spell_start)]
+    result = facts.headline(report)
     return {
         "title": _write_title(report, incidents),
-        "result": facts.headline(report),
+        "result": result.removesuffix(f": {facts.tally(report)}") if facts.mood(report) == "healthy" else result,
         "mood": facts.mood(report),
         "assumed": describe_assumed_year(report),
         "summary": [] if rows else _summarize(report),

@@ -19,7 +19,6 @@ MAX_OUTAGES = 6
 MAX_RELATED = 6
 MAX_STATES = 8
 MAX_PREVENTION = 3
-PROOF_LINES = 2
 DATE = re.compile(r"(\d{4}-\d\d-\d\d): ")
 START = re.compile(r"(?m)^`(?:systemctl (?:re)?start (?:corosync|pacemaker)|service \w+ (?:re)?start)")
 NO_OUTAGE = "These logs record no downtime of a service."
@@ -44,7 +43,7 @@ class IncidentWriter:
         title = wording.add_local_time(self._trim(title, self.headline), *map(self.headline.get, ("at", "local")))
         cause = [*self._describe_cause()]
         has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or self._with_role("cause")
-        proof = [] if has_lines else facts.rows(self.headline, "evidence")[:PROOF_LINES]
+        proof = [] if has_lines else _list_proof(self.headline)[:1]
         clusters = (one for one in facts.rows(self.report, "clusters") if self.row.get("root") in one["findings"])
         return {
             "id": str(self.row.get("id")),
@@ -71,12 +70,16 @@ class IncidentWriter:
 
     def _describe_impact(self) -> list[Entry]:
         outages = list_outages(self.report, self.row)
-        entries = [make_entry(" ".join(filter(None, (one["text"], one.get("parts_text"))))) for one in outages]
+        # Services that went down in the same second waited for the same things.
+        firsts = {str(one.get("down"))[:19]: one for one in reversed(outages)}
+        parts = (one.get("parts_text") if one in firsts.values() else "" for one in outages)
+        entries = [make_entry(f"{one['text']} {part or ''}".strip()) for one, part in zip(outages, parts, strict=True)]
         if entries:
             return _limit(entries, MAX_OUTAGES, "outage")
         if known := find_lesson(self.headline, "impact"):
             return [make_entry(known)]
-        consequence = re.split(r"(?<=[a-z]\.) (?=[A-Z])", wording.one_line(self.headline.get("explanation") or ""))[0]
+        explanation = wording.one_line(self.headline.get("explanation") or "").replace("`", "")
+        consequence = re.split(r"(?<=[a-z]\.) (?=[A-Z])", explanation)[0]
         is_minor = consequence and facts.severity(self.row) == "warning"
         return [make_entry(consequence if is_minor else f"{consequence} {NO_OUTAGE}".strip())]
 
@@ -85,7 +88,8 @@ class IncidentWriter:
         if self.root is not self.headline:
             entry = self._tell(self.root, lines=0 if causes else 1)
             if not self._led_to_headline():
-                entry["text"] = f"Around the same time: {entry['text']}"
+                lead = "Around the same time" if self.root.get("at") else "Not shown to have led to it"
+                entry["text"] = f"{lead}: {entry['text']}"
             yield entry
         reason, before = find_reason_lesson(self.diagnosis.get("reason"), "cause"), ""
         for statement in causes:
@@ -168,7 +172,8 @@ class IncidentWriter:
 
     def _list_prevention(self) -> list[str]:
         by_reason = find_reason_lesson(self.diagnosis.get("reason"), "prevent")
-        findings = [self.root, *(finding for _, finding in self.aggravating if finding), self.headline]
+        findings = [self.root, *(finding for _, finding in self.aggravating if finding)]
+        findings += [self.headline] if find_lesson(self.headline, "repair") else []
         # Where the cause is known, what a rule says about its symptom is beside the point.
         lessons = [
             by_reason,
@@ -178,12 +183,8 @@ class IncidentWriter:
 
     def _tell(self, finding: Row, *, lines: int) -> Entry:
         text = full_stop(self._trim(str(finding.get("title") or ""), finding))
-        at = _named_time(finding)
-        # A line of that very second shows it best.
-        proof = sorted(
-            facts.rows(finding, "evidence"), key=lambda line: wording.stamp(at)[11:19] not in str(line["text"])
-        )
-        return make_entry(text, proof[:lines], at=at, finding=finding["id"])
+        proof = _list_proof(finding)[:lines]
+        return make_entry(text, proof, at=_named_time(finding), finding=finding["id"])
 
     def _trim(self, title: str, finding: Row) -> str:
         """Return the title of a failed operation without the agent's last words, if the cause is quoted below it."""
@@ -242,6 +243,11 @@ def _named_time(finding: Row) -> str | None:
     times = [finding[key] for key in ("at", "until") if finding.get(key)]
     named = (at for at in times if wording.stamp(at)[11:19] in str(finding.get("title")))
     return next(named, times[0] if times else None)
+
+
+def _list_proof(finding: Row) -> list[Row]:
+    lines = facts.rows(finding, "evidence")
+    return [one for one in lines if one["node"] != finding["node"]] if find_lesson(finding, "silent") else lines
 
 
 def _own_lines(finding: Row) -> list[Row]:

@@ -14,7 +14,7 @@ from pcmklog.report.postmortem.types import Picture
 
 MARK_ROW, LANE, BAR, AXIS = 19, 23, 18, 20  # pixels
 WIDE, NARROW = 520, 230  # pixels of the bars on paper and on a telephone, at least
-LETTER, PADDING = 6.2, 8  # pixels
+LETTER, NAME_LETTER, PADDING = 6.4, 8, 8  # pixels
 MARK_GAP = 5.5  # percent; closer numbers stand above each other
 MIN_BAR = 0.4  # percent
 MAX_NAME = 24  # letters beside the bars; a longer name stands above them
@@ -24,7 +24,7 @@ DAY_S = 86400
 
 
 class Shape(NamedTuple):
-    """A bar, number, lane name or tick; `fits` says on which screens its text is shown: all, wide or none."""
+    """A bar, number, lane name or tick; `fits` says on which screens its text is shown: all, wide, narrow or none."""
 
     x: float
     y: int
@@ -44,6 +44,7 @@ class Layout(NamedTuple):
     bars: list[Shape]
     marks: list[Shape]
     ticks: list[Shape]
+    legend: list[Shape]
 
 
 def lay_out(picture: Picture) -> Layout:
@@ -72,7 +73,25 @@ def lay_out(picture: Picture) -> Layout:
             bars.append(Shape(x, y, bar["text"], width, bar["state"], fits))
         y += LANE
     letters = max((taken(name.text) for name in names if "above" not in name.state), default=0)
-    return Layout(round(letters * 7.4) + 12, y, y + AXIS, names, bars, marks, [*_place_ticks(picture, y)])
+    return Layout(
+        round(letters * NAME_LETTER) + 2 * PADDING,
+        y,
+        y + AXIS,
+        names,
+        bars,
+        marks,
+        [*_place_ticks(picture, y)],
+        [*_explain(bars)],
+    )
+
+
+def _explain(bars: list[Shape]) -> Iterator[Shape]:
+    """Yield a legend for the colours of bars that are too short for their words."""
+    for state in ("down", "degraded", "unknown"):
+        short = [bar for bar in bars if bar.state == state and bar.fits != "all"]
+        if short:
+            text = " or ".join(dict.fromkeys(bar.text for bar in bars if bar.state == state))
+            yield Shape(0, 0, text, state=state, fits="all" if any(bar.fits == "none" for bar in short) else "narrow")
 
 
 def _place_ticks(picture: Picture, y: int) -> Iterator[Shape]:

@@ -19,7 +19,7 @@ def find_lesson(finding: Row, key: str) -> str:
     """Return an entry for a finding: that of its variant, else of its operation, else of its code."""
     table, code = load_lessons()["finding"], finding.get("code")
     names = (f"{code} {finding.get('variant')}", f"{code} {finding.get('operation')}", code)
-    return next((table[name][key] for name in names if key in table.get(name, ())), "")
+    return next((str(table[name][key]) for name in names if key in table.get(name, ())), "")
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:

@@ -13,7 +13,7 @@ from pcmklog.report.postmortem.types import Bar, Entry, Incident, Lane, Mark, Pi
 from pcmklog.words import natural
 
 MAX_NODES, MAX_SERVICES = 5, 4
-MARGIN = 0.12  # of the incident's length, before and after it
+MARGIN = 0.15  # of the incident's length, before and after it
 MIN_MARGIN_MS = 3000
 FAR_MS = 120_000  # a statement that lies further from the incident than this, and than its length, is not drawn
 
@@ -35,7 +35,11 @@ class Painter:
     def draw(self, row: Row, incident: Incident) -> Picture | None:
         """Return the picture and number the entries in it; None where it would show nothing out of order."""
         outages = [one for one in list_outages(self.report, row) if one.get("down")]
-        ends = [row.get("began"), row.get("ended"), *(one.get(key) for one in outages for key in ("down", "up"))]
+        headline = next(
+            (one for one in facts.rows(self.report, "findings") if one.get("id") == row.get("headline")), {}
+        )
+        ends = [row.get("began"), headline.get("until"), incident["title"]["at"]]
+        ends += (one.get(key) for one in outages for key in ("down", "up"))
         times = [_ms(at) for at in ends if at]
         if not times:
             return None
