@@ -16,6 +16,8 @@ SEVERITIES = ("critical", "error", "warning", "info")
 STACKS = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
 
+CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
+
 NAMED = 8
 """A list of nodes longer than this is cut."""
 
@@ -79,7 +81,8 @@ def mood(report: Row) -> str:
 def headline(report: Report) -> str:
     """Give the verdict as one short sentence, true whatever the findings are."""
     number = len(rows(report, "findings"))
-    if not (rows(report, "nodes") or number or rows(report, "snapshots") or rows(report, "settings")):
+    is_configured = any(row.get("file") in CLUSTER_FILES for row in rows(report, "settings"))
+    if not (rows(report, "nodes") or number or rows(report, "snapshots") or is_configured):
         return "No result: no node was recognised in this bundle"
     told = {"faulty": "Faults found", "warned": "No serious fault found", "healthy": "No faults found"}[mood(report)]
     found = [tally(report)] if number else []

@@ -172,3 +172,33 @@ def test_lessons_are_about_rules_and_reasons_that_exist():
     assert {name.split()[0] for name in lessons["finding"]} <= {rule.code for rule in rules()}
     reasons = (ROOT / "pcmklog/diagnosis/reasons.toml").read_text()
     assert [name for name in lessons["reason"] if f'name = "{name}"' not in reasons] == []
+
+
+def test_without_an_outage_the_impact_claims_none():
+    """The explanation of a rule says what such a fault usually does, not what this one did."""
+    report = rich()
+    impact = [texts(incident["impact"]) for incident in build_postmortem(report)["incidents"]]
+    assert impact[1] == ["These logs record no downtime of a service."]
+    report["services"] = []
+    assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
+        "These logs do not show whether a service was down."
+    ]
+
+
+def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
+    report = rich()
+    report["incidents"][0]["root"] = "f5"
+    lost = next(row for row in report["findings"] if row["code"] == "ORD109")
+    lost["evidence"].append({"node": "pcmk-1", "file": "pcmk-1/syslog", "line": 7, "text": "Members left: 2"})
+    assert texts(build_postmortem(report)["incidents"][0]["cause"][0]["lines"]) == ["Members left: 2"]
+
+
+def test_what_kept_a_service_down_is_told_apart_from_what_took_it_down():
+    report = rich()
+    report["findings"].append(finding(9, "RSC810", "error", None, "06:46:45.000", "vip could run on no node."))
+    ban = {"role": "cause", "at": None, "node": None, "text": "the constraint c bans vip", "evidence": []}
+    report["incidents"][0] |= {"findings": ["f1", "f3", "f4", "f9"], "diagnosis": {"statements": [ban]}}
+    assert texts(build_postmortem(report)["incidents"][0]["cause"]) == [
+        "Corosync was stopped while Pacemaker still ran.",
+        "Why it was not recovered: the constraint c bans vip.",
+    ]

@@ -14,12 +14,13 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.incident import IncidentWriter, SpellStart, list_outages, split_date
 from pcmklog.report.postmortem.picture import Painter
 from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_not_covered
-from pcmklog.report.postmortem.types import Entry, Incident, Note, Postmortem, make_entry
+from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem, make_entry
 from pcmklog.words import full_stop, listing
 
 MAX_INCIDENTS = 10
 """So many incidents are told in full, if they are grave; each of the others is one sentence."""
 MAX_FURTHER, MAX_NOTES = 40, 12
+MAX_TRAPS = 4
 GRAVE = ("critical", "error")
 
 
@@ -34,6 +35,8 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
     rows = facts.rows(report, "incidents")
     in_full = [row for at, row in enumerate(rows[:MAX_INCIDENTS]) if at == 0 or facts.severity(row) in GRAVE]
     incidents = [*_write_incidents(report, in_full, by_id, spell_start)]
+    entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
+    checks = facts.inner(report, "checks")
     result = facts.headline(report)
     return {
         "title": _write_title(report, incidents),
@@ -45,9 +48,10 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
         "incidents": incidents,
         "further_incidents": _list_further(report, rows, len(incidents), by_id),
         "notes": _list_notes(report),
-        "configuration": str(facts.inner(report, "checks").get("summary") or ""),
+        "configuration": str(checks.get("summary") or ""),
+        "traps": _list_traps(facts.rows(checks, "failed")),
         "checked": list_checked(report),
-        "not_covered": list_not_covered(report),
+        "not_covered": list_not_covered(report, {facts.place(line) for entry in entries for line in entry["lines"]}),
         "needed": [str(row.get("what")) for row in facts.rows(report, "lacks")],
         "requests": [{"text": text, "commands": commands} for text, commands in collect_steps(report)],
     }
@@ -122,6 +126,14 @@ def _list_further(report: Report, rows: Sequence[Row], told: int, by_id: Mapping
             {"severity": facts.severity(row), "text": text, "finding": row.get("headline"), "incident": number}
         )
     return _limit(notes, MAX_FURTHER, "incident")
+
+
+def _list_traps(failed: Sequence[Row]) -> list[str]:
+    """Return the first trap that each check of the configuration found."""
+    first = {row["name"]: full_stop(row["text"]) for row in reversed(failed)}
+    texts = [first[name] for name in dict.fromkeys(row["name"] for row in failed)]
+    more = f"The command pcmklog check lists {len(failed) - min(len(texts), MAX_TRAPS)} more."
+    return [*texts[:MAX_TRAPS], *([more] if len(failed) > len(texts[:MAX_TRAPS]) else [])]
 
 
 def _list_notes(report: Report) -> list[Note]:

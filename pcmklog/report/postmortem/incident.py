@@ -22,6 +22,7 @@ MAX_PREVENTION = 3
 DATE = re.compile(r"(\d{4}-\d\d-\d\d): ")
 START = re.compile(r"(?m)^`(?:systemctl (?:re)?start (?:corosync|pacemaker)|service \w+ (?:re)?start)")
 NO_OUTAGE = "These logs record no downtime of a service."
+NO_SERVICES = "These logs do not show whether a service was down."
 RAN = " ran: "  # between a user and a command, in a statement
 
 
@@ -36,6 +37,10 @@ class IncidentWriter:
         self.diagnosis = facts.inner(row, "diagnosis")
         self.statements = facts.rows(self.diagnosis, "statements")
         self.aggravating = self._find_aggravating()
+        # The finding that the cause is about, where it is not the root: what kept a service from being recovered.
+        is_stated = any(not _split(one) for one in self._with_role("cause"))
+        prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "cause_lead"))
+        self.prolonging = next(prolonging, {}) if is_stated else {}
 
     def write(self, number: int, spell_start: SpellStart | None) -> Incident:
         """Return the post-mortem without its picture."""
@@ -74,32 +79,35 @@ class IncidentWriter:
         firsts = {str(one.get("down"))[:19]: one for one in reversed(outages)}
         parts = (one.get("parts_text") if one in firsts.values() else "" for one in outages)
         entries = [make_entry(f"{one['text']} {part or ''}".strip()) for one, part in zip(outages, parts, strict=True)]
+        risks = [*map(make_entry, _unique(find_lesson(one, "risk") for one in self.findings))]
         if entries:
-            return _limit(entries, MAX_OUTAGES, "outage")
-        if known := find_lesson(self.headline, "impact"):
-            return [make_entry(known)]
-        explanation = wording.one_line(self.headline.get("explanation") or "").replace("`", "")
-        consequence = re.split(r"(?<=[a-z]\.) (?=[A-Z])", explanation)[0]
-        is_minor = consequence and facts.severity(self.row) == "warning"
-        return [make_entry(consequence if is_minor else f"{consequence} {NO_OUTAGE}".strip())]
+            return [*_limit(entries, MAX_OUTAGES, "outage"), *risks]
+        lessons = (find_lesson(finding, "impact") for finding in (self.headline, self.root))
+        are_followed = any(one.get("nodes") is not None for one in facts.rows(self.report, "services"))
+        return [
+            make_entry(f"{next(filter(None, lessons), '')} {NO_OUTAGE if are_followed else NO_SERVICES}".strip()),
+            *risks,
+        ]
 
     def _describe_cause(self) -> Iterator[Entry]:
         causes = self._with_role("cause")
         if self.root is not self.headline:
-            entry = self._tell(self.root, lines=0 if causes else 1)
+            entry = self._tell(self.root, lines=0 if causes and not self.prolonging else 1)
             if not self._led_to_headline():
                 lead = "Around the same time" if self.root.get("at") else "Not shown to have led to it"
                 entry["text"] = f"{lead}: {entry['text']}"
             yield entry
         reason, before = find_reason_lesson(self.diagnosis.get("reason"), "cause"), ""
-        for statement in causes:
-            entry = self._state(statement)
+        for at, statement in enumerate(causes):
+            lead = find_lesson(self.prolonging, "cause_lead") if at == 0 else ""
+            entry = self._state(statement, lead and f"{lead} ")
             is_continued, before = entry["quote"] and entry["text"] == before, entry["text"]
             entry["text"] = "" if is_continued else f"{reason} {entry['text']}".strip()
             entry["at"], reason = None if is_continued else entry["at"], ""
             yield entry
         yield from (self._state(one, "Earlier: ") for one in self._with_role("before"))
-        yield from (self._state(one, "A clue, not shown to be the cause: ") for one in self._with_role("clue"))
+        for at, clue in enumerate(self._with_role("clue")):
+            yield self._state(clue, "Another clue: " if at else "A clue, not shown to be the cause: ")
         if node := self.diagnosis.get("searched"):
             yield make_entry(f"The logs do not show why: no line of {node} stands out around that time.")
 
@@ -131,17 +139,14 @@ class IncidentWriter:
                 # What has to be repaired is named with its error.
                 title = str(finding["title"]) if finding and find_lesson(finding, "repair") else ""
                 error = title.partition(": ")[2].partition("; ")[0].rstrip(".")
-                text = ": ".join(filter(None, (_upper(statement["text"]), error)))
-                place = ", ".join(
-                    filter(None, (statement["node"] != NOBODY and statement["node"], self._time(statement)))
-                )
-                text = f"{text} ({place})." if place else full_stop(text)
+                text = self._locate(statement, ": ".join(filter(None, (_upper(statement["text"]), error))))
                 yield make_entry(text, at=statement["at"], finding=finding["id"] if finding else None)
             elif finding:
                 yield self._tell(finding, lines=0)
 
     def _describe_related(self) -> list[Entry]:
         told = {one["id"] for one in (self.root, self.headline, *(finding for _, finding in self.aggravating)) if one}
+        told.add(self.prolonging.get("id"))
         rest = [one for one in self.findings if one["id"] not in told and facts.severity(one) != "info"]
         gravest = sorted(rest, key=lambda one: facts.SEVERITIES.index(facts.severity(one)))[:MAX_RELATED]
         entries = sorted((self._tell(one, lines=0) for one in gravest), key=lambda entry: entry["at"] or "")
@@ -172,7 +177,7 @@ class IncidentWriter:
 
     def _list_prevention(self) -> list[str]:
         by_reason = find_reason_lesson(self.diagnosis.get("reason"), "prevent")
-        findings = [self.root, *(finding for _, finding in self.aggravating if finding)]
+        findings = [self.prolonging, self.root, *(finding for _, finding in self.aggravating if finding)]
         findings += [self.headline] if find_lesson(self.headline, "repair") else []
         # Where the cause is known, what a rule says about its symptom is beside the point.
         lessons = [
@@ -195,6 +200,11 @@ class IncidentWriter:
     def _time(self, statement: Row) -> str:
         return wording.stamp(statement["at"], self.row.get("began")).split(".")[0] if statement["at"] else ""
 
+    def _locate(self, statement: Row, text: str) -> str:
+        """Return a sentence with the node and time of a statement at its end."""
+        place = ", ".join(filter(None, (statement["node"] != NOBODY and statement["node"], self._time(statement))))
+        return f"{text.rstrip('.')} ({place})." if place else full_stop(text)
+
     def _state(self, statement: Row, lead: str = "") -> Entry:
         """Return a statement of the diagnosis as a sentence, or as a log line with a sentence that introduces it."""
         at, node, text, lines = statement["at"], statement["node"], statement["text"], statement["evidence"][:1]
@@ -204,12 +214,14 @@ class IncidentWriter:
             about, program, message = quoted
             said = " ".join(filter(None, (program or "a program", where, "logged", when)))
             return make_entry(f"{lead}{_upper(about)}{said}:", lines, quote=message, at=at)
+        if statement["role"] == "cause" and RAN not in text:  # a state of affairs, not an event
+            return make_entry(_upper(self._locate(statement, f"{lead}{text}")), lines, at=at)
         place = " ".join(filter(None, (when, "" if where in text else where)))
         opening = f"{lead}{place if lead else _upper(place)}{', ' * bool(place)}"
         user, ran, command = text.partition(RAN)
         if ran and lines and command in wording.one_line(lines[0]["text"]):
             return make_entry(f"{opening}{user} ran:", lines, quote=command, at=at)
-        return make_entry(f"{opening}{text if ran else full_stop(text)}", lines, at=at)
+        return make_entry(_upper(f"{opening}{text if ran else full_stop(text)}"), lines, at=at)
 
 
 def split_date(incident: Row) -> tuple[str, str]:

@@ -71,8 +71,8 @@ def _write_closing(postmortem: Postmortem) -> Iterator[str]:
     notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
     has_incidents = bool(postmortem["incidents"])
     yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)
-    if postmortem["configuration"]:
-        yield f"**Configuration:** {plain(postmortem['configuration'])}."
+    if postmortem["traps"]:
+        yield from ("## Risks in the configuration", _write_list(postmortem["traps"]))
     yield from _write_steps("## What to do now", postmortem["actions"])
     if postmortem["needed"]:
         yield from ("## Still needed", _write_list(map(facts.capital, postmortem["needed"])))
@@ -88,7 +88,7 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         yield _write_text(entry["text"])
         for line in entry["lines"]:
-            yield block([facts.place(line), wording.log_line(line.get("text"))])
+            yield block([facts.place(line), wording.log_line(entry["quote"] or line.get("text"))])
 
 
 def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:

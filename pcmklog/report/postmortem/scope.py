@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
@@ -26,7 +26,7 @@ def describe_assumed_year(report: Report) -> str:
 
 def list_checked(report: Report) -> list[str]:
     """Return what was read and compared."""
-    checked = [full_stop(sentence) for sentence in facts.checked(report)]
+    checked = [full_stop(facts.capital(sentence)) for sentence in facts.checked(report)]
     if facts.rows(report, "incidents"):  # what was read and applied; the rest stands in the incidents
         return [*dict.fromkeys((checked[0], checked[-1]))]
     statuses = [row.get("status") for row in facts.rows(report, "invariants")]
@@ -38,12 +38,13 @@ def list_checked(report: Report) -> list[str]:
     return checked
 
 
-def list_not_covered(report: Report) -> list[Entry]:
-    """Return the limits of the logs and of the analysis; what is asked for under `needed` is not repeated."""
+def list_not_covered(report: Report, quoted: Collection[str]) -> list[Entry]:
+    """Return the limits of the logs and of the analysis; requests and the places `quoted` are not repeated."""
     has_incidents = bool(facts.rows(report, "incidents"))
     texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
     entries = [make_entry(text) for text in texts]
-    if errors := facts.rows(report, "open_lines"):
+    rows = facts.rows(report, "open_lines")
+    if errors := [row for row in rows if facts.place(facts.inner(row, "evidence")) not in quoted]:
         count = sum(int(row.get("count") or 1) for row in errors)
         shown = errors[: MAX_ERROR_LINES if has_incidents else MAX_ERROR_LINES_ALONE]
         text = f"{wording.count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"

@@ -113,7 +113,8 @@ class Postmortem(TypedDict):
     incidents: list[Incident]
     further_incidents: list[Note]
     notes: list[Note]
-    configuration: str
+    configuration: str  # the traps in one sentence
+    traps: list[str]
     checked: list[str]
     not_covered: list[Entry]
     needed: list[str]
