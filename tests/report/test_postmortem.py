@@ -202,3 +202,12 @@ def test_what_kept_a_service_down_is_told_apart_from_what_took_it_down():
         "Corosync was stopped while Pacemaker still ran.",
         "Why it was not recovered: the constraint c bans vip.",
     ]
+
+
+def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():
+    report = rich()
+    line = {"node": "pcmk-2", "file": "app.log", "line": 1, "text": "06:46:37 password: Winter25 was refused"}
+    cause = {"role": "cause", "at": at("06:46:37.000"), "node": "pcmk-2", "text": line["text"][9:], "evidence": [line]}
+    report["incidents"][1]["diagnosis"] = {"statements": [cause]}
+    (entry,) = build_postmortem(report)["incidents"][1]["cause"]
+    assert (entry["text"], entry["quote"]) == ("pcmk-2 logged at 06:46:37:", "password: Winter25 was refused")

@@ -212,8 +212,9 @@ class IncidentWriter:
         where = f"on {node}" if node and node != NOBODY else ""
         if quoted := _split(statement):
             about, program, message = quoted
-            said = " ".join(filter(None, (program or "a program", where, "logged", when)))
-            return make_entry(f"{lead}{_upper(about)}{said}:", lines, quote=message, at=at)
+            who = f"{program} {where}".strip() if program else where.removeprefix("on ") or "the node"
+            said = f"{who} logged {when}".strip()
+            return make_entry(_upper(f"{lead}{about}{said}:"), lines, quote=message, at=at)
         if statement["role"] == "cause" and RAN not in text:  # a state of affairs, not an event
             return make_entry(_upper(self._locate(statement, f"{lead}{text}")), lines, at=at)
         place = " ".join(filter(None, (when, "" if where in text else where)))
@@ -245,7 +246,9 @@ def _split(statement: Row) -> tuple[str, str, str] | None:
         return None
     line, parts = wording.one_line(statement["evidence"][0]["text"]), wording.one_line(statement["text"]).split(": ")
     about = f"{parts.pop(0)}: " if re.fullmatch(r"the \w+ of \S+ failed", parts[0]) else ""
-    program = parts.pop(0) if len(parts) > 1 and " " not in parts[0] else ""
+    # What the line has in these very words stays whole: secrets are hidden later, by the word before them.
+    has_program = len(parts) > 1 and " " not in parts[0] and ": ".join(parts) not in line
+    program = parts.pop(0) if has_program else ""
     message = ": ".join(parts)
     return (about, program, message) if message and message in line else None
 
