@@ -44,7 +44,6 @@ ANEW = 2.0  # seconds after a plan in which the next one without reasons of its 
 EARLY_S = 1.0  # by which the result of an action may seem to come before its plan
 NOTHING, NO_RESULT = "nothing to do", "no result in these logs"
 OK, FAILED = "ok", "failed"
-SAVED = re.compile(r"\bpe-(?:input|warn|error)-\d+")
 ABORTED = re.compile(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
 TRIGGERED = re.compile(r"^(?:\w+:\d+ - )?Triggered transition abort \((.*)\) : (.*)")
 """The same in old releases."""
@@ -151,14 +150,12 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
             told = {step.text: step for step in sorted(why, key=lambda step: step.ts or 0.0)}
             mine = [row for row in steps.between(node, one.ts, after) if row.number in (None, one.number)]
             operations = tuple(Step(row.ts, _operation(row)) for row in mine if row.kind != "transition.ended")
-            said = store.event(one.event).text if one.event is not None else ""
-            saved = SAVED.search(said)
-            source = inputs.get((one.scheduler, saved[0])) if saved else None
+            source = inputs.get((one.scheduler, one.saved))
             actions = tuple(outcomes.list_actions(one, mine, after))
             plan = Plan(
                 one.number or "", node, one.ts, tuple(told.values()), actions, operations,
                 _result(mine, actions, after), source.path if source else None, source.id if source else None,
-                saved=saved[0] if saved else "", zone=store.zone, moves=tuple(one.moves),
+                saved=one.saved, zone=store.zone, moves=tuple(one.moves),
                 note=_explain_unread(source.path) if source and not source.has_text else "",
                 until=max([one.ts, *(row.ts for row in mine), *(step.ts for step in actions if step.ts)]),
             )  # fmt: skip

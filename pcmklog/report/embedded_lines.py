@@ -18,20 +18,21 @@ MAX_PACKED_BYTES = 1_100_000
 MAX_CHARACTERS = 2000  # of a line
 NAMES = ("nodes", "daemons", "levels", "files")
 NAMED_RANGES = 4
-COPIES = "A line that several files have is shown once."
+COPIES = "Identical lines of several files are shown once."
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
 
 
 class Packed(NamedTuple):
     """The embedded lines, and what the page says about them.
 
-    `ranges` are in milliseconds since 1970 and have `total` lines.  Every line nearer to a finding than `complete_ms`
-    is embedded; that is None if all are.
+    `ranges` are in milliseconds since 1970 and have `total` lines, and about `not_scanned` more.
+    Every line nearer to a finding than `complete_ms` is embedded; that is None if all are.
     """
 
     data: str
     lines: int
     total: int
+    not_scanned: int
     ranges: list[list[int]]
     complete_ms: int | None
 
@@ -45,9 +46,11 @@ class Packed(NamedTuple):
             return f"This view covers all {wording.count(self.total, 'line')} {where}. {COPIES}"
         seconds = self.complete_ms // 100 / 10
         near = f"every line less than {seconds:g} s from a finding" if seconds else "the lines nearest to the findings"
+        total = f"about {self.total + self.not_scanned:,}" if self.not_scanned else f"the {self.total:,}"
+        among = f" among {self.total:,} that were looked at" if self.not_scanned else ""
         return (
-            f"This view covers only {self.lines:,} of the {self.total:,} lines {where}, to limit the size of the page: "
-            f"{near}, and beyond these the rare lines and some examples of the frequent ones. {COPIES}"
+            f"This view covers only {self.lines:,} of {total} lines {where}, to limit the size of the page: "
+            f"{near}, and beyond these the rare lines and some examples of the frequent ones{among}. {COPIES}"
         )
 
 
@@ -61,7 +64,7 @@ def pack(report: Report) -> Packed | None:
     while len(data := _compress(raw, texts, count, _find_evidence(report))) > MAX_PACKED_BYTES:
         count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
     missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
-    return Packed(data, count, raw["total"], raw["ranges"], min(missing, default=None))
+    return Packed(data, count, raw["total"], raw["not_scanned"], raw["ranges"], min(missing, default=None))
 
 
 def _format_iso(ms: int) -> str:

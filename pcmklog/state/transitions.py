@@ -10,7 +10,8 @@ from pcmklog.store import Row, Store
 
 PLANNED = """
 select id, ts, node as scheduler, kind, fields->>'rsc' as resource, fields->>'where' as place,
-  coalesce(fields->>'node', fields->>'target') as about, fields->>'transition' as number
+  coalesce(fields->>'node', fields->>'target') as about, fields->>'transition' as number,
+  regexp_extract(text, '\\bpe-(?:input|warn|error)-\\d+') as saved
 from event
 where kind in (
     'resource.start_planned', 'resource.stop_planned', 'resource.move_planned', 'resource.recover_planned',
@@ -55,6 +56,7 @@ class Transition:
     number: str | None = None
     ts: float = 0.0
     event: int | None = None
+    saved: str = ""  # the name of its input
     moves: list[Move] = field(default_factory=list)
     stops: set[str] = field(default_factory=set)
     fences: set[str] = field(default_factory=set)
@@ -72,7 +74,7 @@ def transitions(store: Store, since: float = -inf, until: float = inf) -> list[T
     for row in store.rows(PLANNED, since, until):
         now = current.setdefault(row.scheduler, Transition(row.scheduler))
         if row.kind == "transition.calculated":
-            now.number, now.ts, now.event = row.number, row.ts, row.id
+            now.number, now.ts, now.event, now.saved = row.number, row.ts, row.id, row.saved or ""
             found.append(current.pop(row.scheduler))
             continue
         now.events.append(row.id)

@@ -100,12 +100,12 @@ def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monke
     assert f"only {packed.lines:,} of the {packed.total:,} lines" in packed.describe()
 
 
-def test_the_time_ranges_shrink_where_there_are_too_many_lines_to_scan(examined, monkeypatch):
+def test_lines_that_are_too_many_to_scan_are_counted_and_not_promised(examined, monkeypatch):
     monkeypatch.setattr(raw_lines, "MAX_SCANNED", 100)
-    raw = build_report(examined)["raw_lines"]
-    ((since, until),) = raw["ranges"]
-    assert until - since == 2000 * raw_lines.MIN_REACH_S
-    assert all(since <= at <= until for at in raw["at"])
+    packed = embedded_lines.pack(build_report(examined))
+    assert packed.complete_ms == 0
+    assert f"of about {packed.total + packed.not_scanned:,} lines" in packed.describe()
+    assert f"among {packed.total:,} that were looked at" in packed.describe()
 
 
 def test_secrets_and_names_are_hidden_inside_the_compressed_lines(examined):

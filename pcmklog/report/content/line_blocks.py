@@ -16,7 +16,7 @@ from pcmklog.store import Row, Store
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.records import LogLine, Record
 from pcmklog.surroundings.service_logs import PAGE_LINES, ServiceLog, find_service_logs
-from pcmklog.surroundings.system_logs import SplitChunk
+from pcmklog.surroundings.system_logs import ROUTINE, SplitChunk
 
 VARIABLE = b"0123456789abcdefABCDEF"
 PROGRAM = re.compile(rb"(?<!\S)[^\s\[:]++(?:\[\]|: )")  # in a line without its variable characters
@@ -57,6 +57,7 @@ class Block(Protocol):
     lines: int
     since: float
     until: float
+    is_detail: bool  # of a log that only the daemons of the cluster write
 
     def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:
         """Return the lines in the time ranges that are not empty."""
@@ -76,7 +77,7 @@ def find_blocks(store: Store, ranges: Sequence[Sequence[float]]) -> list[Block]:
     blocks: list[Block] = [ChunkBlock(store, chunk, hold=hold) for chunk in chunks]
     for log in find_service_logs(store):
         pages = sorted({page for since, until in ranges for page in log.find_pages(store, since, until)})
-        blocks += (ServiceBlock(store, log, some) for some in _group_pages(pages))
+        blocks += (ServiceBlock(store, log, some, ranges) for some in _group_pages(pages))
     return blocks
 
 
@@ -104,6 +105,7 @@ class ChunkBlock:
         self._held: Lines | None = None
         self.path, self.first_line, self.lines = chunk.path, chunk.above + chunk.first_line, chunk.lines
         self.since, self.until = chunk.since, chunk.until
+        self.is_detail = chunk.format in ROUTINE
 
     def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:
         """Return the lines in the time ranges that are not empty."""
@@ -130,14 +132,16 @@ class ChunkBlock:
 class ServiceBlock:
     """Consecutive pages of the log of another program."""
 
-    def __init__(self, store: Store, log: ServiceLog, pages: range) -> None:
+    is_detail = False
+
+    def __init__(self, store: Store, log: ServiceLog, pages: range, ranges: Sequence[Sequence[float]]) -> None:
         self._store, self._log, self._pages = store, log, pages
         self._clock = get_clock(store, log.source.node)
         self.path, self.lines = log.source.path, len(pages) * PAGE_LINES
         self.first_line = log.source.first_line + pages.start * PAGE_LINES
         self.since, self.until = (
-            self._find_time(self._read_page(pages.start), -inf),
-            self._find_time(self._read_page(pages.stop), inf),
+            self._find_time(self._read_page(pages.start), ranges[0][0]),
+            self._find_time(self._read_page(pages.stop), ranges[-1][1]),
         )
 
     def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:

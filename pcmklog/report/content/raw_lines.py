@@ -7,9 +7,8 @@ and kept.  They are returned in the order of their priority, so a view that has 
 from __future__ import annotations
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from math import inf
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -26,7 +25,8 @@ from pcmklog.surroundings.records import LogLine
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
 MAX_LINES, MAX_BYTES = 50_000, 8_000_000
 MAX_LINE_BYTES = 1 << 14  # more than a page shows: a secret has to be whole when it is hidden
-MAX_SCANNED, MIN_REACH_S = 1_200_000, 10.0  # lines that are looked at, but always those within these seconds
+MAX_SCANNED = 1_200_000  # lines that are looked at
+MAX_SCANNED_DETAIL = 60_000  # the same for the detail logs of the cluster's daemons, which have no foreign lines
 EXAMPLES = 20  # lines of each shape that are preferred to merely near ones
 MARKED = 3  # lines of one shape and node that are marked, and how often a rare one may occur
 RARE_BEFORE_S = 60.0  # before the begin of an incident
@@ -51,14 +51,16 @@ def collect_raw_lines(
 ) -> Section | None:
     """Return the key `raw_lines`; None if no line lies near an incident.
 
-    `ranges` are in milliseconds since 1970, like `at`, and have `total` lines.  Every line that is nearer to a finding
-    than `complete_ms` is there; that is None if none is left out.  `cited` lines come first.
+    `ranges` are in milliseconds since 1970, like `at`; they have `total` lines, and about `not_scanned` more.  Every
+    line that is nearer to a finding than `complete_ms` is there; that is None if none is left out.  `cited` lines
+    come first.
     """
     times = {finding.id: finding.at for finding in findings}
     moments = np.array(
         sorted({at for one in incidents for name in one.findings if (at := times.get(name)) is not None})
     )
-    blocks, ranges = _limit_scan(find_blocks(store, _merge_ranges(moments, inf)), moments)
+    ranges = _merge_ranges(moments)
+    blocks, skipped = _limit_scan(find_blocks(store, ranges), moments)
     scans = [block.scan(np.array(ranges), moments) for block in blocks]
     if not any(len(scan.index) for scan in scans):
         return None
@@ -68,7 +70,7 @@ def collect_raw_lines(
     lines = Scan(*map(np.concatenate, zip(*scans, strict=True)))
     del scans
     chosen = _choose(lines, is_cited | is_activity)
-    left_out = np.delete(lines.distance, chosen)
+    left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
     shapes, counts = np.unique(lines.shape, return_counts=True)
     total, lines, owner = len(owner), Scan(*(column[chosen] for column in lines)), owner[chosen]
     kept = _read(blocks, owner, lines)
@@ -78,6 +80,7 @@ def collect_raw_lines(
     return {
         "ranges": [[round(since * 1000), round(until * 1000)] for since, until in ranges],
         "total": total,
+        "not_scanned": sum(block.lines for block in skipped),
         "complete_ms": int(left_out.min() * 1000) if len(left_out) else None,
         "at": np.rint(lines.ts * 1000).astype(np.int64).tolist(),
         "distance_ms": (lines.distance * 1000).astype(np.int64).tolist(),
@@ -97,10 +100,10 @@ def list_cited(findings: Iterable[Mapping[str, Any]], incidents: Iterable[Mappin
     return ((line["file"], line["line"]) for row in (*findings, *statements) for line in row["evidence"])
 
 
-def _merge_ranges(moments: np.ndarray, reach: float) -> list[list[float]]:
+def _merge_ranges(moments: np.ndarray) -> list[list[float]]:
     ranges: list[list[float]] = []
     for moment in moments.tolist():
-        since, until = moment - min(BEFORE_S, reach), moment + min(AFTER_S, reach)
+        since, until = moment - BEFORE_S, moment + AFTER_S
         if ranges and since <= ranges[-1][1]:
             ranges[-1][1] = until
         else:
@@ -108,15 +111,25 @@ def _merge_ranges(moments: np.ndarray, reach: float) -> list[list[float]]:
     return ranges
 
 
-def _limit_scan(blocks: Sequence[Block], moments: np.ndarray) -> tuple[list[Block], list[list[float]]]:
-    """Return the blocks that are scanned and the time ranges that they cover, which shrink if lines are too many."""
-    since, until = np.array([block.since for block in blocks]), np.array([block.until for block in blocks])
-    distances = measure_distances(since, until, moments)
-    order = np.argsort(distances, kind="stable")
-    beyond = np.cumsum([blocks[number].lines for number in order]) > MAX_SCANNED
-    reach = max(float(distances[order][beyond][0]), MIN_REACH_S) if beyond.any() else inf
-    near = [block for block, distance in zip(blocks, distances, strict=True) if distance < reach]
-    return near, _merge_ranges(moments, reach)
+def _limit_scan(blocks: Sequence[Block], moments: np.ndarray) -> tuple[list[Block], list[Block]]:
+    """Return the blocks that are scanned and those that are skipped: the files take turns, each with its nearest."""
+    middles = np.array([(block.since + block.until) / 2 for block in blocks])
+    order = np.lexsort((measure_distances(middles, middles, moments), _measure_blocks(blocks, moments)))
+    turns = _count_earlier(np.array([blocks[number].path for number in order]))
+    scanned: Counter[bool] = Counter()
+    wanted = set()
+    for number in order[np.argsort(turns, kind="stable")].tolist():
+        is_detail = blocks[number].is_detail
+        if scanned[is_detail] < (MAX_SCANNED_DETAIL if is_detail else MAX_SCANNED):
+            scanned[is_detail] += blocks[number].lines
+            wanted.add(number)
+    skipped = [block for number, block in enumerate(blocks) if number not in wanted]
+    return [blocks[number] for number in sorted(wanted)], skipped
+
+
+def _measure_blocks(blocks: Sequence[Block], moments: np.ndarray) -> np.ndarray:
+    """Return for each block how near to a moment its lines can be."""
+    return measure_distances(np.array([one.since for one in blocks]), np.array([one.until for one in blocks]), moments)
 
 
 def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Place]:
