@@ -28,6 +28,7 @@ def examined(tmp_path_factory):
         *start(FAULT - 5, "error", BOUND),
         line(FAULT - 50, RARE),
         line(FAULT - 40, "sshd[8]: Accepted publickey for root from 10.7.0.9 port 4 ssh2"),
+        line(FAULT - 39, "sshd[9]: Accepted publickey for root from 10.7.0.9 port 5 ssh2"),
         line(FAULT - 30, f"deploy[7]: connecting with password={SECRET}"),
         line(FAULT - 250, "backupd[9]: an hour since the last run"),
     ]
@@ -52,7 +53,7 @@ def find_row(raw, words):
 def test_every_line_of_every_log_near_an_incident_is_embedded_with_its_place(examined):
     report = build_report(examined)
     raw = report["raw_lines"]
-    assert len(raw["texts"]) == raw["total"] == 421 * 2 + 7 + 7 + 2001
+    assert len(raw["texts"]) == raw["total"] == 421 * 2 + 8 + 7 + 2001
     assert not any("long before" in text for text in raw["texts"])
     row = find_row(raw, "was refused")
     assert (raw["files"][raw["file"][row]].endswith(SERVICE_LOG), raw["line"][row]) == (True, 779)
@@ -69,7 +70,8 @@ def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
         BOUND: raw_lines.TROUBLE,
         "was refused": raw_lines.TROUBLE,
         RARE: raw_lines.RARE,
-        "Accepted publickey": raw_lines.ACTIVITY,
+        "port 4 ssh2": raw_lines.ACTIVITY,
+        "port 5 ssh2": raw_lines.ACTIVITY,
         "an hour since": raw_lines.PLAIN,
         "served request 500": raw_lines.PLAIN,
         "Result of start": raw_lines.PLAIN,

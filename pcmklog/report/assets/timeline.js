@@ -303,9 +303,7 @@
     const chosen = stack.found.find(({ place }) => place === current);
     if (chosen) yield { type: "scatter", mode: "markers", name: "", meta: "chosen", hoverinfo: "skip", x: [chosen.one.at], y: [y(chosen.one.lane, chosen.row)], marker: { symbol: "circle-open", size: 30, color: colour("--proof-edge"), line: { width: 3, color: colour("--proof-edge") } } };
     for (const severity of [...SEVERITIES].reverse()) {
-      const some = stack.found.filter(({ one }) => one.severity === severity);
-      if (!some.length) continue;
-      const long = some.filter(({ one }) => one.until > one.at);
+      const long = stack.found.filter(({ one }) => one.severity === severity && one.until > one.at);
       if (long.length) {
         yield {
           type: "scatter", mode: "lines+markers", name: "", meta: "span", hoverinfo: "skip", opacity: 0.6, line: { width: 3, color: own(severity) },
@@ -313,6 +311,10 @@
           marker: { symbol: "line-ns", size: long.flatMap(() => [0, 11, 0]), line: { width: 3, color: own(severity) } },
         };
       }
+    }
+    for (const severity of [...SEVERITIES].reverse()) {
+      const some = stack.found.filter(({ one }) => one.severity === severity);
+      if (!some.length) continue;
       const [symbol, size] = SYMBOLS[severity];
       yield marks(severity, some.map(({ one, place, row }) => ({
         x: one.at, y: y(one.lane, row), data: ["finding", place],

@@ -19,7 +19,7 @@ from pcmklog.model import Finding
 from pcmklog.report.content.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
 from pcmklog.report_types import Section
 from pcmklog.store import Store
-from pcmklog.surroundings.activities import read_activities
+from pcmklog.surroundings.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.surroundings.records import LogLine
 
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
@@ -69,6 +69,9 @@ def collect_raw_lines(
     is_cited = _find_places(blocks, scans, cited)
     lines = Scan(*map(np.concatenate, zip(*scans, strict=True)))
     del scans
+    # Like logins within seconds of each other are one activity, but each has its line.
+    is_near = measure_distances(lines.ts, lines.ts, np.sort(lines.ts[is_activity])) <= SAME_ACTIVITY_S
+    is_activity[is_near] = np.isin(lines.shape[is_near], lines.shape[is_activity])
     chosen = _choose(lines, is_cited | is_activity)
     left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
     shapes, counts = np.unique(lines.shape, return_counts=True)
