@@ -24,7 +24,7 @@ from pcmklog.words import COMMAND, listing, local, shown_in
 
 Section = dict[str, Any]
 MAX_PROOFS = 4
-MAX_TRAPS = 8  # of one check in the text
+MAX_LISTED = 8  # in each list of the text
 
 
 def check_clusters(done: Examined) -> Section:
@@ -173,36 +173,35 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
 def _list_failed(check: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
     traps = check["traps"]
     yield 0, f"Failed: {check['name']}"
-    for trap in traps[:MAX_TRAPS]:
+    for trap in traps[:MAX_LISTED]:
         yield 2, f"- {trap['text']}"
         if by := trap["set_by"]:
             when = _show_time(by["at"])
             yield 4, f"Set at {when} by {by['user'] or 'somebody'} on {by['node'] or 'a node'}: {by['command']}"
         yield from ((4, f"{proof['file']}:{proof['line']}") for proof in trap["evidence"][:1])
-    if len(traps) > MAX_TRAPS:
-        yield 2, f"- {len(traps) - MAX_TRAPS} more; --format json has all."
+    if len(traps) > MAX_LISTED:
+        yield 2, f"- {len(traps) - MAX_LISTED} more; --format json has all."
     if check["otherwise"]:
         yield 2, check["otherwise"]
-    lines = [line.strip() for trap in traps[:MAX_TRAPS] for line in trap["advice"].splitlines()]
+    lines = [line.strip() for trap in traps[:MAX_LISTED] for line in trap["advice"].splitlines()]
     yield from ((2, line) for line in dict.fromkeys(lines))
 
 
 def _list_losses(cluster: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
     has_status = cluster["cib"]["has_status"]
     if cluster["blocked"]:
-        yield from (
-            (0, "Without a place now"),
-            *((2, f"- {_say_stranded(one)}") for one in cluster["blocked"]),
-            (0, ""),
-        )
+        yield from ((0, "Without a place now"), *_list_stranded("", cluster["blocked"]), (0, ""))
     yield 0, "If one node fails" + ("" if has_status else " (the CIB has no status: all nodes count as online)")
     harmless = []
     for loss in cluster["failover"]:
+        if len(cluster["failover"]) == 1:
+            yield 2, f"- {loss['node']} is the only node that is online."
+            return
         if loss["loses_quorum"]:
             yield 2, f"- {loss['node']}: the other nodes have no quorum."
         elif not loss["stranded"]:
             harmless.append(loss["node"])
-        yield from ((2, f"- {loss['node']}: {_say_stranded(one)}") for one in loss["stranded"])
+        yield from _list_stranded(f"{loss['node']}: ", loss["stranded"])
     if harmless:
         rest = "the other resources" if cluster["blocked"] else "a resource"
         yield 2, f"- {listing(harmless)}: nothing found keeps {rest} from running elsewhere."
@@ -211,7 +210,11 @@ def _list_losses(cluster: Mapping[str, Any]) -> Iterator[tuple[int, str]]:
         yield 2, f"`crm_simulate --live-check --simulate --node-fail {node}`"
 
 
-def _say_stranded(group: Mapping[str, Any]) -> str:
-    what = "cannot be promoted" if group["role"] == "promoted" else "cannot run"
-    reasons = "; ".join(reason["text"] for reason in group["reasons"]) or "no other node is left"
-    return f"{listing(group['resources'])} {what}: {reasons}."
+def _list_stranded(prefix: str, groups: Sequence[Section]) -> Iterator[tuple[int, str]]:
+    for group in groups[:MAX_LISTED]:
+        what = "cannot be promoted" if group["role"] == "promoted" else "cannot run"
+        reasons = [reason["text"] for reason in group["reasons"]] or ["no other node is left"]
+        reasons[MAX_LISTED:] = [f"and {len(reasons) - MAX_LISTED} more"] if len(reasons) > MAX_LISTED else []
+        yield 2, f"- {prefix}{listing(group['resources'])} {what}: {'; '.join(reasons)}."
+    if len(groups) > MAX_LISTED:
+        yield 2, f"- {prefix}{len(groups) - MAX_LISTED} more; --format json has all."

@@ -124,3 +124,11 @@ def test_a_bundle_without_configuration_is_refused(tmp_path):
     log = "Nov  2 10:00:05 a corosync[812]:   [MAIN  ] Completed service synchronization, ready to provide service.\n"
     with pytest.raises(PcmklogError, match="nothing to check"):
         check(write(tmp_path, {"messages": log}))
+
+
+def test_two_nodes_without_two_node_lose_quorum_with_either(tmp_path):
+    on_disk = cib(primitive("pdu", "stonith:fence_apc") + primitive("web"), top='dc-uuid="a"')
+    answer = check(write(tmp_path, {"cib.xml": on_disk, "corosync.conf": corosync("a b")}))
+    (cluster,) = answer["clusters"]
+    assert cluster["blocked"] == []
+    assert [(one["node"], one["loses_quorum"]) for one in cluster["failover"]] == [("a", True), ("b", True)]
