@@ -218,16 +218,29 @@ def _save(done: Examined, target: Path, source: Path | None, options: Options) -
 
 def assemble_report(done: Examined, clean: Shown | None, *, page: bool = False) -> Report:
     """Build the report dictionary, passing its texts through `clean`."""
+    report, add_page_data = assemble_in_steps(done, clean)
+    return add_page_data() if page else report
+
+
+def assemble_in_steps(done: Examined, clean: Shown | None) -> tuple[Report, Callable[[], Report]]:
+    """Return the report without what only the page needs, and a function that returns it with that."""
     with shown_in(done.store.zone):
         result = assemble.report(
             done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
-            window=done.window, accepted=[finding for finding, _ in done.accepted], page=page,
+            window=done.window, accepted=[finding for finding, _ in done.accepted], page=False,
         )  # fmt: skip
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
     ]
-    return cast("Report", clean.report(result) if clean else result)
+    report = clean.report(result) if clean else result
+
+    def add_page_data() -> Report:
+        with shown_in(done.store.zone):
+            data = assemble.collect_page_data(done.store, result, done.findings, done.parts, done.incidents)
+        return cast("Report", report | (clean(data) if clean else data))
+
+    return cast("Report", report), add_page_data
 
 
 # ---------------------------------------------------------------------- helpers

@@ -5,7 +5,10 @@ from __future__ import annotations
 import os
 
 import pytest
+from typer.main import get_command
 
+from pcmklog import cli
+from pcmklog.report.content import assemble
 from tests.support.paths import ROOT
 
 STOPPED, REFUSED = (ROOT / f"sample_logs/rules/{code}/bad" for code in ("ORD101", "ORD102"))
@@ -48,3 +51,17 @@ def test_the_report_of_another_bundle_with_the_same_name_is_kept(here, tmp_path,
     again = here("analyze", STOPPED, *words)
     assert f"Report: out/bad.{fmt}" in again.stdout
     assert sorted(path.name for path in (tmp_path / "out").iterdir()) == [f"bad-2.{fmt}", f"bad.{fmt}"]
+
+
+def test_the_summary_is_printed_before_the_data_of_the_page_are_collected(tmp_path, monkeypatch, capsys):
+    collect, printed = assemble.collect_page_data, []
+
+    def spy(*arguments):
+        printed.append(capsys.readouterr().out)
+        return collect(*arguments)
+
+    monkeypatch.setattr(assemble, "collect_page_data", spy)
+    cli.load(["analyze"])
+    get_command(cli.app).main(["analyze", str(STOPPED), "--output", str(tmp_path)], standalone_mode=False)
+    assert "Corosync on node2 was stopped at 06:55:26" in printed[0]
+    assert "Report: " in capsys.readouterr().out

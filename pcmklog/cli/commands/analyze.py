@@ -11,7 +11,7 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, chosen_range, reader, sentences
+from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, chosen_range, keep_names, reader, sentences
 from pcmklog.cli.options import BundleArgument, ColorOption, Reading, TimeRange, When, check_output, grouped
 from pcmklog.cli.outputs import input_paths, is_input, output_mode
 from pcmklog.cli.terminal import CLOSED, colour, columns, out
@@ -89,24 +89,31 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         chosen = [*dict.fromkeys(formats)] or ([Format.TEXT] if to_stdout else [Format.HTML, Format.JSON])
         chosen += [Format.HTML] if show and Format.HTML not in chosen else []
         check_output(chosen, to_stdout=to_stdout, show=show)
-        from pcmklog.analyze import analyze as analysed
+        from pcmklog.analyze import make_redactor
         from pcmklog.cli.report_files import check_folder
+        from pcmklog.pipeline import assemble_in_steps, examine
 
         if output and not to_stdout:
             check_folder(output)
 
         with reader(reading) as options:
             options |= {"select": select, "ignore": ignore, "database": database, "window": chosen_range(window)}
-            options |= {"baseline": baseline, "page": Format.HTML in chosen}
-            report = analysed(bundles, **options)
+            options |= {"baseline": baseline}
+            done = examine(bundles, **options)
+            clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
+            report, add_page_data = assemble_in_steps(done, clean)
         if local:
             _say_what_was_not_readable(report)
+        if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
+            out(f"{_summary(report, color).rstrip()}\n\n")
+        if Format.HTML in chosen:
+            report = add_page_data()
+            keep_names(reading, options["redact"])
+        del done, clean, add_page_data  # frees the tables before the reports are rendered
         if to_stdout:
             _to_stdout(report, chosen[0], color)
         else:
             stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
-            if not reading.quiet and not CLOSED:  # first, so that it is there whatever becomes of the reports
-                out(f"{_summary(report, color).rstrip()}\n\n")
             inputs = input_paths([*bundles, baseline, database], reading)
             written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:

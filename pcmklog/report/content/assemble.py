@@ -126,12 +126,23 @@ def report(  # noqa: PLR0913 - all that was found
         "snapshots": snapshots(store),
     }
     if page:
-        result |= {"events": events(store, findings), "origins": _origins(store, told)}
-        result["raw_lines"] = collect_raw_lines(store, told_as, findings, list_cited(told, result["incidents"]))
-        result["transitions"] = collect_transitions(store, told_as, findings, parts)
+        result |= collect_page_data(store, result, findings, parts, told_as)
     readable = cast("Report", result)
     with in_report_zone(readable):
         return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}
+
+
+def collect_page_data(
+    store: Store, result: Section, findings: Sequence[Finding], parts: Sequence[Cluster], told_as: Sequence[Incident]
+) -> Section:
+    """Return the keys that only the page browses, for a report whose texts are not yet cleaned."""
+    told = result["findings"]
+    return {
+        "events": events(store, findings),
+        "origins": _origins(store, told),
+        "raw_lines": collect_raw_lines(store, told_as, findings, list_cited(told, result["incidents"])),
+        "transitions": collect_transitions(store, told_as, findings, parts),
+    }
 
 
 def _spell_start(store: Store, present: Mapping[str, str]) -> str:
