@@ -11,6 +11,7 @@ import re
 from pcmklog.database.near import Near
 from pcmklog.database.rows import hole
 from pcmklog.model import Event
+from pcmklog.state.reasons import OP_KEY
 from pcmklog.store import Query, Row, Store, once
 
 # Excerpts may lack the result: what the agent of a resource said just before the cluster stopped it there.
@@ -52,11 +53,7 @@ with complaint as (
     select id, node, op_key, coalesce(fields->>'text', text) as said,
       coalesce(fields->>'rsc', regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as rsc,
       coalesce(fields->>'action', regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task
-    from (  -- in `web-1-vip_start_0` only the name of the node tells where that of the resource begins
-      select *, case when (fields->>'node') <> node and starts_with(text, node || '-')
-        then regexp_extract(text[length(node) + 2:], '^(\S+):\d+ ', 1)
-        else coalesce(fields->>'op_key', '') end as op_key
-      from event where kind = 'process.said')
+    from (select *, coalesce(OP_KEY, '') as op_key from event where kind = 'process.said')
   )
   where node is not null and task <> '' and rsc <> '' and op_key not like '%!_monitor!_0' escape '!' and (
     said like 'ocf-exit-reason:%' or regexp_matches(said, FAILS, 'i')
@@ -64,10 +61,11 @@ with complaint as (
     and (task <> 'monitor' or (select coalesce(sum(lines), 0) <= 60 from source where role in ('log', 'text'))))
   group by all
   union all  -- the controller repeats only what operations printed that failed; a probe fails where nothing runs
-  select node, regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1) as rsc, max(id),
-    false, arg_max(regexp_extract(fields->>'op_key', '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1), id)
-  from event where kind = 'process.said' and fields->>'node' is not null
-    and fields->>'text' not like 'ocf-exit-reason:%' and fields->>'op_key' not like '%!_monitor!_0' escape '!'
+  select node, regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1) as rsc, max(id),
+    false, arg_max(regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1), id)
+  from (select *, OP_KEY as op_key from event where kind = 'process.said')
+  where fields->>'node' is not null
+    and fields->>'text' not like 'ocf-exit-reason:%' and op_key not like '%!_monitor!_0' escape '!'
   group by all
 ), result as (
   select regexp_replace(
@@ -89,7 +87,9 @@ where (r.last is null or (r.last < c.id and a.id > r.last))
   -- the cluster goes on only when the operation succeeded
   and not exists (select 1 from asked b where b.id > c.id and starts_with(b.op_key, c.rsc || '_'))
 group by all order by e.ts, c.id
-""".replace("FAILS", f"'{FAILS}'").replace("SPARED", f"'{SPARED}'"),
+""".replace("FAILS", f"'{FAILS}'")
+    .replace("SPARED", f"'{SPARED}'")
+    .replace("OP_KEY", OP_KEY),
 )
 # What a line speaks of, by operation; the first word in it counts.  Without one the agent mostly refused its
 # parameters, or missed a program or file, which shows when the resource is started.

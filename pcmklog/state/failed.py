@@ -11,6 +11,7 @@ from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.answers import NO, THE_DC, UNKNOWN, YES, Answer, Case, CommandRequest, cannot_say, report_of
 from pcmklog.state.failures import Failure, failures
+from pcmklog.state.reasons import OP_KEY
 from pcmklog.state.stacks import stack_of
 from pcmklog.state.transitions import Move, Results, Transition, transitions
 from pcmklog.store import Row, Store
@@ -43,15 +44,16 @@ OCF = {
     198: ("PCMK_OCF_TIMEOUT", "timed out"),
 }
 CODE = re.compile(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
+INSTANCE = re.compile(r":\d+$")
 TOLD = """
 select id, kind, node, text, fields->>'rc' as rc, fields->>'result' as result from event
 where id in (select unnest(?::bigint[])) order by id
 """
 SAID = """
 select id, ts, node, text, fields->>'text' as said,
-  coalesce(fields->>'op_key', (fields->>'rsc') || '_' || (fields->>'action') || '_0') as op_key
+  coalesce(OP_KEY, (fields->>'rsc') || '_' || (fields->>'action') || '_0') as op_key
 from event where kind = 'process.said' and ts is not null order by ts, id
-"""
+""".replace("OP_KEY", OP_KEY)
 FENCED = "select id, target, wanted, outcome, reason, events from fencing where wanted is not null order by id"
 BANNED = """
 select id, ts, fields->>'rsc' as rsc, fields->>'node' as node from event where kind = 'resource.banned' order by ts, id
@@ -153,7 +155,8 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
         missing = "task log of the guest"
     elif stack not in ("rgmanager", "heartbeat", "plugin-v0"):
         missing += f"; pacemaker.log of {failure.node} has it, at the level info"
-    arguments = {"node": failure.node, "resource": failure.rsc, "task": task}
+    resource = failure.rsc if stack == "proxmox" else INSTANCE.sub("", failure.rsc)  # only the scheduler numbers them
+    arguments = {"node": failure.node, "resource": resource, "task": task}
     return cannot_say(question, missing, CommandRequest("read-agent-output", arguments))
 
 

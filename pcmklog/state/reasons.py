@@ -33,6 +33,9 @@ BY_SCRIPT = f"""kind = 'pve.task_failed' or kind = 'log.unexplained' and (
   level <> 'warning' and daemon in {tuple(SCRIPTS)}
   or daemon in ('rgmanager', 'clurgmgrd', 'pve-ha-lrm') and not starts_with(text, '#'))"""
 KIND = "if(kind in ('log.unexplained', 'pve.task_failed'), 'agent.complained', kind) as kind"
+OP_KEY = r"""if((fields->>'node') <> node and starts_with(text, node || '-'),
+  regexp_extract(text[length(node) + 2:], '^(\S+):\d+ ', 1), fields->>'op_key')"""
+"""The operation of an agent's output: in `web-1-vip_start_0` only the node's name tells where the resource begins."""
 # For each failure what its agent printed while it ran, and what others logged in that moment.
 AROUND = r"""
 with failure as (

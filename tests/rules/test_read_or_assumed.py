@@ -79,3 +79,18 @@ def test_a_time_in_status_output_has_its_own_zone_or_that_of_its_season(tmp_path
     (tmp_path / "messages").write_text("Nov  2 10:00:00 a corosync[1]: [QUORUM] Members[1]: 1\n")
     found = faults(analyze([tmp_path], jobs=1, page=False, given=Given(zones={"": "Europe/Berlin"})))
     assert (found["RSC802"]["at"], found["FEN602"]["at"]) == ("2026-07-01T10:00:00.000Z", "2026-11-02T08:00:03.000Z")
+
+
+def test_the_hyphen_in_a_node_name_makes_no_further_resource(tmp_path):
+    (tmp_path / "log").write_text(
+        "Jun 15 14:00:05 web-1 pacemaker-controld[3]: notice: Result of start operation for db on web-1: error\n"
+        "Jun 15 14:00:05 web-1 pacemaker-controld[3]: notice: web-1-db_start_0:46 [ ocf-exit-reason:No disk\\n ]\n"
+    )
+    report = analyze([tmp_path], jobs=1, page=False)
+    assert faults(report)["RSC802"]["title"] == "db could not be started on web-1 at 14:00:05: No disk."
+
+
+def test_a_failed_probe_is_not_explained_as_an_outage_and_an_instance_is_searched_by_its_name(tmp_path):
+    report = report_of(tmp_path, "pengine[3]: warning: Processing failed probe of db:0 on b: unknown error")
+    assert "does not know whether" in faults(report)["RSC803"]["explanation"]
+    assert "'db_monitor_" in report["collect"]

@@ -15,6 +15,7 @@ from pcmklog.advice.render import describe_place, fill_command
 from pcmklog.advice.table import load_commands
 from pcmklog.clock.local_time import LocalTimes
 from pcmklog.dating.assumed import are_zones_known, is_year_assumed
+from pcmklog.report.content.missing_files import find_other_names
 from pcmklog.state.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import natural
@@ -38,6 +39,7 @@ def spell_requests(
 
     Returns the keys `collect` and `collect_steps` of the report, which ask for all that is in `lacks`, each thing once.
     """
+    members = [name for name in members if name not in find_other_names(store)]
     merged = merge_requests([row["collect"] for row in lacks if row["collect"]], members)
     rows = [*lacks, *answers]
     requests = [*merged, *(row["collect"] for row in rows if row["collect"])]

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pcmklog.dating.assumed import is_year_assumed
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
+from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
 WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
+SAME_RANGE_S = 60.0
 GRAVE = ("critical", "error")
 
 ALL = "the logs of all nodes from "
@@ -58,12 +61,24 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
         end = max(row.last_ts for row in dated)
         times = [max(min(row.first_ts for row in dated), end - WEEK), end]
     span = (min(times) - LEAD, max(times) + TRAIL) if times else ()
-    if missing := [name for name in mute if name not in quiet]:
+    if missing := [name for name in mute if name not in quiet and name not in find_other_names(store)]:
+        names = listing(f"node {name}" if name.isdigit() else name for name in missing)
         why = "what happened on these nodes is known only from the logs of others"
-        yield _lack(f"the logs of {listing(missing)}", why, LogRequest(tuple(missing), *span))
+        yield _lack(f"the logs of {names}", why, LogRequest(tuple(missing), *span))
     if quiet and told:
         why = "the logs of these nodes in the bundle have no known line of the cluster software"
         yield _lack(f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
+
+
+@once
+def find_other_names(store: Store) -> frozenset[str]:
+    """Return the nodes that are only a former or second name of a node whose logs are here."""
+    nodes = store.table("node")
+    with_files = {row.node for row in store.table("source") if row.role == "log"}
+    mute = {row.name for row in nodes if not row.has_logs} - with_files
+    if not mute or not any(row.has_logs for row in nodes):
+        return frozenset()
+    return frozenset(mute - {row.name for row in store.rows(MISSING)})
 
 
 def _format_day(store: Store, ts: float) -> str:
@@ -109,15 +124,28 @@ def _clocks(store: Store) -> Iterator[Section]:
 
 def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Section]:
     """What would answer the open questions: one entry for all of a case that the same logs answer."""
+    ranges: list[LogRequest] = []
     for case in questions:
         asked: dict[str, list[Section]] = {}
         for answer in case["answers"]:
             if answer["verdict"] == "unknown" and answer["collect"]:
-                asked.setdefault(_source(store, answer), []).append(answer)
+                same = {**answer, "collect": _reuse_range(answer["collect"], ranges)}
+                asked.setdefault(_source(store, same), []).append(same)
         for source, answers in asked.items():
             what = source if source.startswith("the logs") else f"{source} ({case['title']})"
             open_ = " ".join(str(answer["question"]) for answer in answers)
             yield _lack(what, f"{case['title']}, and this is open: {open_}", answers[0]["collect"])
+
+
+def _reuse_range(request: Request, earlier: list[LogRequest]) -> Request:
+    """Return a request with the times of an earlier one that began nearly at once, so that the two read as one."""
+    if not isinstance(request, LogRequest) or request.since is None:
+        return request
+    for other in earlier:
+        if other.since is not None and abs(other.since - request.since) <= SAME_RANGE_S:
+            return replace(request, since=other.since, until=other.until)
+    earlier.append(request)
+    return request
 
 
 def _source(store: Store, answer: Section) -> str:

@@ -35,7 +35,8 @@ READS = (
 EPISODE = 300.0  # seconds without a further failure that end an episode
 PROOFS = 30
 NAMED = 3  # resources that a title names
-LONGEST = 90  # characters of a reason in a title
+LONGEST = 160  # characters of a reason in a title: as many as are kept of an agent's line
+LONGEST_OF_TWO = 80
 UNPROVED = 0.5  # confidence where the agent's complaint is all there is
 # What became of a resource whose operation failed, and what the operation is called.
 FAILED = {
@@ -82,6 +83,8 @@ WAITED = """1. Correct what the agent of <resource> complained about before its 
 2. If the service was only slow, raise the timeout of its start.
 3. Clean up the failure:
    @clean-up-on-node"""
+ONLY_COMPLAINT = "These logs have only the agent's message: the result, and what became of the service, are not known."
+PROBED = "The cluster does not know whether the resource runs on this node, and by default stops it there to be sure."
 COMPLAINED = """1. See whether an operation of <resource> failed, and which:
    @show-status
 2. Read what the agent and the service logged at that time:
@@ -131,12 +134,20 @@ class Episode(NamedTuple):
             at=self.at,
             until=self.until,
             evidence=self.events,
+            explanation=self._explanation,
             advice=self._advice,
             confidence=0.9 if any(f.sure for f in self.failures) else UNPROVED,
             extra={"resource": self.failures[0].rsc},
             resources=tuple(dict.fromkeys(failure.rsc for failure in self.failures)),
             operation=self.failures[0].task,
         )
+
+    @property
+    def _explanation(self) -> str:
+        """Return what it means where the rule's own text would claim an outage that nothing shows."""
+        if not any(f.sure for f in self.failures):
+            return ONLY_COMPLAINT
+        return PROBED if all(f.task == "probe" for f in self.failures) else ""
 
     @property
     def _advice(self) -> str:
@@ -156,7 +167,7 @@ class Episode(NamedTuple):
             if failure.reason:
                 own.setdefault(failure.rsc, failure.reason)
         if other := next((rsc for rsc, text in own.items() if text != reason), None):
-            both = (f"{rsc}: {_short(own[rsc], LONGEST // 2)}" for rsc in (next(iter(own)), other))
+            both = (f"{rsc}: {_short(own[rsc], LONGEST_OF_TWO)}" for rsc in (next(iter(own)), other))
             why = f" ({'; '.join(both)})"
         return f"{self._what()} {self.failures[0].when}{count}{why}{'' if why.endswith('…') else '.'}"
 

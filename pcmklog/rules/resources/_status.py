@@ -16,7 +16,7 @@ from pcmklog.detectors.status import (
     status_finding,
 )
 from pcmklog.model import Finding
-from pcmklog.rules.resources._operations import EPISODE, PLACES, often, remedy
+from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, often, remedy
 from pcmklog.state.fence_agents import is_device
 from pcmklog.state.mounts import is_busy
 from pcmklog.state.status_facts import Stated
@@ -94,6 +94,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
         nodes=(node,) if node else (),
+        explanation=PROBED if first.action == "probe" else "",
         advice=remedy(results, [fact.action for fact in episode], fences=fences, busy=busy),
         confidence=CONFIDENCE,
         extra={"resource": first.name},
