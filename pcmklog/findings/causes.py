@@ -71,6 +71,7 @@ class Graph(NamedTuple):
     of_any_age: tuple[str, ...]
     restating: tuple[str, ...]
     closing: tuple[str, ...]
+    deliberate: tuple[str, ...]
 
 
 @cache

@@ -135,9 +135,10 @@ def _merged(trees: list[list[Finding]]) -> list[list[Finding]]:
     for tree in sorted(dated, key=lambda tree: _begin(tree) or 0.0):
         begin, end, nodes, whole = _begin(tree) or 0.0, _end(tree) or 0.0, _nodes(tree), tree
         alike = _first_faults(tree)
+        is_deliberate = any(f.variant in causes.graph().deliberate and not f.caused_by for f in tree)
         still = []
         for group in open_:
-            if group[0] + NEAR < begin:
+            if group[0] + (0 if is_deliberate else NEAR) < begin:
                 done.append(group[2])
             elif not nodes or not group[1] or nodes & group[1] or _began_alike(alike, begin, group[2]):
                 end, nodes, whole = max(end, group[0]), nodes | group[1], [*group[2], *whole]

@@ -1,5 +1,7 @@
 """Findings that belong together are one incident; the gravest stands first, and numbers follow the order of telling."""
 
+import pytest
+
 from pcmklog.findings import causes
 from pcmklog.findings.incidents import incidents, renumbered
 from pcmklog.words import first_step, laid_out, listing
@@ -76,3 +78,9 @@ def test_a_loss_of_quorum_at_the_end_does_not_head_the_story_of_a_wrong_setting(
     story = finding("VER302", severity="error"), finding("ORD107", 5.0, severity="error")
     findings, known = found(*story, finding("QRM501", 20.0, severity="critical"))
     assert [one.code for one in findings if one.id == known[0].headline] == ["ORD107"]
+
+
+@pytest.mark.parametrize(("variant", "count"), [("", 1), ("requested", 2)])
+def test_a_fencing_on_request_is_not_part_of_what_ended_before_it(variant, count):
+    _, known = found(finding("RSC802"), finding("FEN601", 20.0, variant=variant))
+    assert len(known) == count

@@ -147,6 +147,7 @@ WARNED = {
     "Couldn't stop RAID for /dev/md0 (rc=1)": "Raid1(md)",
     "Couldn't unmount /srv; trying cleanup with TERM": "Filesystem(srv)",
 }
+UNKNOWN_WARNINGS = {"logd is enabled but logfile is still configured in ha.cf": "heartbeat"}
 ENTRIES = sorted((entry for table in packaged_tables().values() for entry in table.lines), key=lambda one: one.priority)
 FAULTS = {f"{entry.priority}-{entry.code}": entry for entry in ENTRIES}
 
@@ -163,11 +164,12 @@ def line_of():
     )
     found = {}
     warned = ((text, daemon, "agent.complained") for text, daemon in WARNED.items())
-    for text, daemon, kind in (*samples, *others, *unknown, *warned):
-        level = "warning" if kind == "agent.complained" else ""
+    hinted = ((text, daemon, "log.unexplained") for text, daemon in UNKNOWN_WARNINGS.items())
+    for text, daemon, kind in (*samples, *others, *unknown, *warned, *hinted):
+        level = "warning" if kind == "agent.complained" or text in UNKNOWN_WARNINGS else ""
         event = Event(0, None, None, None, daemon, "", None, kind, level, text, {}, 0, 0)
         name = next((name for name, one in FAULTS.items() if one.match(event) is not None), None)
-        level = {"log.unexplained": "error: ", "agent.complained": "WARNING: "}.get(kind, "")
+        level = "WARNING: " if level else "error: " if kind == "log.unexplained" else ""
         found.setdefault(name, (daemon, text if daemon == "kernel" else f"{level}{text}"))
     return found
 

@@ -74,6 +74,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
             evidence=(*operation.events[:PROOFS], *proofs),
             explanation=_why(operation, began),
             advice=advice,
+            variant="requested" if advice == BY_HAND else "",
         )
 
 
