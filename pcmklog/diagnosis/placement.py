@@ -12,7 +12,7 @@ from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S
 from pcmklog.diagnosis.triggers import REACTION_S, describe_change
 from pcmklog.model import Finding
-from pcmklog.rules.resources._blocked import locate_reason, rank_roots
+from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.blocked import FAILED, NODE_GONE, Blockage, find_blockages
 from pcmklog.state.resource_units import find_unmanaged_deaths
 from pcmklog.store import Store
@@ -52,14 +52,15 @@ def _explain_blockage(store: Store, blockage: Blockage, *, is_sequel: bool) -> I
     roots = [reason for reason in rank_roots(blockage) if reason not in blockage.later]
     roots = ([reason for reason in roots if reason.kind not in NODE_GONE] or roots)[:MAX_ROOTS]
     links = [reason for reason in blockage.chain if reason.after][-MAX_LINKS:]
-    for place, reason in enumerate((*roots, *links)):
-        text = _cite(reason)
-        if is_sequel and not place:  # the causes before it are about the node or operation that failed
-            text = f"{blockage.resources[0]} could not be recovered because {text}"
-        text = re.sub(r"^(?:the|in) ", lambda found: found[0].capitalize(), text)
+    for reason in (*roots, *links):
+        text = re.sub(r"^(?:the|in) ", lambda found: found[0].capitalize(), _cite(reason))
         yield Statement("cause", "inferred", None, None, text, locate_reason(store, blockage, reason))
     for reason in roots:
         yield from _find_origins(store, reason.ids, blockage.at, blockage.at)
+    if row := find_attribute_change(store, blockage):
+        text = f"the node attribute {row.name} of {row.node} changed from {row.old} to {row.new}"
+        is_trigger = not is_sequel and (blockage.at or 0.0) - row.ts <= REACTION_S
+        yield Statement("trigger" if is_trigger else "before", "inferred", row.ts, None, text, row.id)
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
         text = f"a further reason came later: {_cite(reason)}"
         yield Statement("worse", "inferred", None, None, text, locate_reason(store, blockage, reason))

@@ -44,6 +44,7 @@ def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):
     diagnosis = diagnose(silent, "shop-ip")
     assert "shop-needs-net" in said(diagnosis, "cause")
     assert "pingd=0" in said(diagnosis, "cause")
+    assert "changed from 1000 to 0" in said(diagnosis, "trigger")
     assert diagnosis["fix"].startswith("It runs again.")
 
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
 from pcmklog.placement.history import load_placement
-from pcmklog.state.blocked import Blockage, was_lost
+from pcmklog.state.blocked import SLACK_S, Blockage, was_lost
 from pcmklog.state.failures import failures
 from pcmklog.state.resource_units import Death, find_unmanaged_deaths
-from pcmklog.store import Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
@@ -39,6 +39,14 @@ PHRASES = {
 """Completes "because of ..." for each kind of root reason, the most telling first."""
 OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
+ATTRIBUTE_SET = Query(
+    requires="attrd.set",
+    sql="""
+select id, ts, fields->>'name' as name, fields->>'node' as node, fields->>'old' as old, fields->>'new' as new from event
+where kind = 'attrd.set' and list_contains(?::varchar[], fields->>'name') and (fields->>'node') = ? and ts <= ?
+order by ts desc, id limit 1
+""",
+)
 SHOW_STATUS = "See the state of the cluster:\n   @show-status"
 SEE_REASONS = "See all reasons, and who set them:\n   "
 ENDED = """1. It runs again. To keep this from recurring, see what the reasons were and how they came about:
@@ -59,6 +67,16 @@ def locate_reason(store: Store, blockage: Blockage, reason: Reason) -> Line:
     return Line(blockage.input.source, next(filter(None, lines), 1))
 
 
+def find_attribute_change(store: Store, blockage: Blockage) -> Row | None:
+    """Return the last logged change, up to a blockage, of a node attribute on which one of its roots rests."""
+    found = []
+    for reason in (one for one in blockage.roots if one.node and one not in blockage.later):
+        names = [f"master-{reason.resource}"] if reason.kind == "no-promotion-score" else [*reason.attributes]
+        if names and blockage.at is not None:
+            found += store.rows(ATTRIBUTE_SET, names, reason.node, blockage.at + SLACK_S)
+    return max(found, key=lambda row: row.ts, default=None)
+
+
 def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
     """Return the finding for a blockage; None for planned work, and where a failure has a finding already."""
     intent, has_ended = blockage.intent, blockage.until is not None
@@ -70,12 +88,13 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
     when = f" at {clock(blockage.at)}" if blockage.at is not None else ""
     reasons = [*rank_roots(blockage), *(reason for reason in blockage.chain if reason.after)]
     proofs = dict.fromkeys(locate_reason(store, blockage, reason) for reason in reasons[:MAX_PROOFS])
+    change = find_attribute_change(store, blockage)
     return Finding(
         None,
         f"{what}{when} because of {_name_roots(store, blockage)}.",
         at=blockage.at,
         until=blockage.until,
-        evidence=tuple(proofs),
+        evidence=(*proofs, *([change.id] if change else [])),
         advice=ENDED if has_ended else _write_advice(store, blockage),
         # Whoever took the nodes away, or has enabled the other resource again, may have known what that would stop.
         severity="warning" if intent == "absence" or (intent == "dragged" and has_ended) else None,
