@@ -12,7 +12,7 @@ import pytest
 from pcmklog import analyze
 from pcmklog.dating import given, year_proof, zone_proof
 from pcmklog.model import Given, PcmklogError
-from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments
+from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import COROSYNC_START, bundle, corosync, loaded, text
 from tests.support.restamp import Clock, rewritten
 
@@ -48,7 +48,7 @@ def test_a_story_is_the_same_at_a_bad_time(tmp_path, root, before, when, zone):
     by = when - middle(before)
     clocks = dict.fromkeys(NODES, Clock(lambda t: t + by, zone))
     said = Given(zones={"": str(zone)}) if zone is not UTC else Given()
-    after = analyze.examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)], given=said)
+    after = analyze.examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
     old, new = moments(before), moments(after)
     wrong = {key: new[key] - old[key] - by for key in old.keys() & new.keys() if abs(new[key] - old[key] - by) > 1.001}
     assert len(old.keys() & new.keys()) > 0.9 * len(old)

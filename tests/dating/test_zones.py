@@ -15,7 +15,7 @@ from pcmklog import analyze
 from pcmklog.dating import given, year_proof, zone_proof
 from pcmklog.dating.zones import named
 from pcmklog.model import PcmklogError
-from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments
+from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import bundle, loaded
 from tests.support.restamp import Clock, rewritten
 
@@ -187,7 +187,7 @@ def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path,
     shown = dict(zip(NODES, (BERLIN, NEW_YORK, UTC), strict=True))
     clocks = {node: Clock(lambda t: t + by, zone) for node, zone in shown.items()}
     said = given(None, [f"{node}={zone}" for node, zone in shown.items() if zone is not UTC], [])
-    after = analyze.examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)], given=said)
+    after = analyze.examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
     _same(before, after, by)
     assert [code for code, _ in faults(after) if code != "CLK903"] == [code for code, _ in faults(before)]
 

@@ -39,3 +39,10 @@ def graph(clock, epoch):
 
 
 START = text(corosync(0, COROSYNC_START)).replace("Nov 02", "Apr 03")
+
+
+def without_inputs(folder):
+    """Remove the scheduler's inputs from a bundle whose logs were moved in time: they still have the old date."""
+    for path in list(folder.rglob("pe-*-[0-9]*")):
+        path.unlink()
+    return folder
