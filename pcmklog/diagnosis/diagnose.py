@@ -9,11 +9,11 @@ from pcmklog.diagnosis.aggravations import find_aggravations
 from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
 from pcmklog.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
 from pcmklog.diagnosis.placement import explain_placement, find_blockage
-from pcmklog.diagnosis.ranking import Telling, find_telling_lines
+from pcmklog.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
 from pcmklog.diagnosis.stated import list_stated
-from pcmklog.diagnosis.statement import Basis, Statement
+from pcmklog.diagnosis.statement import Basis, Role, Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
 from pcmklog.findings import causes
@@ -27,6 +27,7 @@ from pcmklog.store import Store
 MAX_INCIDENTS = 10
 """So many incidents, the gravest first, are diagnosed: each one unpacks some megabytes of a large log."""
 LOST_WITHIN_S = 120.0  # after a node's last line, within which its peers notice the loss
+FENCED = "FEN601"
 ORDER = ("trigger", "cause", "before", "clue", "worse")
 
 
@@ -60,11 +61,15 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     root, headline = by_id[incident.root], by_id[incident.headline]
     own = [by_id[name] for name in incident.findings]
     stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
-    is_known = bool(stated) or find_blockage(store, root) is not None
+    is_deliberate = root.variant in causes.graph().deliberate or find_fencing_request(store, root) is not None
+    is_known = bool(stated) or is_deliberate or find_blockage(store, root) is not None
     subject, lines = (None, []) if is_known else _find_subject(store, incident, by_id)
+    lines = lines or (find_systemd_stop(store, subject) if subject else [])
     cause = lines[0].line if lines and lines[0].is_cause else None
     about = _name_operation(subject) if subject and subject.finding not in (root, headline) else ""
-    statements = [*stated, *(_quote(line, about) for line in lines)]
+    # What a fence agent says of a fencing that succeeded in the end does not tell why the node was fenced.
+    is_fenced = subject is not None and subject.finding.code == FENCED
+    statements = [*stated, *(_quote(line, about, is_fenced=is_fenced) for line in lines)]
     symptom = subject if subject and _is_symptom(store, subject) else None
     unexplained = None if cause else symptom
     if subject and (symptom or incident.severity == "critical"):
@@ -145,8 +150,9 @@ def _name_operation(subject: Subject) -> str:
     return f"the {subject.finding.operation} of {subject.finding.resources[0]} failed: "
 
 
-def _quote(telling: Telling, about: str) -> Statement:
+def _quote(telling: Telling, about: str, *, is_fenced: bool) -> Statement:
     line = telling.line
     text = about + (f"{line.program}: {line.message}" if line.program else line.message)
     basis: Basis = "inferred" if telling.is_cause or telling.is_tied else "same time"
-    return Statement("cause" if telling.is_cause else "clue", basis, line.ts, line.node, text, line.proof)
+    role: Role = "cause" if telling.is_cause else "worse" if is_fenced and "fence_" in text else "clue"
+    return Statement(role, basis, line.ts, line.node, text, line.proof)

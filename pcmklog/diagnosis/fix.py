@@ -34,8 +34,8 @@ BMC_LOG = ("show-bmc-events",)
 """Entries of the table of commands whose output the bundle may have already."""
 
 CORRECT = "Correct what <program> reports on <node>."
-TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b")  # 143 is 128 + SIGTERM
-WHO_STOPPED = "Find out who stopped <program> on <node>: it got SIGTERM, and only the cluster may stop it."
+TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b|^Stopping ")  # 143 is 128 + SIGTERM
+WHO_STOPPED = "Find out who stopped <program> on <node>: it was told to end, and only the cluster may stop it."
 MADE_AT_RUNTIME = ("/run/", "/var/run/", "/var/lib/", "/proc/", "/sys/")
 NEWER_AGENT = "If the resource's agent is to create or mount it, look for a newer agent."
 OWN_LOG = "Read the log that <resource> itself writes on <node>, for that time."
@@ -172,6 +172,8 @@ def _match_entry(name: str) -> re.Pattern[str]:
 def _name_program(cause: LogLine, finding: Finding) -> str:
     """Return what to call the writer of a line: an agent logs under the name of its resource or operation."""
     resource = finding.resources[0] if finding.resources else ""
+    if resource and cause.program == "systemd" and TERMINATED.search(cause.message):
+        return resource
     if resource and resource in cause.program and cause.program != resource:
         return f"the agent of {resource}"
     return cause.program or "the service"

@@ -27,6 +27,7 @@ IN_A_GOOD_RUN, IN_QUIET_TIMES = -8, -4
 MIN_CAUSE, MIN_CLUE = 6, 5
 MAX_LINES = 3
 MAX_BEHIND = 3  # points by which a further line may lag the best
+SAME_BOOT_S = 2.0  # after the last event of a boot, in which other programs may still have logged
 QUIET_S = 900.0
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 CLUSTER_FAMILIES = frozenset({"pacemaker", "corosync", "cman", "heartbeat", "sbd"})
@@ -68,10 +69,21 @@ def find_telling_lines(
             score += FIRST_OF_ITS_PROGRAM
         has_reason = classify_reason(line.message) is not None
         is_cause = score >= MIN_CAUSE and during and _can_be_cause(subject, tied=bool(tie), has_reason=has_reason)
-        is_clue = score >= MIN_CLUE and not is_told and (tie or line.ts >= subject.since)
+        is_clue = score >= MIN_CLUE and not is_told and (tie or _is_near(line, subject))
         if (is_cause or is_clue) and (shape not in ranked or ranked[shape].score < score):
             ranked[shape] = Telling(line, score, is_cause, bool(tie))
     return _choose_best(ranked.values())
+
+
+def find_systemd_stop(store: Store, subject: Subject) -> list[Telling]:
+    """Return systemd's stop of a service just before its monitor failed; older releases log only its description."""
+    finding = subject.finding
+    if finding.operation != "monitor" or not subject.is_operation or not subject.agent:
+        return []
+    lines = read_lines(store, finding.node, subject.began, subject.until)
+    stops = (line for line in lines if line.program == "systemd" and line.message.startswith("Stopping "))
+    own = [line for line in stops if line.ts + 1 <= (finding.at or 0.0) and find_stems(line.message) & subject.agent]
+    return [Telling(line, MIN_CAUSE, is_cause=True, is_tied=True) for line in own[-1:]]
 
 
 def find_agent_complaint(store: Store, resource: str, node: str | None, since: float, until: float) -> LogLine | None:
@@ -103,6 +115,11 @@ def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     return [best, *(one for one in same if one.score >= best.score - MAX_BEHIND)][:MAX_LINES]
 
 
+def _is_near(line: LogLine, subject: Subject) -> bool:
+    """Return whether a line without a tie may be a clue: an error of the last minutes, or anything of the run."""
+    return line.ts >= (subject.since if line.level in ERROR_LEVELS else subject.began)
+
+
 def _can_be_cause(subject: Subject, *, tied: bool, has_reason: bool) -> bool:
     """Return whether a line of the run may be called the cause; in the seconds of a start, a plain reason is enough."""
     if subject.is_operation:
@@ -116,7 +133,11 @@ def _read_candidates(store: Store, subject: Subject) -> list[LogLine]:
         return [line for line in read_lines(store, None, -inf, inf) if line.ts <= subject.until]
     everywhere = not subject.is_operation and not subject.finding.daemon  # a fence agent runs on another node
     lines = read_lines(store, None if everywhere else subject.finding.node, subject.since, subject.until)
-    return [line for line in lines if _is_on_its_node(line, subject) or "fence_" in line.program + line.message]
+    node, at = subject.finding.node, subject.finding.at or 0.0
+    boots = (row for row in store.table("boot") if row.node == node and row.last is not None and row.ts > at)
+    ended = min((row.last for row in boots), default=inf) if everywhere else inf  # later lines are of the next boot
+    own = (line for line in lines if line.node != node or line.ts <= ended + SAME_BOOT_S)
+    return [line for line in own if _is_on_its_node(line, subject) or "fence_" in line.program + line.message]
 
 
 def _unwrap(line: LogLine) -> LogLine:

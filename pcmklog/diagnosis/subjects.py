@@ -49,6 +49,7 @@ class Subject:
     programs: frozenset[str] = frozenset()
     names: frozenset[str] = frozenset()
     good_runs: tuple[tuple[str, float, float], ...] = ()
+    agent: frozenset[str] = frozenset()  # the stems of its agent or unit alone
 
     @property
     def is_operation(self) -> bool:
@@ -85,6 +86,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         frozenset(stem for name in (agent, resource) for stem in find_stems(name)),
         frozenset({resource, *places}),
         tuple(_find_good_runs(store, resource, "start" if recurring else task, at)),
+        frozenset(find_stems(agent)),
     )
 
 

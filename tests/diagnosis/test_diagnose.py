@@ -204,3 +204,15 @@ def test_a_start_that_failed_before_a_fencing_on_request_is_not_its_cause(tmp_pa
 def test_a_path_that_programs_make_may_be_the_job_of_the_agent(tmp_path):
     missing = "widgetd[700]: open(/var/lib/widgetd/pipes/a): No such file or directory"
     assert "look for a newer agent" in report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]
+
+
+def test_a_stop_that_an_older_systemd_logs_by_description_explains_a_failed_monitor(tmp_path):
+    stops = line(2003, "systemd[1]: Stopping Widgetd Shop Server..."), line(2005, "systemd[1]: Stopping Shop Backup...")
+    report = report_of(tmp_path, *start(100, "ok"), *stops, line(2010, FAILED_MONITOR))
+    assert said(report, "cause") == ["systemd: Stopping Widgetd Shop Server..."]
+    assert report["verdict"]["next"].startswith("Find out who stopped shop on n2")
+
+
+def test_a_remark_of_another_program_a_minute_earlier_is_no_clue(tmp_path):
+    remark = line(1935, "nscd[7]: disabled monitoring for file /etc/resolv.conf: No such file or directory")
+    assert said(report_of(tmp_path, *start(100, "ok"), remark, line(2010, FAILED_MONITOR)), "clue") == []
