@@ -131,7 +131,7 @@ class _Screen:
         yield from self._write_needed()
         yield from _chain(LAST, map(self._write_note, notes[len(findings) :]), _heading("Also noted"))
         if checks := self.postmortem["configuration"]:
-            yield Block(THIRD, [(), *self.wrap(checks, indent="")])
+            yield Block(THIRD, [(), *self.wrap(f"{checks}; see `pcmklog check`.", Piece("Configuration: ", "head"))])
         yield from _chain(FOURTH, self._write_nodes(), [()])
         if incidents:
             yield from self._write_not_covered(FOURTH)

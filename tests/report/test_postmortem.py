@@ -86,9 +86,9 @@ def test_failed_fencing_makes_it_worse_and_has_its_own_action():
     report, failed = with_failed_fencing()
     incident = build_postmortem(report)["incidents"][0]
     assert texts(incident["worse"]) == [failed["title"]]
-    assert re.fullmatch(r"Repair fencing: .* Check the device\.", incident["actions"][1])
+    assert re.fullmatch(r"While fencing fails, .* Check the device\.", incident["actions"][1])
     assert any("second fencing method" in step for step in incident["prevention"])
-    assert "Also: Repair fencing" in text.render(report)
+    assert "Also: While fencing fails" in text.render(report)
 
 
 def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
@@ -193,15 +193,16 @@ def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
     assert texts(build_postmortem(report)["incidents"][0]["cause"][0]["lines"]) == ["Members left: 2"]
 
 
-def test_what_kept_a_service_down_is_told_apart_from_what_took_it_down():
+def test_what_kept_a_service_down_follows_what_took_it_down_and_is_said_once():
     report = rich()
     report["findings"].append(finding(9, "RSC810", "error", None, "06:46:45.000", "vip could run on no node."))
     ban = {"role": "cause", "at": None, "node": None, "text": "the constraint c bans vip", "evidence": []}
     report["incidents"][0] |= {"findings": ["f1", "f3", "f4", "f9"], "diagnosis": {"statements": [ban]}}
     assert texts(build_postmortem(report)["incidents"][0]["cause"]) == [
         "Corosync was stopped while Pacemaker still ran.",
-        "Why it was not recovered: the constraint c bans vip.",
+        "The constraint c bans vip.",
     ]
+    assert "no node" not in str(build_postmortem(report)["incidents"])
 
 
 def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():

@@ -36,6 +36,7 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
     in_full = [row for at, row in enumerate(rows[:MAX_INCIDENTS]) if at == 0 or facts.severity(row) in GRAVE]
     incidents = [*_write_incidents(report, in_full, by_id, spell_start)]
     entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
+    said = " ".join(entry["text"] for entry in entries)
     checks = facts.inner(report, "checks")
     result = facts.headline(report)
     return {
@@ -49,7 +50,7 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
         "further_incidents": _list_further(report, rows, len(incidents), by_id),
         "notes": _list_notes(report),
         "configuration": str(checks.get("summary") or ""),
-        "traps": _list_traps(facts.rows(checks, "failed")),
+        "traps": _list_traps([row for row in facts.rows(checks, "failed") if row["text"].rstrip(".") not in said]),
         "checked": list_checked(report),
         "not_covered": list_not_covered(report, {facts.place(line) for entry in entries for line in entry["lines"]}),
         "needed": [str(row.get("what")) for row in facts.rows(report, "lacks")],

@@ -39,7 +39,7 @@ class IncidentWriter:
         self.aggravating = self._find_aggravating()
         # The finding that the cause is about, where it is not the root: what kept a service from being recovered.
         is_stated = any(not _split(one) for one in self._with_role("cause"))
-        prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "cause_lead"))
+        prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "in_cause"))
         self.prolonging = next(prolonging, {}) if is_stated else {}
 
     def write(self, number: int, spell_start: SpellStart | None) -> Incident:
@@ -98,9 +98,8 @@ class IncidentWriter:
                 entry["text"] = f"{lead}: {entry['text']}"
             yield entry
         reason, before = find_reason_lesson(self.diagnosis.get("reason"), "cause"), ""
-        for at, statement in enumerate(causes):
-            lead = find_lesson(self.prolonging, "cause_lead") if at == 0 else ""
-            entry = self._state(statement, lead and f"{lead} ")
+        for statement in causes:
+            entry = self._state(statement)
             is_continued, before = entry["quote"] and entry["text"] == before, entry["text"]
             entry["text"] = "" if is_continued else f"{reason} {entry['text']}".strip()
             entry["at"], reason = None if is_continued else entry["at"], ""
@@ -153,9 +152,11 @@ class IncidentWriter:
         return [*entries, *_count_rest(len(rest) - len(gravest), "finding")]
 
     def _describe_state(self) -> list[Entry]:
-        is_alone = len(facts.rows(self.report, "incidents")) == 1
-        texts = facts.inner(self.report, "present").get("sentences") if is_alone else None
-        return _limit([*map(make_entry, texts or (row["text"] for row in self._present()))], MAX_STATES, "entry")
+        # Of a service whose state is unknown, the impact says all that there is.
+        rows = [row for row in self._present() if row["state"] != "unknown"]
+        is_whole = len(facts.rows(self.report, "incidents")) == 1 and len(rows) == len(self._present())
+        texts = facts.inner(self.report, "present").get("sentences") if is_whole else None
+        return _limit([*map(make_entry, texts or (row["text"] for row in rows))], MAX_STATES, "entry")
 
     def _present(self) -> list[Row]:
         present = facts.inner(self.report, "present")

@@ -13,7 +13,7 @@ from pcmklog.report.cells import taken
 from pcmklog.report.postmortem.types import Picture
 
 MARK_ROW, LANE, BAR, AXIS = 19, 23, 18, 20  # pixels
-WIDE, NARROW = 520, 230  # pixels of the bars on paper and on a telephone, at least
+WIDE, NARROW = 580, 230  # pixels of the bars on paper and on a telephone, at least
 LETTER, NAME_LETTER, PADDING = 6.4, 8, 8  # pixels
 MARK_GAP = 5.5  # percent; closer numbers stand above each other
 MIN_BAR = 0.4  # percent

@@ -113,7 +113,7 @@ class Postmortem(TypedDict):
     incidents: list[Incident]
     further_incidents: list[Note]
     notes: list[Note]
-    configuration: str  # the traps in one sentence
+    configuration: str  # the traps in a few words
     traps: list[str]
     checked: list[str]
     not_covered: list[Entry]
