@@ -100,8 +100,6 @@ def counted(name: str, number: int) -> str:
 
 def logless(report: Report) -> bool:
     """Whether all that was read is configuration and the output of commands."""
-    if "events" in report:
-        return inner(report, "events").get("events") == 0
     sources = rows(report, "sources")
     return bool(sources) and all(row.get("role") not in ("log", None) for row in sources)
 

@@ -33,6 +33,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
     ("trigger", "Trigger", FIRST, THIRD),
     ("cause", "Cause", FIRST, SECOND),
     ("evidence", "Evidence", FIRST, None),
+    ("nearby", "Nearby", FIRST, THIRD),
     ("worse", "Worse", FIRST, FOURTH),
     ("ruled_out", "Checked", THIRD, None),
     ("state", "At end", SECOND, FOURTH),
@@ -197,7 +198,9 @@ class _Screen:
             entries, before = incident[part], title
             if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
                 entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
-            quoted = next((one for one in entries if part == "cause" and one["lines"] and not one["finding"]), None)
+            quoted = next(
+                (one for one in entries if part in ("cause", "nearby") and one["lines"] and not one["finding"]), None
+            )
             # How many entries have the rank of their part: the first outages, and the cause up to its first line.
             main = {
                 "impact": 1 + is_first,
@@ -207,7 +210,7 @@ class _Screen:
                 lines = self._write_entry("" if at else label, entry, has_place=entry is quoted)
                 later = THIRD if is_first else FOURTH
                 yield (before := Block(rank if at < main.get(part, len(entries)) else later, lines, before))
-                if is_first and part == "cause" and entry["finding"]:
+                if is_first and part in ("cause", "nearby") and entry["finding"]:
                     yield from (Block(THIRD, self._write_log_line(line), before) for line in entry["lines"])
         if not is_first and incident["actions"]:
             yield Block(FOURTH, self._write_step(self._label("Fix"), incident["actions"][0], self.below_label), title)

@@ -104,7 +104,8 @@ def test_a_root_that_did_not_lead_to_the_headline_is_not_called_its_cause():
     report = rich()
     assert build_postmortem(report)["incidents"][0]["cause"][0]["text"].startswith("Corosync was stopped")
     next(row for row in report["findings"] if row["id"] == "f4")["caused_by"] = []
-    assert build_postmortem(report)["incidents"][0]["cause"][0]["text"].startswith("Around the same time: Corosync")
+    incident = build_postmortem(report)["incidents"][0]
+    assert (incident["cause"], texts(incident["nearby"])) == ([], ["Corosync was stopped while Pacemaker still ran."])
 
 
 @pytest.mark.parametrize("width", [40, 80])
@@ -140,7 +141,7 @@ def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
 
 
 def test_a_bundle_in_which_nothing_could_be_checked_gets_no_all_clear():
-    assert facts.headline({"events": {"events": 0}}).startswith("No result")
+    assert facts.headline({"sources": [{"role": "config"}], "settings": [{"file": "packages"}]}).startswith("No result")
 
 
 def test_an_assumed_year_is_named():
@@ -188,6 +189,7 @@ def test_without_an_outage_the_impact_claims_none():
 def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
     report = rich()
     report["incidents"][0]["root"] = "f5"
+    next(row for row in report["findings"] if row["id"] == "f4")["caused_by"] = ["f5"]
     lost = next(row for row in report["findings"] if row["code"] == "ORD109")
     lost["evidence"].append({"node": "pcmk-1", "file": "pcmk-1/syslog", "line": 7, "text": "Members left: 2"})
     assert texts(build_postmortem(report)["incidents"][0]["cause"][0]["lines"]) == ["Members left: 2"]

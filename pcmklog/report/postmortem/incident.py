@@ -46,8 +46,8 @@ class IncidentWriter:
         """Return the post-mortem without its picture."""
         date, title = split_date(self.row)
         title = wording.add_local_time(self._trim(title, self.headline), *map(self.headline.get, ("at", "local")))
-        cause = [*self._describe_cause()]
-        has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or self._with_role("cause")
+        cause, nearby = self._set_apart([*self._describe_cause()])
+        has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and self._with_role("cause"))
         proof = [] if has_lines else _list_proof(self.headline)[:1]
         clusters = (one for one in facts.rows(self.report, "clusters") if self.row.get("root") in one["findings"])
         return {
@@ -61,6 +61,7 @@ class IncidentWriter:
             "trigger": [self._state(one) for one in self._with_role("trigger")],
             "cause": cause,
             "evidence": [make_entry("", proof)] if proof else [],
+            "nearby": nearby,
             "worse": [*self._describe_worse()],
             "related": self._describe_related(),
             "ruled_out": [make_entry(full_stop(_upper(text))) for text in self.diagnosis.get("ruled_out") or ()],
@@ -93,9 +94,8 @@ class IncidentWriter:
         causes = self._with_role("cause")
         if self.root is not self.headline:
             entry = self._tell(self.root, lines=0 if causes and not self.prolonging else 1)
-            if not self._led_to_headline():
-                lead = "Around the same time" if self.root.get("at") else "Not shown to have led to it"
-                entry["text"] = f"{lead}: {entry['text']}"
+            if not self._led_to_headline() and not self.root.get("at"):
+                entry["text"] = f"Not shown to have led to it: {entry['text']}"
             yield entry
         reason, before = find_reason_lesson(self.diagnosis.get("reason"), "cause"), ""
         for statement in causes:
@@ -109,6 +109,17 @@ class IncidentWriter:
             yield self._state(clue, "Another clue: " if at else "A clue, not shown to be the cause: ")
         if node := self.diagnosis.get("searched"):
             yield make_entry(f"The logs do not show why: no line of {node} stands out around that time.")
+
+    def _set_apart(self, entries: list[Entry]) -> tuple[list[Entry], list[Entry]]:
+        """Return the entries on the cause of the headline, and those on a root that is only near it in time.
+
+        The diagnosis is about the root, unless its first line is nearer to the headline.
+        """
+        if self._led_to_headline() or not self.root.get("at"):
+            return entries, []
+        at = next((one["at"] for one in entries[1:] if one["quote"]), None)
+        to_root, to_headline = (abs(wording.seconds(at, one.get("at")) or 0) for one in (self.root, self.headline))
+        return (entries[1:], entries[:1]) if to_headline < to_root or self.prolonging else ([], entries)
 
     def _led_to_headline(self) -> bool:
         finding, seen = self.headline, set()

@@ -48,6 +48,7 @@ class Painter:
             incident["title"],
             *incident["trigger"],
             *incident["cause"],
+            *incident["nearby"],
             *incident["worse"],
             *incident["related"],
         ]

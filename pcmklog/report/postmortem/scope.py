@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.types import Entry, make_entry
-from pcmklog.words import full_stop, listing
+from pcmklog.words import NOBODY, full_stop, listing
 
 CLUSTER_FORMATS = ("corosync", "pacemaker")  # how the formats of the daemons' own files begin
 SHORTER_S = 600.0  # by which a node's logs may fall short of the bundle's without a word
@@ -75,7 +76,9 @@ def _describe_gaps(report: Report) -> Iterator[str]:
     for source in facts.rows(report, "sources"):
         if source.get("role") == "log" and source.get("node"):
             formats.setdefault(source["node"], set()).add(str(source.get("format")).startswith(CLUSTER_FORMATS))
-    if without := sorted(node for node, own in formats.items() if own == {True}):
+    without = sorted(node for node, own in formats.items() if own == {True} and node != NOBODY)
+    # An excerpt has only the lines that somebody chose, whatever file they are from.
+    if without and (facts.inner(report, "bundle").get("lines") or 0) > MAX_EXCERPT_LINES:
         yield f"There is no system log of {listing(without)}: messages of the kernel and the services are missing."
     if unread := facts.rows(report, "unread"):
         only = f"{unread[0].get('path')}: {unread[0].get('text')}"

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, TypedDict
 
-Part = Literal["impact", "trigger", "cause", "evidence", "worse", "related", "ruled_out", "state"]
+Part = Literal["impact", "trigger", "cause", "evidence", "nearby", "worse", "related", "ruled_out", "state"]
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
     "cause": "Cause",
     "evidence": "Evidence",
+    "nearby": "Around the same time",
     "worse": "What made it worse",
     "related": "Related events",
     "ruled_out": "Ruled out",
@@ -76,6 +77,7 @@ class Incident(TypedDict):
     trigger: list[Entry]
     cause: list[Entry]
     evidence: list[Entry]
+    nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
     worse: list[Entry]
     related: list[Entry]
     ruled_out: list[Entry]
