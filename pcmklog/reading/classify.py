@@ -50,6 +50,8 @@ ROLES = {
 def classify_source(source: Source) -> SourceKind:
     """Return the kind of a file: the first one whose test it passes."""
     tests = (
+        # A bundle can have thousands of these; searching each for log lines would take most of the time.
+        (SourceKind.SCHEDULER_INPUT, lambda: source.head.startswith(b"<cib ") and SCHEDULER_INPUT.search(source.path)),
         (SourceKind.CONFIG, lambda: _is_only_config(source)),
         (SourceKind.EXTRACT, lambda: EXTRACTS.search(source.path)),
         (SourceKind.LOG, lambda: source.begins_as_log or (source.by_hand and source.has_cluster_line)),

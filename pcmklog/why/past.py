@@ -24,7 +24,7 @@ MAX_LOGGED = 6
 MAX_FOLLOWED = 50  # resources around one that moves, in search of the cause
 REPLANNED_S = 60.0  # within which the same action is taken to be planned again, not anew
 ACTIONS = frozenset({"stop", "move", "recover", "restart", "demote"})
-NO_INPUT = "The bundle lacks the scheduler input of this transition, so only the log can tell why."
+NO_INPUT = "The bundle lacks the scheduler input of this transition, so only the log shows why."
 BY_SCORES = "Nothing found forbade the node: scores decided, such as preferences, stickiness or an even spread."
 NO_CAUSE = "The CIB shows no failure; a changed parameter, or a request, restarts a resource too."
 

@@ -82,7 +82,7 @@ def test_help_all_lists_every_option_of_a_command(run, name):
 
 def test_every_command_that_reads_bundles_takes_what_is_known_of_them(run):
     page = run("man").stdout.replace("\\-", "-")
-    for command in ("analyze", "timeline", "lines", "compare", "sql", "whois", "transition", "redact", "export"):
+    for command in ("analyze", "timeline", "lines", "compare", "sql", "whois", "why", "transition", "redact", "export"):
         text = page.split(f".SS pcmklog {command} ")[1].split(".SS")[0]
         for word in ("--rules", "--messages", "--year", "--tz", "--offset", "--jobs", "--quiet", "--debug"):
             assert word in text
