@@ -1,0 +1,27 @@
+"""Findings about fencing name who asked for it and what the device answered."""
+
+from pcmklog.report.config_changes import describe_author
+from tests.support.few_lines import titles
+
+
+def test_a_fencing_that_the_attribute_terminate_asked_for_is_told_as_requested(tmp_path):
+    found = titles(
+        tmp_path,
+        "pacemaker-schedulerd[5]: warning: Cluster node web-2 will be fenced: fencing was requested",
+        "pacemaker-controld[6]: notice: Peer web-2 was terminated (reboot) by web-1 on behalf of x.6: OK",
+    )
+    assert found["FEN601"].endswith(", on request: its node attribute terminate was set.")
+
+
+def test_the_error_of_a_plugin_is_the_reason_that_its_device_failed(tmp_path):
+    found = titles(
+        tmp_path,
+        "external/ssh(st)[7]: [8]: ERROR: cannot read /root/key: No such file or directory",
+        "stonith-ng: [4]: notice: log_operation: Operation 'monitor' [7] for device 'st' returned: -2",
+    )
+    assert "/root/key: No such file or directory" in found["FEN608"]
+
+
+def test_a_change_without_a_user_has_no_by():
+    assert describe_author({"node": "web-1"}) == "changed on web-1"
+    assert describe_author({"user": "root", "tool": "cibadmin"}) == "changed by root with cibadmin"
