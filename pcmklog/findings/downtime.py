@@ -21,6 +21,7 @@ ROLES = 2  # started and promoted: so many outages of a resource can be under wa
 MAX_SENTENCES = 4
 MAX_MEMBERS = 4  # of a group, that are named
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
+WAITING_S = 5.0  # the cluster plans a start in less
 SHORTEST_S = 0.1
 OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 
@@ -28,7 +29,7 @@ Span = tuple[float | None, float | None]
 
 
 class Part(NamedTuple):
-    """A phase of an outage: detection, stop, fencing or restart."""
+    """A phase of an outage: detection, stop, fencing, waiting or restart."""
 
     name: str
     seconds: float
@@ -120,6 +121,8 @@ def _merge(rows: Sequence[Row]) -> Row:
         seconds=float(round(seconds)) if is_coarse and seconds is not None else seconds,
         stopped=max(stops, default=None),
         fenced=next((row.fenced for row in rows if row.fenced is not None), None),
+        requested=min(filter(None, (row.requested for row in rows)), default=None),
+        is_removed=last.is_removed,
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
     )
@@ -128,10 +131,13 @@ def _merge(rows: Sequence[Row]) -> Row:
 
 def split_into_parts(outage: Row) -> list[Part]:
     """Return the consecutive phases of an outage, as far as the logs show them."""
+    idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
+    has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
     marks = (
         ("detection", outage.noticed),
         ("stop", outage.stopped),
         ("fencing", outage.fenced),
+        ("waiting", outage.requested if has_waited else None),
         ("restart", outage.ended if outage.is_end_seen else None),
     )
     parts, since = [], outage.began
@@ -163,11 +169,17 @@ def describe_outage(*rows: Row) -> str:
     """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
     row, is_one = rows[0], len(rows) == 1
     names = listing(map(name_service, rows))
-    verb = ("was" if is_one else "were") if row.ended is not None else ("has been" if is_one else "have been")
+    verb = (
+        ("was" if is_one else "were")
+        if row.ended is not None or row.is_removed
+        else ("has been" if is_one else "have been")
+    )
     what = "without a promoted instance" if row.role == "promoted" else "unavailable"
     if row.is_partial:
         what = f"down on {row.source}"
-    if row.ended is None:
+    if row.is_removed:
+        outcomes = ["later removed from the configuration"]
+    elif row.ended is None:
         outcomes = [f"no later {'promotion' if row.role == 'promoted' else 'start'} in this log"]
     else:
         outcomes = [] if row.is_partial and row.target == row.source else [f"recovered on {row.target}"]
@@ -188,7 +200,7 @@ def name_service(outage: Row) -> str:
 def describe_length(outage: Row) -> str:
     """Return for how long and when, no more precisely than it is known: `for 12 s, from 07:00:07 to 07:00:19`."""
     if outage.ended is None:
-        return f"since {_describe_begin(outage)}"
+        return f"{'from' if outage.is_removed else 'since'} {_describe_begin(outage)}"
     begin, end = _describe_begin(outage), clock(outage.ended)
     span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
     if not outage.is_end_seen:

@@ -21,6 +21,7 @@ from pcmklog.database.rows import coalesce, extended, record
 from pcmklog.state.intervals import during, spells
 from pcmklog.state.node_losses import NodeLoss, find_node_losses, list_departures
 from pcmklog.state.onset import Onset, read_timeout
+from pcmklog.state.status_facts import stated
 from pcmklog.state.transitions import move
 from pcmklog.store import Query, Row, Store
 
@@ -70,6 +71,7 @@ order by i.source, w.path
 )
 PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
 REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
+IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
 PROMOTED = {"promoted", "master"}
 NEITHER = {"cancelled", "pending", "done", "not installed"}
@@ -108,6 +110,7 @@ class Outage:
     source: str
     cause: str
     stopped: float | None = None
+    requested: float | None = None  # the first request to start or promote it again
     ended: Moment | None = None
     target: str | None = None
     is_end_seen: bool = True
@@ -180,12 +183,7 @@ class Service:
 class _Tracker:
     """Follows all services through the results of operations and the losses of nodes, in order of time."""
 
-    def __init__(self, store: Store, config: Config) -> None:
-        self._units = {
-            f"{keys.get('type', '').removesuffix('.service')}.service": name
-            for name, keys in config.items()
-            if keys.get("class") in ("systemd", "service")
-        }
+    def __init__(self, store: Store) -> None:
         self.services: dict[str, Service] = {}
         self._store = store
         self._quorum = spells(store, "quorum")
@@ -207,12 +205,7 @@ class _Tracker:
         reactions = [row.ended for row in self._store.table("fencing") if row.ended]
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
-        units = (
-            (event for event in self._store.events("unit.failed", "unit.started") if event.ts is not None)
-            if self._units
-            else ()
-        )
-        rows: Iterator[Row] = merge(self._store.rows(RESULTS), units, key=attrgetter("ts"))
+        rows = merge(self._store.rows(RESULTS), _list_unit_steps(self._store), key=attrgetter("ts"))
         for row in rows:
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])
@@ -220,7 +213,7 @@ class _Tracker:
             if place := bisect_left(reactions, row.ts):
                 self._recover_from(reactions[place - 1])
             if row.kind.startswith("unit."):
-                self._apply_unit(row)
+                self._apply_unit(self._get_service(row.rsc), row)
             elif row.rsc and row.task:
                 self._apply(self._get_service(row.rsc), row)
         for loss in losses[at:]:
@@ -259,20 +252,13 @@ class _Tracker:
                 if not role.nodes and not is_known_down:
                     service.up(role, loss.node, Moment(loss.since, plan.id), is_found=True)
 
-    def _apply_unit(self, event: Row) -> None:
-        """Apply what systemd logs of a resource's unit while no monitor watches it."""
-        service = self.services.get(self._units.get(event.fields.get("unit", ""), ""))
-        if (
-            service is None
-            or event.ts - service.paused.get(event.node, inf) < PAUSE_S
-            or event.node in service.stopping
-        ):
-            return
-        at = Moment(event.ts, event.id, is_coarse=event.ts % 1 == 0)
-        if event.kind == "unit.failed":
-            service.off(service.running, event.node, at.to_onset()._replace(sign="last words"), "failed")
-        elif service.running.down and service.running.down.source == event.node:
-            service.up(service.running, event.node, at)
+    def _apply_unit(self, service: Service, row: Row) -> None:
+        """Apply the death of an unmanaged resource's unit, or its next start."""
+        at = Moment(row.ts, row.id, is_coarse=row.ts % 1 == 0)
+        if row.kind == "unit.failed":
+            service.off(service.running, row.node, at.to_onset()._replace(sign="last words"), "failed")
+        elif service.running.down:
+            service.up(service.running, row.node, at)
 
     def _apply(self, service: Service, row: Row) -> None:
         """Apply one result, or the request for an operation."""
@@ -285,6 +271,9 @@ class _Tracker:
             is_running = run.ts < row.ts or not row.is_coarse if run else not service.running.known
             if row.task in ("stop", "demote") and is_running and row.node not in service.stopping:
                 service.stopping[row.node] = at, self._explain_stop(row)
+            down = {"start": service.running.down, "promote": service.promoted.down}.get(row.task)
+            if down and down.requested is None:
+                down.requested = row.ts
             return
         if row.kind == "resource.cancelled":
             service.paused.setdefault(row.node, row.ts)
@@ -362,13 +351,20 @@ class _Tracker:
 
 def note_services(store: Store) -> None:
     """Fill `service`, `outage` and `resource_run`."""
-    config: Config = {}
-    for row in store.rows(PRIMITIVES):
-        config.setdefault(row.name, {})[row.key] = row.value
-    tracker = _Tracker(store, config)
+    tracker = _Tracker(store)
     tracker.follow()
     if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
-        _write(store, services, config)
+        _write(store, services)
+
+
+def _list_unit_steps(store: Store) -> list[Row]:
+    """Return systemd's lines about the units that died while no monitor watched them, in order of time."""
+    if not store.has("unit.failed"):
+        return []
+    from pcmklog.state.resource_units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
+
+    steps = ((death.resource, row) for death in find_unmanaged_deaths(store) for row in (death.failed, death.restart))
+    return sorted((extended(row, rsc=name) for name, row in steps if row), key=attrgetter("ts"))
 
 
 def _precedes(loss: NodeLoss, result: Row) -> bool:
@@ -407,7 +403,10 @@ def _bound_failure(service: Service, row: Row, *, is_late: bool) -> Onset:
     return onset._replace(noticed=row.ts, is_coarse=row.is_coarse)
 
 
-def _write(store: Store, services: list[Service], config: Config) -> None:
+def _write(store: Store, services: list[Service]) -> None:
+    config: Config = {}
+    for row in store.rows(PRIMITIVES):
+        config.setdefault(row.name, {})[row.key] = row.value
     forms = {row.name: row.form for row in store.rows(FORMS)}
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
     _date_by_last_words(store, services, config)
@@ -427,7 +426,8 @@ def _write(store: Store, services: list[Service], config: Config) -> None:
         )
         own = [
             {"resource": service.name, "form": form, "parent": keys.get("group"), **_describe_outage(one, fencings),
-             "is_partial": is_partial and one.role == "started"}
+             "is_partial": is_partial and one.role == "started",
+             "is_removed": one.ended is None and _is_removed(store, service.name, one.onset.latest, config)}
             for one in _list_outages(service)
         ]  # fmt: skip
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
@@ -442,6 +442,14 @@ def _write(store: Store, services: list[Service], config: Config) -> None:
     store.add("service", rows)
     store.add("outage", sorted(outages, key=lambda row: (row.began, row.resource)))
     store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
+    """Return whether a resource is neither in the bundle's CIB nor in its status output, unless that is older."""
+    if not config or name in config or IMPLICIT.search(name):
+        return False
+    later = {fact.name for fact in stated(store) if fact.subject == "resource" and coalesce(fact.taken, inf) > since}
+    return bool(later) and not any(other.startswith(name) for other in later)
 
 
 def _date_by_last_words(store: Store, services: list[Service], config: Config) -> None:
@@ -479,7 +487,8 @@ def _describe_outage(outage: Outage, fencings: Near) -> dict[str, Any]:
         "role": outage.role, "cause": outage.cause, "began": onset.ts, "ended": ended and ended.ts, "seconds": seconds,
         "source": outage.source, "target": outage.target, "began_event": onset.event,
         "ended_event": ended and ended.event, "earliest": onset.earliest, "latest": onset.latest, "basis": onset.basis,
-        "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "fenced": fencing and fencing.ts,
+        "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "requested": outage.requested,
+        "fenced": fencing and fencing.ts,
         "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen,
     }  # fmt: skip
 

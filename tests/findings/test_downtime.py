@@ -5,10 +5,12 @@ import pytest
 from pcmklog.pipeline import assemble_report, examine
 from tests.support.consistency import list_contradictions
 from tests.support.logs import bundle
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 
 CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
-<resources><primitive id="web" class="systemd" type="nginx"/><group id="shop">
+<resources><group id="shop">
 <primitive id="db" class="ocf" provider="heartbeat" type="mysql"/>
 <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"/>
 </group></resources><constraints/></configuration></cib>"""
@@ -92,8 +94,8 @@ END = (500, "n2", "CRON[9]: (root) CMD (true)")
 
 @pytest.fixture
 def analyze(tmp_path):
-    def run(*lines, digits=3, nodes=("n1", "n2")):
-        files = {"n2/cib.xml": CIB}
+    def run(*lines, digits=3, nodes=("n1", "n2"), more=None):
+        files = {"n2/cib.xml": CIB, **(more or {})}
         for at, node, text in sorted([*RUNNING, *lines, END], key=lambda line: line[0]):
             if node in nodes:
                 stamp = f"2026-11-02T10:{int(at // 60):02d}:{at % 60:06.3f}"[: 20 + digits].rstrip(".")
@@ -225,12 +227,18 @@ def test_the_first_monitor_after_maintenance_bounds_the_begin_by_the_pause(analy
     assert "(it went down between 10:00:20 and 10:01:40)" in texts(analyze(cancel(40, "db"), *FAILED))[0]
 
 
-def test_a_unit_that_dies_in_maintenance_is_down_until_it_is_started_by_hand(analyze):
-    died = (60, "n1", "systemd[1]: nginx.service: Failed with result 'signal'.")
-    started = (90, "n1", "systemd[1]: Started nginx.service - A web server.")
-    report = analyze(result(20, "n1", "start", "web"), cancel(40, "web"), died, started)
-    (outage,) = next(row["outages"] for row in report["services"] if row["resource"] == "web")
-    assert (outage["cause"], outage["down"][11:19], outage["seconds"]) == ("failed", "10:01:00", 30)
+def test_a_unit_that_dies_in_maintenance_is_down_and_a_wait_is_no_restart():
+    report = sample_report(SAMPLES / "stopped" / "three-silent-outages.tar.xz")
+    assert any("has been unavailable since 21:23:26" in text for text in texts(report))
+    assert any("waiting" in row["parts_text"] for row in report["impact"])
+
+
+def test_a_resource_that_was_removed_is_not_down(analyze):
+    status = "Cluster Summary:\n  * Last updated: Mon Nov  2 10:08:00 2026\nFull List of Resources:\n"
+    status += "  * db\t(ocf:heartbeat:mysql):\t Started n1\n"
+    report = analyze(result(50, "n1", "start", "old", 1), more={"n2/crm_mon.txt": status})
+    assert texts(report) == ["old was unavailable from 10:00:50; later removed from the configuration."]
+    assert report["present"]["sentences"] == ["old was removed from the configuration."]
 
 
 def test_the_winner_of_a_fence_race_was_not_lost(analyze):

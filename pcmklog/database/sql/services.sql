@@ -35,9 +35,11 @@ create table outage (
                           -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node)
   noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it
   stopped double,         -- when its stop had ended or failed
+  requested double,       -- when the cluster first asked to start or promote it again
   fenced double,          -- when the node where it ran had been fenced
   is_coarse boolean,      -- the timestamps have whole seconds
   is_end_seen boolean,    -- false: it was found running at `ended`, and its start is not in the logs
+  is_removed boolean,     -- it has no end because the resource was removed from the configuration
   is_partial boolean      -- other copies may have run on nodes whose logs are missing
 );
 

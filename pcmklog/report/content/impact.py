@@ -17,7 +17,7 @@ from pcmklog.report.content.services import outage
 from pcmklog.report_types import Section
 from pcmklog.state.presence import NodeState, describe_return, find_node_states
 from pcmklog.state.status_facts import Stated, stated
-from pcmklog.store import Store
+from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, natural
 
 MAX_ROWS = 500
@@ -25,7 +25,7 @@ RUNNING = ("started", "unmanaged")
 PROMOTED, UNPROMOTED = ("Promoted", "Master"), ("Unpromoted", "Slave")
 REACTION_S = 30.0  # a log that ends sooner after a stop leaves open whether a start followed
 NOT_RUNNING = ("stopped", "failed", "blocked", "disabled")
-WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "running")
+WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 PLURALS = {"runs": "run", "is": "are", "has": "have", "was": "were", "its": "their"}
 
 
@@ -107,7 +107,7 @@ def _list_services(store: Store, incidents: Sequence[Incident], by_id: Mapping[s
                 "state": place.state,
                 "nodes": [*place.nodes],
                 "promoted": [*place.promoted],
-                "well": place.state in ("running", "stopped"),
+                "well": place.state in ("running", "stopped", "removed"),
                 "incidents": [*dict.fromkeys(one for resource in resources for one in affected[resource])],
                 "text": f"{name} {_describe_place(place)}.",
             }
@@ -127,17 +127,18 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
     is_complete = len(store.table("node")) > 1 and all(
         name in states and states[name].state != "member" for name in unlogged
     )
-    changes = (coalesce(row.stopped, row.latest) for row in open_outages.values())
-    is_settled = _has_settled(store, max(changes, default=-inf))
+    settled = _find_settled(store)
     places = {}
     for name in names:
         service, down = services[name], open_outages.get((name, "started"))
         if service.nodes:
             is_unpromoted = (name, "promoted") in open_outages
             place = Place("unpromoted" if is_unpromoted else "running", _sort(service.nodes), _sort(service.promoted))
+        elif down and down.is_removed:
+            place = Place("removed")
         elif down and down.cause == "stopped" and (name, down.began) not in faults:
             place = Place("stopped")
-        elif down is None or not is_complete or not is_settled:
+        elif down is None or not is_complete or not _is_settled(down, settled):
             place = Place("unknown")
         else:
             place = Place("down")
@@ -148,10 +149,17 @@ def _find_places(store: Store, names: Iterable[str], faults: set[tuple[str, floa
     return places
 
 
-def _has_settled(store: Store, since: float) -> bool:
-    """Return whether the logs show all that the cluster did after a time: they go on, or it became idle."""
-    states = (event for event in store.events("controller.state") if coalesce(event.ts, -inf) >= since)
-    return coalesce(_find_end(store), -inf) - since >= REACTION_S or any("-> S_IDLE" in event.text for event in states)
+def _find_settled(store: Store) -> float:
+    """Return the time up to which the logs show all reactions of the cluster: they go on, or it became idle."""
+    idle = (event.ts for event in store.events("controller.state") if "-> S_IDLE" in event.text)
+    return max(filter(None, (*idle, coalesce(_find_end(store), -inf) - REACTION_S)))
+
+
+def _is_settled(outage: Row, settled: float) -> bool:
+    """Return whether a start would be in the logs; none follows a death that the cluster did not notice."""
+    return (outage.sign == "last words" and outage.noticed is None) or coalesce(
+        outage.stopped, outage.latest
+    ) <= settled
 
 
 def _read_place(facts: Sequence[Stated], logged: Place) -> Place:
@@ -174,7 +182,11 @@ def _sort(nodes: Iterable[str] | None) -> tuple[str, ...]:
 
 def _describe_place(place: Place) -> str:
     if not place.nodes:
-        words = {"down": "is not running", "stopped": "was stopped on request"}
+        words = {
+            "down": "is not running",
+            "stopped": "was stopped on request",
+            "removed": "was removed from the configuration",
+        }
         return words.get(place.state, "has no later start in these logs")
     promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
     role = ", with no instance promoted" if place.state == "unpromoted" else promoted

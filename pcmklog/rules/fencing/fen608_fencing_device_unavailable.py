@@ -26,6 +26,7 @@ If a node fails while the device cannot be used, it cannot be fenced, and its se
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.model import Finding
@@ -167,7 +168,8 @@ def _finding(group: list[Trouble], failed: list[float]) -> Finding:
     first, last = group[0], group[-1]
     at = first.ts
     needed = at is not None and any(at - 60 <= ts <= (last.ts or at) + NEEDED for ts in failed)
-    count = f" ({times(len(group))})" if len(group) > 1 else ""
+    attempts = 1 + sum((later.ts or 0.0) - (one.ts or 0.0) > AT_ONCE for one, later in pairwise(group))
+    count = f" ({times(attempts)})" if attempts > 1 else ""
     disk = next((one.disk for one in group if one.disk), None)
     why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
     at_once = (one.why for one in group if (one.ts or 0.0) - (at or 0.0) <= AT_ONCE and SPECIFIC.search(one.why))
