@@ -54,7 +54,7 @@ def check_fence_race(setup: Setup) -> Traps:
         return None
     if any(map(_breaks_tie, devices)) or len({*map(_read_static_delay, devices)}) > 1:
         return []
-    text = "Neither node is fenced later than the other"
+    text = "Neither of the two nodes has a fencing delay that would let it win a fence race"
     if setup.read_seconds(setup.cib.properties.get("priority-fencing-delay"), 0).value:
         if any(one.meta.text("priority", "0") != "0" for one in setup.cib.resources.values()):
             return []

@@ -256,7 +256,10 @@ def checked(report: Report) -> list[str]:
     """Say what was looked at, one sentence each; the ground on which `No faults found` stands."""
     bundle, told = inner(report, "bundle"), []
     if bundle.get("lines"):
-        known = "" if logless(report) else f", {share(bundle.get('parsed'), bundle['lines'])} parsed"
+        logs = [row for row in rows(report, "sources") if row.get("role") == "log"]
+        parsed = sum((row.get("parsed") or 0) + (row.get("continued") or 0) for row in logs)
+        total = sum(row.get("lines") or 0 for row in logs)
+        known = f", {share(parsed, total)} of the log lines parsed" if total else ""
         lines, files = wording.count(bundle["lines"], "line"), wording.count(bundle.get("files") or 0, "file")
         told.append(f"{lines} in {files} read{known}")
     told.append(f"{wording.count(len(rows(report, 'nodes')), 'node')}: {_names(report)}")

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
-from pcmklog.placement.history import Input, find_input, list_inputs, load_placement
+from pcmklog.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
 from pcmklog.placement.values import PROMOTED, STARTED
 from pcmklog.state.failures import failures
 from pcmklog.state.lost import unplanned
@@ -260,7 +260,7 @@ def _identify(reason: Reason) -> object:
 
 def _list_periods(store: Store) -> list[_Period]:
     """Return how long each input was in force: until the next transition, or the end of the DC that calculated it."""
-    inputs = [one for one in list_inputs(store) if one.has_status and one.is_exact and one.kind != "cib.xml"]
+    inputs = [one for one in list_inputs(store) if one.has_status and one.is_exact and one.kind != CIB_FILE]
     if not inputs:
         return []
     plans = [event for event in store.events("transition.calculated") if event.ts is not None]

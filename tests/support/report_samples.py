@@ -177,6 +177,7 @@ def healthy() -> Report:
             {
                 "path": f"{name}/corosync.log",
                 "node": name,
+                "role": "log",
                 "format": "corosync1",
                 "lines": 16_040,
                 "parsed": 16_040,
