@@ -1,11 +1,10 @@
-"""python -m benchmarks.report [BUNDLE ...]: how large the HTML report is, and how it feels in a browser.
+"""python -m benchmarks.report [--flood] [BUNDLE ...]: how large the HTML report is, and how it feels in a browser.
 
-Without arguments it takes the shipped samples, one of them told 44 times in a row, which is 50,000 events, that
-sample with a million lines of another program around its incident, and a bundle of a million events that it makes.
-Of each page it tells the bytes; the time from the beginning of the
-navigation until the timeline is drawn and the log is unpacked; the marks that are drawn (elements of SVG); and
-the times from a click to the next picture when the view is zoomed, a filter is pressed and a word is looked for.  It
-needs chromium.
+Without arguments it takes the shipped samples, one of them told 44 times in a row, which is 50,000 events, that sample
+with a million lines of another program around its incident (`--flood`), and a bundle of a million events that it makes.
+Of each page it tells the bytes; the time from the beginning of the navigation until the timeline is drawn and the log
+is unpacked; the marks that are drawn (elements of SVG); and the times from a click to the next picture when the view is
+zoomed, a filter is pressed and a word is looked for. It needs chromium.
 """
 
 from __future__ import annotations
@@ -38,6 +37,7 @@ from pcmklog.store import Store
 MILLION = 480 << 20  # bytes of a made bundle with about a million events
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
 STORY, TIMES = "corosync3-killed-and-fenced.tar.gz", 44
+WARES = ("tea", "pencils", "a garden hose", "two dozen light bulbs", "a set of six dining chairs in oak")
 INCIDENT = datetime(2026, 11, 22, 7, tzinfo=UTC)  # of that story
 BROWSER = (
     "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
@@ -135,17 +135,18 @@ def flooded(bundle: Path, folder: Path) -> Path:
     with log.open("w") as file:
         for number in range(1_000_000):
             at = (INCIDENT + timedelta(microseconds=90 * number - 60_000_000)).isoformat(timespec="microseconds")
-            file.write(f"{at} pcmk-1 shop[77]: order {rng.getrandbits(64):x} took {rng.randrange(900)} ms\n")
+            file.write(f"{at} pcmk-1 shop[77]: order {rng.getrandbits(64):x} of {rng.choice(WARES)} is paid\n")
     return folder
 
 
 def pages() -> Iterator[tuple[str, Callable[[Path], Path]]]:
-    for bundle in map(Path, sys.argv[1:] or SAMPLES):
+    names, story = sys.argv[1:], next(bundle for bundle in SAMPLES if bundle.name == STORY)
+    for bundle in map(Path, [name for name in names if name != "--flood"] if names else SAMPLES):
         yield bundle.name, lambda folder, bundle=bundle: of_bundle(bundle, folder)
-    if not sys.argv[1:]:
-        story = next(bundle for bundle in SAMPLES if bundle.name == STORY)
-        yield f"{STORY} x {TIMES}", lambda folder: of_story(story, TIMES, folder)
+    if not names or "--flood" in names:
         yield "a million lines near the incident", lambda folder: of_bundle(flooded(story, folder / "flood"), folder)
+    if not names:
+        yield f"{STORY} x {TIMES}", lambda folder: of_story(story, TIMES, folder)
         yield "a million events", lambda folder: of_bundle(make(folder / "million", MILLION), folder)
 
 
