@@ -6,12 +6,13 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import html
-from tests.browser.test_page import ASKED, driven
 from tests.support.diagnosis import BOUND, line, start
+from tests.support.page import ASKED, driven
 
 FAULT = 1205
 UPS = "apcupsd[31]: UPS rack-2 is on battery"
 ODD = r"""it's "$HOME" `id` a.b [x]^\d+ <b>{1}|(*?)"""
+STATE = "seen.state = [location.search, rows(), $('log-text').value];"
 
 
 def write_bundle(folder, noise, *lines):
@@ -61,7 +62,9 @@ def test_the_command_of_an_empty_search_finds_the_line_in_the_bundle(browser, sm
     assert (program, found.endswith(ODD)) == ("pcmklog", True)
 
 
-def test_the_log_opens_at_the_incident_and_a_hit_leads_to_the_lines_around_it(browser, small):
+@pytest.fixture(scope="module")
+def used(browser, small):
+    """What a reader saw who opened the page, went to a hit, and set two filters."""
     script = """
     const here = () => document.querySelector('#log .here');
     const box = (element) => element.getBoundingClientRect(), table = () => box($('log-table'));
@@ -69,16 +72,18 @@ def test_the_log_opens_at_the_incident_and_a_hit_leads_to_the_lines_around_it(br
     seen.first = [here().cells[0].textContent, isInView()];
     set('log-text', 'battery'); document.querySelector('#log-rows button').click();
     seen.around = [here().cells[4].textContent, rows().length > 1, $('log-text').value];
+    set('log-text', 'order 360'); set('log-daemon', 'shop');
     """
-    seen = driven(browser, small[1], ASKED + script)
-    assert seen["first"] == ["2026-11-02 10:20:05.000", True]
-    assert UPS in seen["around"][0]
-    assert seen["around"][1:] == [True, ""]
+    return driven(browser, small[1], ASKED + script + STATE)
 
 
-def test_filters_come_back_from_the_address(browser, small):
-    state = "seen.rows = rows(); seen.query = location.search; seen.text = $('log-text').value;"
-    script = "set('log-text', 'order 360'); set('log-daemon', 'shop');"
-    before = driven(browser, small[1], ASKED + script + state)
-    assert 1 < len(before["rows"]) < 20
-    assert driven(browser, small[1], ASKED + state, query=before["query"]) == before
+def test_the_log_opens_at_the_incident_and_a_hit_leads_to_the_lines_around_it(used):
+    assert used["first"] == ["2026-11-02 10:20:05.000", True]
+    assert UPS in used["around"][0]
+    assert used["around"][1:] == [True, ""]
+
+
+def test_filters_come_back_from_the_address(browser, small, used):
+    query, rows, _ = used["state"]
+    assert 1 < len(rows) < 20
+    assert driven(browser, small[1], ASKED + STATE, query=query)["state"] == used["state"]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from importlib.resources import files
 
@@ -14,6 +13,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import html, markdown, order, process_tree, repeats, settings, startup_comparison, timeline
 from pcmklog.report.postmortem.build import choose_next_step
 from pcmklog.report.steps import walks
+from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
@@ -26,25 +26,6 @@ SAMPLE = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
 @pytest.fixture(scope="module")
 def sample():
     return sample_report(SAMPLE)
-
-
-def driven(browser, page, script, **options):
-    """What a script finds in the page, as it fills the object `seen`; nothing may be logged to the console."""
-    whole = f"addEventListener('load', async () => {{ const seen = {{}}; await window.report.logReady; {script}\n"
-    whole += "document.documentElement.dataset.seen = JSON.stringify(seen); });"
-    page = page.replace("script-src ", f"script-src 'sha256-{html.digest(whole)}' ", 1)
-    dom, console = browser.load(page.replace("</body>", f"<script>{whole}</script></body>"), **options)
-    assert console == ""
-    found = re.search(r'data-seen="([^"]*)"', dom)
-    assert found, "the script did not come to its end"
-    return json.loads(found[1].replace("&quot;", '"').replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&"))
-
-
-ASKED = """
-const $ = (id) => document.getElementById(id);
-const rows = () => [...$('log-rows').children].map((row) => [...row.cells].map((cell) => cell.textContent));
-const set = (id, value) => { $(id).value = value; $(id).dispatchEvent(new Event('input')); };
-"""
 
 
 def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
