@@ -292,10 +292,13 @@ def _names(report: Report) -> str:
 
 def _sequences(report: Report) -> str:
     found = rows(report, "sequences")
-    good = sum(not _bad(sequence) for sequence in found)
     if not found:
         return "no startup or shutdown in these logs"
-    return f"{wording.count(len(found), 'startup or shutdown sequence')}, {good:,} without problems"
+    outcomes = [sequence.get("outcome") for sequence in found if not _bad(sequence)]
+    cut = outcomes.count("cut off")
+    unfinished = f", {cut:,} not finished when the log ends" if cut else ""
+    total = wording.count(len(found), "startup or shutdown sequence")
+    return f"{total}, {len(outcomes) - cut:,} without problems{unfinished}"
 
 
 def _bad(sequence: Row) -> bool:

@@ -62,7 +62,9 @@ def _drop_copies(activities: Iterable[Activity]) -> Iterator[Activity]:
 
 
 def _is_another(one: Activity, earlier: Activity) -> bool:
-    return one.proof.source == earlier.proof.source and one.text != earlier.text and one.kind != "command"
+    if one.proof.source != earlier.proof.source or one.kind == "command":
+        return False
+    return one.text != earlier.text or (one.kind == "login" and one.ts - earlier.ts >= 1)
 
 
 def _rate_detail(activity: Activity) -> tuple[bool, int]:

@@ -214,3 +214,16 @@ def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():
     report["incidents"][1]["diagnosis"] = {"statements": [cause]}
     (entry,) = build_postmortem(report)["incidents"][1]["cause"]
     assert (entry["text"], entry["quote"]) == ("pcmk-2 logged at 06:46:37:", "password: Winter25 was refused")
+
+
+def test_an_outage_that_was_over_before_the_fault_is_not_told_as_its_impact():
+    report = sample_report(FENCED)
+    report["impact"][0]["up"] = "2026-11-22T06:59:50.000Z"
+    (incident,) = build_postmortem(report)["incidents"]
+    assert [text.startswith("Before this fault, ") for text in texts(incident["impact"])] == [False, True]
+
+
+def test_a_startup_that_the_log_does_not_finish_is_not_without_problems():
+    report = healthy()
+    report["sequences"][0]["outcome"] = "cut off"
+    assert "2 without problems, 1 not finished when the log ends" in " ".join(facts.checked(report))

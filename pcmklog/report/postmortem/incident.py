@@ -23,6 +23,7 @@ DATE = re.compile(r"(\d{4}-\d\d-\d\d): ")
 START = re.compile(r"(?m)^`(?:systemctl (?:re)?start (?:corosync|pacemaker)|service \w+ (?:re)?start)")
 NO_OUTAGE = "These logs record no downtime of a service."
 NO_SERVICES = "These logs do not show whether a service was down."
+BEFORE = "Before this fault, "
 RAN = " ran: "  # between a user and a command, in a statement
 
 
@@ -75,11 +76,14 @@ class IncidentWriter:
         return [one for one in self.statements if one["role"] == role]
 
     def _describe_impact(self) -> list[Entry]:
-        outages = list_outages(self.report, self.row)
+        outages = sorted(list_outages(self.report, self.row), key=self._is_earlier)
         # Services that went down in the same second waited for the same things.
         firsts = {str(one.get("down"))[:19]: one for one in reversed(outages)}
         parts = (one.get("parts_text") if one in firsts.values() else "" for one in outages)
-        entries = [make_entry(f"{one['text']} {part or ''}".strip()) for one, part in zip(outages, parts, strict=True)]
+        entries = [
+            make_entry(f"{BEFORE * self._is_earlier(one)}{one['text']} {part or ''}".strip())
+            for one, part in zip(outages, parts, strict=True)
+        ]
         risks = [*map(make_entry, _unique(find_lesson(one, "risk") for one in self.findings))]
         if entries:
             return [*_limit(entries, MAX_OUTAGES, "outage"), *risks]
@@ -89,6 +93,10 @@ class IncidentWriter:
             make_entry(f"{next(filter(None, lessons), '')} {NO_OUTAGE if are_followed else NO_SERVICES}".strip()),
             *risks,
         ]
+
+    def _is_earlier(self, outage: Row) -> bool:
+        """Return whether an outage was over before both the root and the headline, so that it is not their impact."""
+        return all((wording.seconds(outage.get("up"), one.get("at")) or 0) > 1 for one in (self.root, self.headline))
 
     def _describe_cause(self) -> Iterator[Entry]:
         causes = self._with_role("cause")
