@@ -93,7 +93,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
 
     done = examine(paths, **options)
     nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
-    report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False)
     span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
     return drawn(svg.paper(report, nodes if wanted.nodes else (), span), fmt)
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
 
@@ -26,7 +25,7 @@ def read_lines(store: Store, node: str | None, since: float, until: float) -> li
     lines = [*read_system_logs(store, node, since, until, MAX_LINES)]
     for log in find_service_logs(store):
         if node is None or log.source.node in (node, None):
-            lines += deque(log.read(store, since, until), MAX_LINES)
+            lines += log.read_last(store, since, until, MAX_LINES)
     return [*_drop_copies(sorted((line for line in lines if line.message), key=attrgetter("ts")))]
 
 

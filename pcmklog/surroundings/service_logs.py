@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
+from itertools import islice
 from math import inf
 
 from pcmklog.lazy_regex import compile_lazily
@@ -39,12 +40,22 @@ class ServiceLog:
     def read(self, store: Store, since: float, until: float) -> Iterator[LogLine]:
         """Yield the lines of a time range in the order of the file."""
         for page in self.find_pages(store, since, until):
-            earliest, latest = self._spans.get(page, (-inf, inf))
-            if earliest <= until and latest >= since:
-                lines = self.read_page(store, page)
-                times = [line.ts for line in lines]
-                self._spans[page] = min(times, default=inf), max(times, default=-inf)
-                yield from (line for line in lines if since <= line.ts <= until)
+            yield from self._read_range(store, page, since, until)
+
+    def read_last(self, store: Store, since: float, until: float, count: int) -> list[LogLine]:
+        """Return the last `count` lines of a time range, without reading those before."""
+        pages = reversed(self.find_pages(store, since, until))
+        backwards = (line for page in pages for line in reversed(self._read_range(store, page, since, until)))
+        return [*islice(backwards, count)][::-1]
+
+    def _read_range(self, store: Store, page: int, since: float, until: float) -> list[LogLine]:
+        earliest, latest = self._spans.get(page, (-inf, inf))
+        if earliest > until or latest < since:
+            return []
+        lines = self.read_page(store, page)
+        times = [line.ts for line in lines]
+        self._spans[page] = min(times, default=inf), max(times, default=-inf)
+        return [line for line in lines if since <= line.ts <= until]
 
     def find_pages(self, store: Store, since: float, until: float) -> range:
         """Return the pages that may have lines of a time range, and one more on each side for lines out of order."""

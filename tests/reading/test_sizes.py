@@ -7,6 +7,7 @@ import pytest
 from pcmklog.bundle import open_bundle, walk
 from pcmklog.model import PcmklogError
 from pcmklog.reading import ingest, snapshots, source
+from pcmklog.reading.recovery.chopped import Completer
 from tests.support.bundles import LOG
 from tests.support.logs import bundle
 from tests.support.reading import notes, read_file, read_store
@@ -166,3 +167,12 @@ def test_every_scheduler_input_keeps_its_text(tmp_path):
     inputs = {f"pe-input-{n}": f'<cib epoch="7" execution-date="{1793610901 + n}">\n</cib>\n' for n in range(205)}
     store = read_store(bundle(tmp_path, {"messages": LOG, **inputs}))
     assert store.one("select count(distinct source) as n from chunk").n == len(inputs) + 1
+
+
+def test_among_many_cut_lines_those_of_the_cluster_are_completed_and_no_others_tried(tmp_path, monkeypatch):
+    complete, tried = Completer.complete_message, []
+    monkeypatch.setattr(Completer, "complete_message", lambda self, text: tried.append(text) or complete(self, text))
+    cut = "Nov 02 10:15:01 node1 corosync[21]: [QUORUM] This node is within the non-primary component and will NO>\n"
+    others = (f"Nov 02 10:15:01 node1 shop[77]: {'x' * len(cut)}"[: len(cut) - 6] + f"{n:04}>\n" for n in range(600))
+    assert len(events(read_file(tmp_path, "".join(others) + cut))) == 1
+    assert len(tried) < 10

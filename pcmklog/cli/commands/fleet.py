@@ -128,7 +128,7 @@ def like(
 
         known = Archive(archive)
         number = digest(bundles)
-        given = owned(number, rows(analyze(bundles)))
+        given = owned(number, rows(analyze(bundles, page=False)))
         out(text(given, incident, alike(known, given, number, incident, most), columns(100)))
         return FINE
 

@@ -10,17 +10,19 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from functools import cache, lru_cache
+from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
+from pcmklog import daemons
 from pcmklog.parsers.pasted.chopped import CUT
 from pcmklog.reading.catalog import HOLE, Catalog, Template
-from pcmklog.reading.scanner.headers import Heads
+from pcmklog.reading.scanner.headers import UNNAMED, UNSTAMPED, Heads
 
 RESTORED_NOTE = (
     "Messages that were copied without their end, over two lines or with a remark behind them were restored."
 )
 MAX_RESTORED_BYTES = 8192  # bytes of what somebody may have copied by hand
+MAX_FOREIGN_LINES = 500  # cut lines of a block up to which those of unknown programs are completed, at 1 ms each
 KNOWN = 8  # letters at the beginning by which templates are found
 MIN_LETTERS = 12  # letters that have to be there
 SURE = 5  # letters behind a hole by which its end is told
@@ -59,13 +61,23 @@ class Completer:
 
     def complete_cut_lines(self, block: bytes) -> bytes:
         """Complete the lines that are marked as cut."""
-        lines = block.split(b"\n")
+        lines, are_few = block.split(b"\n"), block.count(CUT) <= MAX_FOREIGN_LINES
         for number, line in enumerate(lines):
             if line.endswith(CUT):
-                begin = self.heads.parts(line, 0, len(line)).inner
-                text = line[begin:].removesuffix(CUT).decode("utf-8", "surrogateescape")
-                lines[number] = line[:begin] + self.complete_message(text).encode("utf-8", "surrogateescape")
+                parts = self.heads.parts(line, 0, len(line))
+                text = line[parts.inner :].removesuffix(CUT).decode("utf-8", "surrogateescape")
+                if are_few or self._has_messages(self.heads.head(line, parts, (0, 0), UNSTAMPED)[0].daemon):
+                    text = self.complete_message(text)
+                lines[number] = line[: parts.inner] + text.encode("utf-8", "surrogateescape")
         return b"\n".join(lines)
+
+    def _has_messages(self, program: str) -> bool:
+        """Return whether the catalogue knows a program; so it does any resource agent, `apache(web)`."""
+        return not program or program.endswith(")") or bool(daemons.family(program)) or program in self._emitters
+
+    @cached_property
+    def _emitters(self) -> set[str]:
+        return {UNNAMED}.union(*(template.emitter for template in self.catalog.templates))
 
     def restore_messages(self, block: bytes) -> bytes:
         """Restore the messages of a short text as they were logged; the last may lack its end."""
