@@ -126,7 +126,7 @@ class _Painter:
     def scene(self, title: str) -> Scene:
         """Paint everything, and under it what the signs mean."""
         back = [*self._ticks(), *self._holes(), *self._density(), *self._rings(), *self._bars()]
-        front = [*self._marks(), *self._fencing(), *self._findings(), *self._labels()]
+        front = [*self._marks(), *self._fencing(), *self._spans(), *self._findings(), *self._labels()]
         legend, height = self._legend({*self._looks()})
         stretch = f"{_stamp(self.since)} to {_stamp(self.until)} {wording.zone()}"
         head = [Text(12, 18, cut(title, self.width // 11), 15, bold=True), Text(12, 37, stretch, 11, QUIET)]
@@ -283,6 +283,14 @@ class _Painter:
                     yield Text(at, y - 13, words, 11, colour, anchor)
                     break
 
+    def _spans(self) -> Iterator[Shape]:
+        """The lines to the ends of findings that last; they lie beneath all numbers."""
+        for one, row in self.found:
+            x, end, y = self.x(one["at"]), self.x(one["until"]), self.at[one["lane"]].top + row * ROW + ROW / 2
+            if row < ROWS and end > x:
+                yield Path(((x, y), (end, y)), SEVERITY[one["severity"]].colour, 2)
+                yield Path(((end, y - 5), (end, y + 5)), SEVERITY[one["severity"]].colour, 2)
+
     def _findings(self) -> Iterator[Shape]:
         more: dict[tuple[int, int], list[dict[str, Any]]] = {}
         for one, row in self.found:
@@ -296,9 +304,6 @@ class _Painter:
             )
             edge = INK if root else PAPER
             corners = _corners(one["severity"], x, y)
-            if (end := self.x(one["until"])) > x:
-                yield Path(((x, y), (end, y)), colour, 2)
-                yield Path(((end, y - 5), (end, y + 5)), colour, 2)
             yield (
                 Path(corners, edge, 2.5 if root else 1, fill=colour, told=told)
                 if corners

@@ -13,7 +13,7 @@ from pcmklog.privacy.redaction import Redaction
 from pcmklog.privacy.shown import Shown
 from pcmklog.privacy.standins import StandIns
 from tests.support.paths import ROOT
-from tests.support.reports import with_embedded_lines
+from tests.support.reports import unpack_lines, with_embedded_lines
 
 SECRET = "S3cr+t!x"  # noqa: S105 - nobody's
 LINES = (
@@ -135,6 +135,8 @@ def test_no_output_shows_a_password(run, telling, command, options):
     done = run(*command, telling, *options)
     assert done.returncode < 2, done.stderr
     assert SECRET not in with_embedded_lines(done.stdout)
+    if "html" in options:
+        assert any(HIDDEN in line for line in unpack_lines(done.stdout)["texts"])
 
 
 @pytest.fixture(scope="module")
