@@ -8,6 +8,7 @@ PcmklogError, with one sentence, for a bundle that cannot be analysed and for a 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
@@ -144,10 +145,10 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
     """Describe each node, resource, process or finding with this name; it is an error if there is none."""
     from pcmklog.query.whois import whois as known
 
-    done = _open_or_examine(paths, options)
-    found = known(done.store, done.findings, name)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    with _open_for_question(paths, options) as done:
+        found = known(done.store, done.findings, name)
+        clean = _redactor_for(done, options)
+        return clean(found) if clean else found
 
 
 def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
@@ -171,20 +172,20 @@ def why(
         return ask_file(Path(paths[0]), name, secrets=options.get("secrets", False))
     from pcmklog.why.bundle import ask_bundle
 
-    done = _open_or_examine(paths, options)
-    found = ask_bundle(done.store, done.findings, name, at)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    with _open_for_question(paths, options) as done:
+        found = ask_bundle(done.store, done.findings, name, at)
+        clean = _redactor_for(done, options)
+        return clean(found) if clean else found
 
 
 def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> list[Plan]:
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
     from pcmklog.query.differences import asked
 
-    done = _open_or_examine(paths, options, shows_findings=False)
-    found = asked(done.store, done.findings, wanted)
-    clean = _redactor_for(done, options)
-    return clean(found) if clean else found
+    with _open_for_question(paths, options, shows_findings=False) as done:
+        found = asked(done.store, done.findings, wanted)
+        clean = _redactor_for(done, options)
+        return clean(found) if clean else found
 
 
 def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> str:
@@ -192,15 +193,15 @@ def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Option
     from pcmklog.query.differences import asked
     from pcmklog.query.scores import content
 
-    done = _open_or_examine(paths, options, shows_findings=False)
-    found = asked(done.store, done.findings, wanted or "last")
-    clean = _redactor_for(done, options)
-    plan = next((plan for plan in reversed(found) if plan.input), found[-1])
-    text = content(done.store, plan.source)
-    if not text:
-        why = plan.note or f"The bundle has no scheduler input of transition {plan.name}."
-        raise PcmklogError(clean.text(why) if clean else why)
-    return clean.text(text) if clean else text
+    with _open_for_question(paths, options, shows_findings=False) as done:
+        found = asked(done.store, done.findings, wanted or "last")
+        clean = _redactor_for(done, options)
+        plan = next((plan for plan in reversed(found) if plan.input), found[-1])
+        text = content(done.store, plan.source)
+        if not text:
+            why = plan.note or f"The bundle has no scheduler input of transition {plan.name}."
+            raise PcmklogError(clean.text(why) if clean else why)
+        return clean.text(text) if clean else text
 
 
 def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
@@ -217,6 +218,16 @@ def _open_or_examine(
     from pcmklog.query.quick_open import open_if_current
 
     return open_if_current(paths, options, shows_findings=shows_findings) or examine(paths, **options)
+
+
+@contextmanager
+def _open_for_question(
+    paths: Sequence[Path], options: Options, *, shows_findings: bool = True
+) -> Iterator[Examined | SavedAnalysis]:
+    """Close the database after the answer, so that its file is free without waiting for the garbage collector."""
+    done = _open_or_examine(paths, options, shows_findings=shows_findings)
+    with closing(done.store.connection):
+        yield done
 
 
 def build_report(done: Examined, *, secrets: bool = False, redact: StandIns | None = None, page: bool = True) -> Report:

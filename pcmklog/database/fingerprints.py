@@ -18,6 +18,7 @@ MARKS = ("schema", "reading", "deriving")
 JUDGING = frozenset(
     [
         "advice",
+        "checks",
         "detectors",
         "diagnosis",
         "findings",
@@ -50,6 +51,7 @@ AFTERWARDS = JUDGING | frozenset(
         "report",
         "timeline",
         "watch",
+        "why",
     ]
 )
 # What derives the tables from the raw events.

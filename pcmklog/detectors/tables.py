@@ -81,6 +81,18 @@ class StatementEntry(NamedTuple):
     text: str
 
 
+class Lesson(NamedTuple):
+    """A `[[lesson]]` entry: what the post-mortem says of a variant or operation, or without one of any finding."""
+
+    variant: str
+    prevent: str
+    repair: str
+    impact: str
+    risk: str
+    silent: bool
+    in_cause: bool
+
+
 class Impact(NamedTuple):
     """What a fault means for the service, as a phrase of the summary; a lower `rank` matters more."""
 
@@ -102,6 +114,7 @@ class RuleTable:
     variants: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     stacks: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     statements: tuple[StatementEntry, ...] = ()
+    lessons: tuple[Lesson, ...] = ()
 
     def extended(self, other: RuleTable) -> RuleTable:
         """Return this table with the entries of a user's table, which come first."""
@@ -113,6 +126,7 @@ class RuleTable:
             variants={**self.variants, **other.variants},
             stacks={**self.stacks, **other.stacks},
             statements=(*other.statements, *self.statements),
+            lessons=(*other.lessons, *self.lessons),
         )
 
 
@@ -174,6 +188,7 @@ def parse_table(data: Mapping[str, Any], where: str, *, thorough: bool) -> RuleT
             {name: _read_texts(entry) for name, entry in table.named_entries("variant")},
             stacks,
             tuple(_read_statement(entry) for entry in table.entries("statement")),
+            tuple(_read_lesson(entry) for entry in table.entries("lesson")),
         )
 
 
@@ -192,6 +207,11 @@ def _read_statement(entry: Section) -> StatementEntry:
     entry.require("role", "kinds", "text")
     role = entry.choice("role", ("cause", "worse"))
     return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), entry.get("text", ""))
+
+
+def _read_lesson(entry: Section) -> Lesson:
+    texts = {key: entry.get(key, "") for key in ("variant", "prevent", "repair", "impact", "risk")}
+    return Lesson(**texts, silent=entry.flag("silent"), in_cause=entry.flag("in_cause"))
 
 
 def _read_texts(entry: Section) -> dict[str, str]:

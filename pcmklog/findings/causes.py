@@ -17,6 +17,7 @@ from itertools import product
 from typing import NamedTuple
 
 from pcmklog import packaged
+from pcmklog.detectors.patterns import EventPattern
 from pcmklog.detectors.strict_toml import read_section
 from pcmklog.findings.identities import BASES, BY_TIME, Identities, find_shared_kinds, list_identities
 from pcmklog.model import SEVERITIES, Finding, Link
@@ -57,11 +58,20 @@ class Bystander(NamedTuple):
     effects: Mapping[str, float]
 
 
+class Aftermath(NamedTuple):
+    """An entry `[[aftermath]]` of `causes.toml`: known errors that come with a fault."""
+
+    codes: tuple[str, ...]
+    pattern: EventPattern
+    node_field: str
+
+
 class Graph(NamedTuple):
     """The content of `causes.toml`, which describes its keys; `edges` are by the code of the effect."""
 
     edges: Mapping[str, Sequence[Edge]]
     bystanders: Mapping[str, Bystander]
+    aftermaths: tuple[Aftermath, ...]
     seldom: tuple[str, ...]
     aside: tuple[str, ...]
     lasting: tuple[str, ...]
@@ -97,7 +107,11 @@ def graph() -> Graph:
                 for prefix in effect.strings("codes") or ("",)
             }
             bystanders |= dict.fromkeys(entry.strings("codes"), Bystander(entry.get("quiet", 0.0), effects))
-        return Graph(dict(by_effect), bystanders, *map(table.strings, Graph._fields[2:]))
+        aftermaths = tuple(
+            Aftermath(entry.strings("codes"), EventPattern.read(entry), entry.get("node_field", ""))
+            for entry in table.entries("aftermath")
+        )
+        return Graph(dict(by_effect), bystanders, aftermaths, *map(table.strings, Graph._fields[3:]))
 
 
 def is_fault(finding: Finding) -> bool:

@@ -91,5 +91,5 @@ def report_dropped(store: Store) -> list[Section]:
             "file": row.place["file"],
             "line": row.place["line"],
         }
-        for row in (store.rows(Query(GROUPED, requires=TABLE)) if store.rows(EXISTING) else ())
+        for row in (store.rows(Query(GROUPED, requires="dropped_candidate")) if store.rows(EXISTING) else ())
     ]

@@ -126,9 +126,7 @@ class _Screen:
             yield from self._write_not_covered(FIRST)
         yield from self._write_actions(incidents[0]["actions"] if incidents else self.postmortem["actions"])
         if incidents:
-            title = "Related events" + " of incident 1" * (len(facts.rows(self.report, "incidents")) > 1)
-            heading = [(), *self.wrap(title, style="head")]
-            yield from _chain(THIRD, map(self._write_related, incidents[0]["related"]), heading)
+            yield from self._write_related(incidents[0]["related"])
         yield from self._write_needed()
         yield from _chain(LAST, map(self._write_note, notes[len(findings) :]), _heading("Also noted"))
         if checks := self.postmortem["configuration"]:
@@ -242,8 +240,17 @@ class _Screen:
         """Return a sentence with the id and code of its finding, by which other commands are asked about it."""
         return f"{text} [{finding} {self.by_id[finding].get('code')}]" if finding in self.by_id else text
 
-    def _write_related(self, entry: Entry) -> list[Line]:
-        return self.wrap(self._refer(entry["text"], entry["finding"]), Piece("- "), indent="  ")
+    def _write_related(self, entries: Sequence[Entry]) -> Iterator[Block]:
+        """Yield the other findings of the first incident in order of time; critical ones get room first."""
+        title = "Related events" + " of incident 1" * (len(facts.rows(self.report, "incidents")) > 1)
+        first = None
+        for entry in entries:
+            lines = self.wrap(self._refer(entry["text"], entry["finding"]), Piece("- "), indent="  ")
+            if first is None:
+                yield (first := Block(THIRD, [(), *self.wrap(title, style="head"), *lines]))
+            else:
+                is_critical = self.by_id.get(entry["finding"], {}).get("severity") == "critical"
+                yield Block(THIRD if is_critical else FOURTH, lines, first)
 
     def _write_note(self, note: Note) -> list[Line]:
         start = Piece("- "), Piece(f"{note['severity']}: ", note["severity"])

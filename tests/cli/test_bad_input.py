@@ -181,5 +181,5 @@ def test_errors_that_nobody_explained_are_listed_in_every_view(run, tmp_path):
         ((tmp_path / "one.md").read_text("utf-8"), "`Another <b>peculiar</b> thing`"),
         (shown.stdout, "node1/messages:6"),
     ):
-        assert "Errors that are not recognised" in view
+        assert "4 errors not recognised" in view
         assert marks in view

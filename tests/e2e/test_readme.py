@@ -19,6 +19,8 @@ EXPECTED = {
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "whois": (0, r"Addresses +10\.20\.0\.23"),
+    "why": (0, r"move vip from pcmk-3 to pcmk-1"),
+    "check": (0, r"(?i)not checked"),
     "transition": (0, r"start vip on pcmk-3: ok"),
     "sql": (0, r"i1 +critical .*pcmk-3 was fenced"),
     "compare": (1, r"Findings only in A\n(?: .*\n)* +FEN601"),

@@ -26,7 +26,7 @@ def faults(report):
 
 def test_the_advice_for_a_pause_names_a_date(report):
     found = report("corosync[7]: [TOTEM ] Process pause detected for 9000 ms, flushing membership messages.")
-    assert re.search(r"journalctl --since '\d{4}-11-02 [\d:]+' --until .* -t kernel", found["findings"][0]["advice"])
+    assert re.search(r"journalctl --since '<year>-11-02 [\d:]+' --until .* -t kernel", found["findings"][0]["advice"])
 
 
 def test_a_step_of_the_clock_is_a_duration(report):

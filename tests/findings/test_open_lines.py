@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.findings.aftermath import load_aftermaths
+from pcmklog.findings.causes import graph
 from pcmklog.report import text
 from pcmklog.rule import rules
 from tests.support.catalog import CATALOG
@@ -127,6 +127,6 @@ def test_the_errors_that_come_with_a_fault_belong_to_it_but_not_those_of_another
 
 
 def test_the_table_of_aftermaths_names_codes_and_kinds_that_exist():
-    for entry in load_aftermaths():
+    for entry in graph().aftermaths:
         assert {*entry.codes} <= {rule.code for rule in rules()}
         assert entry.pattern.kinds <= {template.kind for template in CATALOG.templates}

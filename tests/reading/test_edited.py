@@ -47,7 +47,7 @@ def test_without_its_outcome_its_node_or_its_daemon_it_is_no_message(daemon, tex
 def test_rules_read_edited_messages(tmp_path):
     failed = "pengine[7]: warning: Unexpected result (error) was recorded for start of db on web-2"
     found = titles(tmp_path, failed, "pengine[7]: notice: On loss of CCM Quorum: Ignore")
-    assert found == {"RSC802": "db could not be started on web-2 at 10:00:05."}
+    assert found == {"RSC802": "db could not be started on web-2 at or before 10:00:05."}
 
 
 def test_the_word_error_inside_a_message_does_not_hide_it(tmp_path):

@@ -32,8 +32,9 @@ def test_a_finding_has_one_number_in_all_views(done):
     for fmt in ("md", "text"):
         told = NAMED.findall(render(report, fmt))
         again = re.findall(r"(?:again|,) (f\d+) [\d:]+ on ", render(report, fmt))  # under the code of the first
-        # One screen may have no room for remarks.
-        needed = {*codes} if fmt == "md" else {name for row in report["incidents"] for name in row["findings"]}
+        # One screen has room for the gravest, and says that there is more.
+        is_cut = "(The report has more.)" in render(report, fmt)
+        needed = {row["id"] for row in report["findings"] if row["severity"] == "critical" or not is_cut}
         assert needed <= {*again, *(name for name, _ in told)} <= {*codes}
         assert all(codes[name] == code for name, code in told)
     line = timeline(done.store, "b", done.findings, Wanted(around="f6", within="1s"))

@@ -11,7 +11,6 @@ from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.report.postmortem.layout import lay_out
 from pcmklog.report.postmortem.lessons import load_lessons
 from pcmklog.report.postmortem.types import LABELS
-from pcmklog.rule import rules
 from tests.support.paths import ROOT
 from tests.support.report_samples import at, finding, healthy, rich
 from tests.support.reports import sample_report
@@ -168,9 +167,8 @@ def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
     assert [tick.text[-1] for tick in layout.ticks if tick.text[-1] not in "05"] == []
 
 
-def test_lessons_are_about_rules_and_reasons_that_exist():
+def test_lessons_are_about_reasons_that_exist():
     lessons = load_lessons()
-    assert {name.split()[0] for name in lessons["finding"]} <= {rule.code for rule in rules()}
     reasons = (ROOT / "pcmklog/diagnosis/reasons.toml").read_text()
     assert [name for name in lessons["reason"] if f'name = "{name}"' not in reasons] == []
 

@@ -31,6 +31,8 @@ def kinds_named_in(path):
             for argument in node.args:
                 yield from texts(argument, constants)
         elif isinstance(node, ast.Compare) and isinstance(node.left, ast.Attribute) and node.left.attr == "kind":
+            if ast.unparse(node.left.value) == "reason":  # of a placement, not an event
+                continue
             for compared in node.comparators:
                 yield from texts(compared, constants)
 

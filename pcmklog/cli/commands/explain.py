@@ -23,7 +23,7 @@ def explain(
     """Explain a log line, or the code of a rule.
 
     What the line means, its source file and function, the releases with this wording, and the rules that read it.
-    For a code such as FEN602 the page of the rule.
+    For a code such as ORD101 the page of the rule.
 
     pcmklog explain "Forked child 2143 for process cib"
 

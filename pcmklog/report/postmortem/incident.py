@@ -51,6 +51,7 @@ class IncidentWriter:
         has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and self._with_role("cause"))
         proof = [] if has_lines else _list_proof(self.headline)[:1]
         clusters = (one for one in facts.rows(self.report, "clusters") if self.row.get("root") in one["findings"])
+        actions = self._list_actions(number, spell_start)
         return {
             "id": str(self.row.get("id")),
             "number": number,
@@ -67,7 +68,8 @@ class IncidentWriter:
             "related": self._describe_related(),
             "ruled_out": [make_entry(full_stop(_upper(text))) for text in self.diagnosis.get("ruled_out") or ()],
             "state": self._describe_state(),
-            "actions": self._list_actions(number, spell_start),
+            "actions": actions,
+            "steps_of": (self.headline if actions[:1] == [_first_step(self.headline)] else self.root).get("id"),
             "prevention": self._list_prevention(),
             "picture": None,
         }

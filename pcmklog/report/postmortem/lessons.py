@@ -1,4 +1,4 @@
-"""Look up what `lessons.toml` says about a finding or a class of causes."""
+"""Look up what a rule's table says about a finding, and `lessons.toml` about a class of causes."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from functools import cache
 from typing import Any
 
 from pcmklog import packaged
+from pcmklog.detectors.tables import find_table
 from pcmklog.report.facts import Row
 
 
@@ -17,9 +18,10 @@ def load_lessons() -> dict[str, Any]:
 
 def find_lesson(finding: Row, key: str) -> str:
     """Return an entry for a finding: that of its variant, else of its operation, else of its code."""
-    table, code = load_lessons()["finding"], finding.get("code")
-    names = (f"{code} {finding.get('variant')}", f"{code} {finding.get('operation')}", code)
-    return next((str(table[name][key]) for name in names if key in table.get(name, ())), "")
+    lessons = find_table(str(finding.get("code"))).lessons
+    variants = (finding.get("variant"), finding.get("operation"), "")
+    values = (getattr(lesson, key) for variant in variants for lesson in lessons if lesson.variant == variant)
+    return str(next(filter(None, values), ""))
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:

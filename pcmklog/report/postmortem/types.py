@@ -83,6 +83,7 @@ class Incident(TypedDict):
     ruled_out: list[Entry]
     state: list[Entry]
     actions: list[str]
+    steps_of: str | None  # the finding whose advice goes on from the first action
     prevention: list[str]
     picture: Picture | None
 
