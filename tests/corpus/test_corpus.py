@@ -25,7 +25,7 @@ FORMATS = [
     for case in scoring.cases(kind)
     if "parsed_lines" in json.loads((case / "expect.json").read_text("utf-8"))
 ]
-# With these kinds, confidence and likeness are right less than nine times of ten: they are held to what was measured.
+# With these kinds, likeness is right less than nine times of ten: it is held to what was measured.
 HARD_KINDS = {"causes", "field3", "services"}
 
 
@@ -42,8 +42,7 @@ def test_no_report_contradicts_itself(kind: Path):
 
 
 def test_of_ten_findings_with_90_percent_confidence_nine_are_right():
-    kinds = [kind for kind in KINDS if kind.name not in HARD_KINDS]
-    score = scoring.total(score for kind in kinds for score in scoring.run(kind).values())
+    score = scoring.total(score for kind in KINDS for score in scoring.run(kind).values())
     assert score.sure_right >= scoring.SURE * score.sure > 0
 
 
