@@ -2,6 +2,8 @@
 
 from pcmklog.report.config_changes import describe_author
 from tests.support.few_lines import titles
+from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 
 def test_a_fencing_that_the_attribute_terminate_asked_for_is_told_as_requested(tmp_path):
@@ -25,3 +27,10 @@ def test_the_error_of_a_plugin_is_the_reason_that_its_device_failed(tmp_path):
 def test_a_change_without_a_user_has_no_by():
     assert describe_author({"node": "web-1"}) == "changed on web-1"
     assert describe_author({"user": "root", "tool": "cibadmin"}) == "changed by root with cibadmin"
+
+
+def test_nodes_that_needed_fencing_at_different_times_do_not_share_one_time():
+    report = sample_report(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2")
+    (unfenced,) = (one for one in report["findings"] if one["code"] == "FEN603")
+    assert unfenced["title"].startswith("pcmk-3 dropped out of the cluster at 07:04:32 ")
+    assert "pcmk-1 dropped out of the cluster at 07:05:" in unfenced["explanation"]

@@ -41,6 +41,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 MOST = 6  # needs whose events are shown
+TOGETHER_S = 2.0  # within which the title gives several nodes one time
 RISK = "Pacemaker may start resources elsewhere while they still run on the lost node."
 DEVICES = """
 select 1 where exists (select 1 from event where kind in ('fencing.device_added', 'sbd.started'))
@@ -167,8 +168,9 @@ def no_fencing_device(store: Store) -> Iterator[Finding]:
         return
     first, last = needs[0], needs[-1]
     distinct = _distinct(needs)
-    who = listing(need.node for need in distinct if need.why == first.why)
-    more = "; ".join(f"{need.node} {need.why} at {clock(need.ts)}" for need in distinct if need.why != first.why)
+    together = [need for need in distinct if need.why == first.why and need.ts - first.ts <= TOGETHER_S]
+    who = listing(need.node for need in together)
+    more = "; ".join(f"{need.node} {need.why} at {clock(need.ts)}" for need in distinct if need not in together)
     yield Finding(
         None,
         f"{who} {first.why} at {clock(first.ts)} and could not be fenced: {why}.",
