@@ -18,7 +18,7 @@ from collections import Counter
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-from pcmklog.placement.cib import OLD_PROPERTY_NAMES, parse_cib
+from pcmklog.parsers.cib.document import OLD_PROPERTY_NAMES, parse_cib
 from pcmklog.placement.explain import Placement, Reason, explain
 
 SEED, REMOVALS, LOSSES, ROUNDS = 1, 100, 50, 4

@@ -13,11 +13,11 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog import packaged
-from pcmklog.placement.constraints import POSIX_CLASSES, RISKY_PATTERN
-from pcmklog.placement.expressions import Context, evaluate_rule
-from pcmklog.placement.model import Cib, Location, Node, Resource, Values
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import INFINITY, STARTED, STOPPED, parse_duration_ms, parse_int, parse_role
+from pcmklog.parsers.cib.constraints import POSIX_CLASSES, RISKY_PATTERN
+from pcmklog.parsers.cib.expressions import Context, evaluate_rule
+from pcmklog.parsers.cib.model import Cib, Location, Node, Resource, Values
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import INFINITY, STARTED, STOPPED, parse_duration_ms, parse_int, parse_role
 
 HOST_MAP_ENTRY = re.compile(r"(?<![^\s;])([^\s;:=]+)[:=]((?:\\.|[^\s;])*)")
 WATCHDOG = "watchdog"

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection
 
 from pcmklog.checks.setup import Setup, UndecidedError
-from pcmklog.placement.values import parse_int
+from pcmklog.parsers.cib.values import parse_int
 
 NODE_SETTING = re.compile(r"nodelist\.(node[^.]*)\.(\w+)")
 

@@ -6,10 +6,10 @@ from pcmklog import packaged
 from pcmklog.checks.fence_devices import name_agent
 from pcmklog.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.model import Line
+from pcmklog.parsers.cib.model import Cib, Location, Resource
+from pcmklog.parsers.cib.values import PROMOTED, parse_role
 from pcmklog.placement.explain import Reason
-from pcmklog.placement.model import Cib, Location, Resource
 from pcmklog.placement.owners import is_drbd_fence
-from pcmklog.placement.values import PROMOTED, parse_role
 from pcmklog.words import clock, day, listing
 
 LEFT_BY_TOOLS = ("cli-ban-", "cli-prefer-", "cli-standby-")

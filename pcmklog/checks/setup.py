@@ -12,10 +12,10 @@ from typing import NamedTuple
 from pcmklog.checks.faults import Fault, find_faults
 from pcmklog.checks.fence_devices import Device, Topology, has_watchdog_fencing, read_devices
 from pcmklog.model import Finding, Line
+from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
+from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.placement.explain import explain
 from pcmklog.placement.history import find_input, load_placement
-from pcmklog.placement.model import Cib, Resource, Value, Values
-from pcmklog.placement.values import parse_duration_ms
 from pcmklog.store import Row, Store
 from pcmklog.words import version_key
 

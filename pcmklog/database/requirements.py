@@ -78,7 +78,7 @@ def parse_needs_comments(sql: str) -> list[list[str]]:
 def _packaged_kinds() -> frozenset[str]:
     """Return the kinds and subjects of the packaged messages; searching their files is quicker than loading them."""
     kinds = {*KINDS_WITHOUT_MESSAGE}
-    for file in files("pcmklog").joinpath("messages").iterdir():
+    for file in files("pcmklog.parsers").joinpath("messages").iterdir():
         if file.name.endswith(".toml"):
             kinds.update(MESSAGE_KIND.findall(file.read_text("utf-8")))
     return frozenset(kinds | {f"{kind.partition('.')[0]}.*" for kind in kinds})

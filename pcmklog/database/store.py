@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Any
 
 import duckdb
 
-from pcmklog import daemons
 from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEvents, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import Frames, Spool
@@ -26,6 +25,7 @@ from pcmklog.database.statements import find_changed_table, parse_if_single, par
 from pcmklog.database.table_cache import TableCache
 from pcmklog.database.texts import Texts
 from pcmklog.model import COLUMNS, Block, Event, Evidence, Line, Note, Setting
+from pcmklog.parsers import daemons
 from pcmklog.words import IN_UTC
 
 if TYPE_CHECKING:  # it takes longer to load than a bundle to be read, and only notebooks ask for it

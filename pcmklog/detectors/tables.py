@@ -10,10 +10,11 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog import daemons, packaged
+from pcmklog import packaged
 from pcmklog.detectors.patterns import Context, EventPattern, read_contexts
 from pcmklog.detectors.strict_toml import Section, read_section
 from pcmklog.model import SEVERITIES, Event, PcmklogError
+from pcmklog.parsers import daemons
 from pcmklog.state.stacks import WITHOUT_PACEMAKER
 
 SCOPES = ("any", "paste", "excerpt", "undated")

@@ -24,7 +24,7 @@ from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.words import COMMAND, STEP, listing
 
 if TYPE_CHECKING:
-    from pcmklog.placement.model import Cib, Location, Resource
+    from pcmklog.parsers.cib.model import Cib, Location, Resource
 
 SYSTEM_LOG = ("read-log", "search-log", "read-service-log", "read-cluster-log", "read-cluster-errors")
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")

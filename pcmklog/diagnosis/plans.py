@@ -10,8 +10,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.changes import changes
+from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.placement.history import load_placement
-from pcmklog.placement.values import PROMOTED, STARTED
 from pcmklog.state.transitions import DONE_BY, Move, Results, Transition, transitions
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock

@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from pcmklog import daemons
 from pcmklog.database.speakers import speakers
-from pcmklog.parsers import formats, unwrap_blocks
+from pcmklog.parsers import daemons, formats, unwrap_blocks
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.scanner.headers import Heads
 from pcmklog.store import Store

@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.reading.catalog import Catalog
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import Version, ranges, version_key

@@ -2,7 +2,7 @@
 
 import re
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 
 HOST = rb"(?P<host>[^\s:\[\]]+) "
 # The cluster's own programs, where nothing else tells whether a host stands before the program.

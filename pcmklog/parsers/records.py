@@ -18,7 +18,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.lead import PRIORITIES

@@ -10,7 +10,7 @@ from typing import Any
 
 import ahocorasick_rs
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 
 LOOKED_AT = 400  # lines

@@ -6,13 +6,13 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import cached_property
 
+from pcmklog.parsers.cib.model import Cib
+from pcmklog.parsers.cib.values import STARTED
 from pcmklog.placement.membership import NodeState
-from pcmklog.placement.model import Cib
 from pcmklog.placement.propagation import Dependency, list_dependencies, propagate
 from pcmklog.placement.reasons import Reason, Strikes
 from pcmklog.placement.roots import OwnReasons, strike_roots
 from pcmklog.placement.status import ResourceState, Status, read_status
-from pcmklog.placement.values import STARTED
 from pcmklog.words import natural
 
 __all__ = ["NodeState", "Placement", "Reason", "ResourceState", "explain"]

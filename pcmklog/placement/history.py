@@ -14,9 +14,9 @@ from pcmklog.words import natural
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.parsers.cib.tree import Element
     from pcmklog.placement.explain import Placement
-    from pcmklog.placement.model import Cib
-    from pcmklog.placement.tree import Element
 
 SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
 MAX_CACHED = 16
@@ -162,7 +162,7 @@ def _make_loader(store: Store) -> Callable[[int], Placement | str]:
 
 def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str:
     """Return the placement in a source, or why there is none."""
-    from pcmklog.placement.cib import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need them
+    from pcmklog.parsers.cib.document import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need them
     from pcmklog.placement.explain import explain  # noqa: PLC0415
 
     if problem := _list_unread(store).get(sources[source].path):

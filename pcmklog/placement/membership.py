@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pcmklog.placement.model import Cib, Node
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import BOOLEANS, parse_int
+from pcmklog.parsers.cib.model import Cib, Node
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import BOOLEANS, parse_int
 
 
 @dataclass(slots=True)

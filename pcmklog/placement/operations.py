@@ -7,11 +7,11 @@ from functools import cmp_to_key
 from itertools import zip_longest
 from typing import NamedTuple
 
-from pcmklog.placement.expressions import Context
-from pcmklog.placement.model import Cib, Resource
-from pcmklog.placement.resources import read_operation_defaults
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import PROMOTED, STARTED, STOPPED, parse_int
+from pcmklog.parsers.cib.expressions import Context
+from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.parsers.cib.resources import read_operation_defaults
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import PROMOTED, STARTED, STOPPED, parse_int
 
 # Values of rc-code, from the OCF standard
 OK, INVALID_PARAMETER, UNIMPLEMENTED, NO_PRIVILEGES, NOT_INSTALLED, NOT_CONFIGURED = 0, 2, 3, 4, 5, 6

@@ -9,7 +9,7 @@ import re
 from typing import Any
 
 from pcmklog import packaged
-from pcmklog.placement.model import Cib, Location, Node
+from pcmklog.parsers.cib.model import Cib, Location, Node
 
 DRBD_PREFIX = "drbd-fence-by-handler"
 

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.placement.model import Cib, Colocation, Order, Resource
+from pcmklog.parsers.cib.model import Cib, Colocation, Order, Resource
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, UNPROMOTED, parse_bool, parse_int
 from pcmklog.placement.reasons import Reason, Strikes
 from pcmklog.placement.status import Status, is_managed
-from pcmklog.placement.values import INFINITY, PROMOTED, STARTED, UNPROMOTED, parse_bool, parse_int
 from pcmklog.words import listing
 
 FIRST, LAST = slice(1), slice(-1, None)

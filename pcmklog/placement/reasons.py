@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.shells import is_made_up_id
-from pcmklog.placement.values import PROMOTED, STARTED
 
 NO_NODES: frozenset[str] = frozenset()
 

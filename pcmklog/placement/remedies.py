@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.parsers.cib.model import Cib, Location
 from pcmklog.placement.membership import read_node_state
-from pcmklog.placement.model import Cib, Location
 from pcmklog.placement.owners import is_agent_attribute, is_agent_standby, is_drbd_fence
 from pcmklog.placement.reasons import Reason
 

@@ -5,13 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.placement.expressions import describe_rule
-from pcmklog.placement.membership import NodeState
-from pcmklog.placement.model import Cib, Location, Resource, Ticket, Value
-from pcmklog.placement.operations import Failure
-from pcmklog.placement.reasons import Reason, Strikes
-from pcmklog.placement.status import ResourceState, Status, can_fence
-from pcmklog.placement.values import (
+from pcmklog.parsers.cib.expressions import describe_rule
+from pcmklog.parsers.cib.model import Cib, Location, Resource, Ticket, Value
+from pcmklog.parsers.cib.values import (
     INFINITY,
     PROMOTED,
     STARTED,
@@ -22,6 +18,10 @@ from pcmklog.placement.values import (
     parse_role,
     parse_score,
 )
+from pcmklog.placement.membership import NodeState
+from pcmklog.placement.operations import Failure
+from pcmklog.placement.reasons import Reason, Strikes
+from pcmklog.placement.status import ResourceState, Status, can_fence
 from pcmklog.words import listing, times
 
 # By node-health-strategy; the other strategies take these scores from properties.

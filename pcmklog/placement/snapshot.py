@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_role, parse_score
 from pcmklog.parsers.status import Moment, Snapshot
 from pcmklog.placement.explain import Placement
 from pcmklog.placement.operations import TIMED_OUT, Failure
 from pcmklog.placement.status import ResourceState
-from pcmklog.placement.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_role, parse_score
 
 TOOL = "the CIB"
 NODE_KINDS = {"cluster": "", "remote": "remote"}

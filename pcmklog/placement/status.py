@@ -7,8 +7,10 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from pcmklog.parsers.cib.model import Cib, Node, Resource
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_int, parse_score
 from pcmklog.placement.membership import NodeState, read_node_state
-from pcmklog.placement.model import Cib, Node, Resource
 from pcmklog.placement.operations import (
     DONE,
     NOT_CONNECTED,
@@ -21,8 +23,6 @@ from pcmklog.placement.operations import (
     read_entries,
     replay,
 )
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_int, parse_score
 
 # fail-count-RESOURCE[:INSTANCE][#OPERATION_INTERVAL]; releases before 1.1.17 have no operation.
 FAILURE_ATTRIBUTE = re.compile(r"(fail-count|last-failure)-([^#:]+)(?::\d+)?(?:#.+)?")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import Any
 
-from pcmklog.placement.model import Cib
+from pcmklog.parsers.cib.model import Cib
 from pcmklog.privacy.masking import Masker, is_secret, secrets
 
 

@@ -37,7 +37,7 @@ SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
 NUMERIC = re.compile(r"[\d.:/,_+-]+")
 GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
 PARTS = re.compile(r"[A-Za-z]{4,}")
-TALKING = ("rules", "messages", "findings", "report", "state", "bundle", "cli", "advice")
+TALKING = ("rules", "parsers/messages", "findings", "report", "state", "bundle", "cli", "advice")
 """Folders whose texts users read."""
 
 
@@ -104,7 +104,7 @@ def is_distinct(value: str, names: Container[str] = ()) -> bool:
 def vocabulary() -> frozenset[str]:
     """The words of our own texts and of the messages that we know."""
     package = resources.files("pcmklog")
-    folders = (entry for entry in package.iterdir() if entry.name in TALKING)
+    folders = (package.joinpath(*name.split("/")) for name in TALKING)
     texts = (file.read_text("utf-8") for folder in folders for file in _files(folder))
     return frozenset(word.lower() for text in texts for word in PARTS.findall(text)) | {"hidden", "pcmklog", "admin"}
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from pcmklog import daemons, packaged
+from pcmklog import packaged
+from pcmklog.parsers import daemons
 from pcmklog.reading.catalog import HOLE, Catalog
 
 PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")

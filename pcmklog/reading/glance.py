@@ -7,7 +7,7 @@ from functools import cache
 
 import numpy as np
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import CLUSTER
 from pcmklog.reading.scanner.lines import Reader
 

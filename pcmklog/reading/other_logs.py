@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import re
 
-from pcmklog import daemons
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers import Format, formats
+from pcmklog.parsers import Format, daemons, formats
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.reading.glance import has_daemon_header
 

@@ -23,7 +23,7 @@ from pcmklog.reading.journal import Readable
 from pcmklog.reading.scanner.scan import Scanner
 
 if TYPE_CHECKING:
-    from pcmklog.placement.tree import Element
+    from pcmklog.parsers.cib.tree import Element
 
 HEAD_BYTES = 1 << 16
 MAX_CONFIG_BYTES = 32 << 20
@@ -148,8 +148,8 @@ class Source:
             return ParsedCib(cib)
         if not cib.xml:
             return ParsedCib(cib, ConfigResult())
+        from pcmklog.parsers.cib.tree import read_elements  # noqa: PLC0415
         from pcmklog.parsers.config.cib_xml import Reader  # noqa: PLC0415 - an ordinary log does not need them
-        from pcmklog.placement.tree import read_elements  # noqa: PLC0415
 
         root, errors = read_elements(cib, reader := Reader())
         result = ConfigResult(tuple(reader.found), errors)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.report import config_changes, facts, services, wording
 from pcmklog.report.facts import Report, Row
 

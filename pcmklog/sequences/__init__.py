@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from itertools import count
 
-from pcmklog.daemons import family
+from pcmklog.parsers.daemons import family
 from pcmklog.sequences.companions import accompany
 from pcmklog.sequences.config_checks import mark_config_checks
 from pcmklog.sequences.coverage import coverage

@@ -10,9 +10,9 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog import daemons
 from pcmklog.database.near import within
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.life import Life
 
 STAMP_S = 1.0

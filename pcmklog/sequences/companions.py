@@ -9,8 +9,9 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from itertools import count
 
-from pcmklog import daemons, packaged
+from pcmklog import packaged
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.life import Life, whole
 
 Turns = Mapping[str, Sequence[str]]

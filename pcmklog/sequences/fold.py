@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import zip_longest
 
-from pcmklog import daemons
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.coverage import Coverage
 from pcmklog.sequences.life import MCP, MESSAGING, Life, whole
 from pcmklog.sequences.model import Model, StepModel, child_order, within

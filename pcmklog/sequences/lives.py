@@ -18,8 +18,9 @@ from collections.abc import Callable, Iterable
 from functools import cache
 from itertools import count
 
-from pcmklog import daemons, packaged
+from pcmklog import packaged
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.children import UnloggedChildren
 from pcmklog.sequences.life import MCP, MESSAGING, Life, seconds, whole
 

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog import daemons
 from pcmklog.database.near import Near
 from pcmklog.database.rows import grouped
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.lives import turns
 from pcmklog.store import Store
 

@@ -13,8 +13,8 @@ from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.life import MCP, MESSAGING, Life
 
 STAMP = 1.0  # seconds that two stamps of whole seconds may differ

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.sequences.model import version_key
 from pcmklog.store import Store
 

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
-from pcmklog.placement.values import PROMOTED, STARTED
 from pcmklog.state.failures import failures
 from pcmklog.state.lost import unplanned
 from pcmklog.state.status_facts import by_snapshot, has_dated_logs

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import LogLine, read_lines
 

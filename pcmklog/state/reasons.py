@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.database.near import Near
+from pcmklog.parsers import daemons
 from pcmklog.state import fence_agents
 from pcmklog.store import Row, Store
 

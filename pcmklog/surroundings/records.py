@@ -6,10 +6,9 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.parsers import Format, formats, lead
+from pcmklog.parsers import Format, daemons, formats, lead
 from pcmklog.surroundings.fields import split_fields
 from pcmklog.surroundings.timestamps import Timestamp
 

@@ -13,8 +13,7 @@ from enum import IntEnum
 
 import numpy as np
 
-from pcmklog import daemons
-from pcmklog.parsers import detect_layout, unwrap_blocks
+from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
 from pcmklog.reading.blocks import plain
 from pcmklog.reading.scanner.lines import SEVERE_LEVELS, Reader
 

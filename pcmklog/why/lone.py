@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.pasted.cib import CibText, begins_in, find_cib
-from pcmklog.placement.cib import parse_cib
 from pcmklog.placement.explain import explain
 from pcmklog.privacy.cib import hide_secrets
 from pcmklog.why.chains import Chains, Json, format_time

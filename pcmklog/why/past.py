@@ -7,12 +7,12 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.placement.explain import Placement
 from pcmklog.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
 from pcmklog.placement.propagation import Dependency, list_dependencies
 from pcmklog.placement.reasons import Reason
 from pcmklog.placement.roots import list_node_reasons
-from pcmklog.placement.values import INFINITY, PROMOTED, STARTED
 from pcmklog.query.transitions import Plan, plans
 from pcmklog.state.transitions import Move, transitions
 from pcmklog.store import Row, Store

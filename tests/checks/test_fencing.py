@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import check
 from pcmklog.checks.fence_devices import map_fence_targets
-from pcmklog.placement.cib import parse_cib
+from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.query.checks import render_text
 from tests.checks.bundles import by_status, corosync, list_outcomes, list_traps, write
 from tests.checks.cibs import ban, cib, history, online, pairs, primitive

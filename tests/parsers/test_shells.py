@@ -4,8 +4,8 @@ from collections import Counter
 
 import pytest
 
+from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.shells import SECTIONS, detect_shell, is_made_up_id, translate_configuration
-from pcmklog.placement.cib import parse_cib
 from tests.support.paths import SAMPLES
 
 FOLDER = SAMPLES / "listings"

@@ -6,8 +6,8 @@ import textwrap
 
 import pytest
 
+from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.shells import SECTIONS, detect_shell, translate_configuration
-from pcmklog.placement.cib import parse_cib
 from tests.support.paths import SAMPLES
 
 LISTINGS = {

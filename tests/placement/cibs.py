@@ -1,6 +1,6 @@
 """Builds small CIBs."""
 
-from pcmklog.placement.cib import parse_cib
+from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.placement.explain import explain
 
 NOW = 1_790_000_000  # 2026-09-21 14:13:20 UTC

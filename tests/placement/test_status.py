@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.model import PcmklogError
-from pcmklog.placement.cib import parse_cib
+from pcmklog.parsers.cib.document import parse_cib
 from tests.placement.cibs import DOWN, LOST, NOW, ONLINE, cib, history, node, pairs, place, primitive, wrap
 
 DB = primitive("db")
@@ -115,7 +115,7 @@ def test_what_is_no_whole_cib_is_refused(text):
 
 
 def test_sets_that_relate_too_many_pairs_are_refused(monkeypatch):
-    monkeypatch.setattr("pcmklog.placement.constraints.MAX_RELATIONS", 5)
+    monkeypatch.setattr("pcmklog.parsers.cib.constraints.MAX_RELATIONS", 5)
     refs = "".join(f'<resource_ref id="r{n}"/>' for n in range(4))
     apart = f'<rsc_colocation id="c" score="-INFINITY"><resource_set id="s">{refs}</resource_set></rsc_colocation>'
     with pytest.raises(PcmklogError, match="the limit"):

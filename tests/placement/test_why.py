@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze, examine, why
 from pcmklog.model import PcmklogError
-from pcmklog.placement import cib as cib_module
+from pcmklog.parsers.cib import document as cib_module
 from pcmklog.why.bundle import ask_bundle
 from pcmklog.why.text import render_json, render_text
 from tests.placement.cibs import DOWN, LOST, NOW, QUORATE, ban, cib, history, node, pairs, primitive, wrap

@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers.exports.names import format_offset, read_zone, score_name
 from pcmklog.parsers.lead import join_lines
 from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers.journal.fields import Boots, format_boot_marker, format_record, parse_json_record
 from pcmklog.parsers.transform import Context
 

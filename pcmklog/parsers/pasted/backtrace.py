@@ -13,7 +13,7 @@ import re
 import signal
 from collections.abc import Iterator
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers.records import nil
 from pcmklog.parsers.transform import Context
 

@@ -209,7 +209,7 @@ def _parse_packaged() -> list[tuple[Any, ...]]:
 
 
 def _list_packaged_files() -> list[Traversable]:
-    return _list_files(resources.files("pcmklog").joinpath("messages"))
+    return _list_files(resources.files("pcmklog.parsers").joinpath("messages"))
 
 
 def _load_cached(suffix: str, build: Callable[[], Any]) -> Any:

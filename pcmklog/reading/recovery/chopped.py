@@ -13,7 +13,7 @@ from collections import defaultdict
 from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers.pasted.chopped import CUT
 from pcmklog.reading.catalog import HOLE, Catalog, Template
 from pcmklog.reading.scanner.headers import UNNAMED, UNSTAMPED, Heads

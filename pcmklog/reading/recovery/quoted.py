@@ -16,7 +16,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import NamedTuple
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import explains
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, nil

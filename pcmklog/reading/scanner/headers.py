@@ -14,8 +14,7 @@ from typing import NamedTuple, TypeVar
 
 import numpy as np
 
-from pcmklog import daemons
-from pcmklog.parsers import Format
+from pcmklog.parsers import Format, daemons
 from pcmklog.parsers.lead import LEAD, LEVELS
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS
 from pcmklog.reading.catalog import Template

@@ -13,8 +13,7 @@ from functools import lru_cache
 
 import numpy as np
 
-from pcmklog import daemons
-from pcmklog.parsers import clean_block, formats
+from pcmklog.parsers import clean_block, daemons, formats
 from pcmklog.parsers.chain import list_cleaning_marks
 from pcmklog.reading.catalog import Catalog, Template, is_plain
 from pcmklog.reading.excerpts import MAX_EXCERPT_LINES

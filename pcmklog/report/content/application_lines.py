@@ -10,9 +10,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
-from pcmklog import daemons
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers import tidy
+from pcmklog.parsers import daemons, tidy
 from pcmklog.report_types import Section
 from pcmklog.store import Store, once
 from pcmklog.surroundings.records import split_cut_header, split_known_header

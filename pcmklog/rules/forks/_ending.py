@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from dataclasses import dataclass, field
 
-from pcmklog import daemons
+from pcmklog.parsers import daemons
 from pcmklog.sequences.life import whole
 
 UNITS = {

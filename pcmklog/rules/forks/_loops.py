@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from pcmklog import daemons
 from pcmklog.model import Event
+from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, of_unit
 from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.store import Store, once

@@ -25,9 +25,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.database.near import near
 from pcmklog.model import Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import Ending, of_unit
 from pcmklog.rules.forks._endings import endings, episodes

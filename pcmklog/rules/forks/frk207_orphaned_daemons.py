@@ -27,9 +27,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes

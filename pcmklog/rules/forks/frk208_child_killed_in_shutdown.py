@@ -25,8 +25,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import Ending, of_program
 from pcmklog.rules.forks._endings import endings, episodes

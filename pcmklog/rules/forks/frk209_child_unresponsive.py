@@ -26,9 +26,9 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import Ending, number
 from pcmklog.rules.forks._endings import endings, episodes

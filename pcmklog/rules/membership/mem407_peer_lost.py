@@ -29,11 +29,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.database.near import near
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.departures import VICTIMS

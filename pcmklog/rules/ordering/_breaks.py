@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
+from pcmklog.parsers import daemons
 from pcmklog.state.node_losses import find_node_losses
 from pcmklog.state.process_index import starts
 from pcmklog.store import Row, Store, once

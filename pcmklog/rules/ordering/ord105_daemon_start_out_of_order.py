@@ -24,9 +24,9 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.sequences import child_order
 from pcmklog.state.process_index import started

@@ -25,8 +25,8 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.sequences import child_order
 from pcmklog.store import Row, Store

@@ -34,12 +34,12 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import daemons
 from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.units import failures

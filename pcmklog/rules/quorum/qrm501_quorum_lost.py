@@ -23,12 +23,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.daemons import family
 from pcmklog.database.near import near
 from pcmklog.database.rows import coalesce, record
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
+from pcmklog.parsers.daemons import family
 from pcmklog.rule import rule
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.member_losses import Stops, losses

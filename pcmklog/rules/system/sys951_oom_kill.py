@@ -23,9 +23,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog import daemons
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes, named
 from pcmklog.state.undated import moment, timed

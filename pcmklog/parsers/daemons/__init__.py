@@ -12,7 +12,7 @@ BYSTANDERS = ("script", "audit")  # roles that are known for what they say of th
 
 @cache
 def _table() -> dict[str, tuple[str, str]]:
-    data = packaged.table("pcmklog.daemons", "daemons.toml")
+    data = packaged.table("pcmklog.parsers.daemons", "daemons.toml")
     tools = {name: ("", family) for family, names in data["tools"].items() for name in names}
     roles = [(role, family, names) for family, roles in data["family"].items() for role, names in roles.items()]
     return tools | {name: (role, family) for role, family, names in roles for name in names}

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.cib.constraints import read_constraints
+from pcmklog.parsers.cib.expressions import Context, read_nvpairs
+from pcmklog.parsers.cib.model import Cib, Node, Value, Values
+from pcmklog.parsers.cib.resources import read_resources
+from pcmklog.parsers.cib.tree import Element, index_ids, parse_tree
+from pcmklog.parsers.cib.values import parse_bool, parse_int
 from pcmklog.parsers.pasted.cib import SEND, CibText
-from pcmklog.placement.constraints import read_constraints
-from pcmklog.placement.expressions import Context, read_nvpairs
-from pcmklog.placement.model import Cib, Node, Value, Values
-from pcmklog.placement.resources import read_resources
-from pcmklog.placement.tree import Element, index_ids, parse_tree
-from pcmklog.placement.values import parse_bool, parse_int
 
 __all__ = ["Cib", "parse_cib"]
 

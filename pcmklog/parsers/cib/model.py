@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import parse_bool, parse_duration_ms, parse_int
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import parse_bool, parse_duration_ms, parse_int
 
 REMOTE_AGENT = "ocf:pacemaker:remote"
 

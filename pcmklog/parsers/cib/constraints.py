@@ -12,10 +12,10 @@ from itertools import combinations, islice, pairwise, product
 from typing import NamedTuple, TypeVar
 
 from pcmklog.model import PcmklogError
-from pcmklog.placement.expressions import Context, evaluate_rule, expand_submatches
-from pcmklog.placement.model import Cib, Colocation, Location, Order, Ticket
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import PROMOTED, STARTED, parse_bool, parse_role, parse_score
+from pcmklog.parsers.cib.expressions import Context, evaluate_rule, expand_submatches
+from pcmklog.parsers.cib.model import Cib, Colocation, Location, Order, Ticket
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import PROMOTED, STARTED, parse_bool, parse_role, parse_score
 
 MAX_RELATIONS = 200_000  # of each kind: two sets make the product of their sizes
 POSIX_CLASSES = {"[:digit:]": "0-9", "[:alpha:]": "A-Za-z", "[:alnum:]": "A-Za-z0-9", "[:lower:]": "a-z"}

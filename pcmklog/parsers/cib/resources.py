@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from pcmklog.placement.expressions import Context, read_nvpairs
-from pcmklog.placement.model import REMOTE_AGENT, Cib, Operation, Resource, Value, Values
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import parse_bool, parse_duration_ms, parse_int, parse_role
+from pcmklog.parsers.cib.expressions import Context, read_nvpairs
+from pcmklog.parsers.cib.model import REMOTE_AGENT, Cib, Operation, Resource, Value, Values
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import parse_bool, parse_duration_ms, parse_int, parse_role
 
 KINDS = {"primitive": "primitive", "group": "group", "clone": "clone", "master": "clone", "bundle": "bundle"}
 OLD_META = {"master-max": "promoted-max", "master-node-max": "promoted-node-max"}

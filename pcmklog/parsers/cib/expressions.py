@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
-from pcmklog.placement.model import Cib, Resource, Value, Values
-from pcmklog.placement.tree import Element
-from pcmklog.placement.values import parse_duration_ms, parse_int, parse_score
+from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
+from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.cib.values import parse_duration_ms, parse_int, parse_score
 from pcmklog.words import version_key
 
 MAX_CONDITIONS = 1000  # of one rule; through `id-ref` a rule can contain itself
