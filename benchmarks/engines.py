@@ -6,8 +6,8 @@ import sys
 from pathlib import Path
 
 from benchmarks.measure import PYTHON, folders, paired, show
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.scanner.scan import Scanner, Summary
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.scanner.scan import Scanner, Summary
 
 
 def scan(engine: str, folder: Path) -> None:

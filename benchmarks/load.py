@@ -12,9 +12,9 @@ from pathlib import Path
 
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.read import read
 from pcmklog.process import raise_mmap_threshold
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.ingest import read
 from pcmklog.store import Store
 
 

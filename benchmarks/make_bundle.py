@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from pcmklog.reading.catalog import Catalog
+from pcmklog.ingest.catalog import Catalog
 
 NODES = ("node1", "node2", "node3")
 BEGIN = datetime(2026, 11, 2, tzinfo=UTC)

@@ -29,7 +29,7 @@ from pcmklog import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.findings import causes
-from pcmklog.reading.catalog import Catalog
+from pcmklog.ingest.catalog import Catalog
 from pcmklog.report import html
 from pcmklog.report.content import assemble
 from pcmklog.store import Store

@@ -20,10 +20,10 @@ from benchmarks.make_bundle import make
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.findings import causes
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.read import read
 from pcmklog.model import Finding, Given
 from pcmklog.pipeline import derive
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.ingest import read
 from pcmklog.rule import rules
 from pcmklog.store import Store
 

@@ -17,10 +17,10 @@ import duckdb
 
 from benchmarks.rules import repeat
 from pcmklog.bundle import open_bundle
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.read import read
 from pcmklog.model import Given
 from pcmklog.pipeline import derive
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.ingest import read
 from pcmklog.rule import rules
 from pcmklog.store import Store
 

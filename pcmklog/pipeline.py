@@ -11,9 +11,8 @@ from pathlib import Path
 from shlex import join
 from typing import Unpack, cast
 
-from pcmklog import clock, dating, sequences, state
+from pcmklog import sequences, state
 from pcmklog.bundle import Limits, open_bundle
-from pcmklog.clock import display
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.examined import Examined
@@ -22,19 +21,20 @@ from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
 from pcmklog.findings.engine import RULE, detect_findings
 from pcmklog.findings.incidents import known_incidents, renumbered
 from pcmklog.findings.kept import kept
-from pcmklog.identity import clusters, facts, names, nodes, parts, releases
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.catalog.proofread import proofread
+from pcmklog.ingest.files.read import Progress, read
+from pcmklog.ingest.identity import clusters, facts, names, nodes, parts, releases
+from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.privacy.known import mark
 from pcmklog.privacy.shown import Shown
-from pcmklog.reading import snapshots
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.catalog.proofread import proofread
-from pcmklog.reading.ingest import Progress, read
 from pcmklog.report.content import assemble
 from pcmklog.report.content.application_lines import leave_out_of_context
 from pcmklog.report_types import Report
 from pcmklog.rule import Rule, chosen, rules
+from pcmklog.state import status_output
 from pcmklog.store import Query, Store
 from pcmklog.words import shown_in
 
@@ -151,13 +151,13 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
     store.tune_for_queries()
     saved.note(store, given)
     stages: tuple[Callable[[], object], ...] = (
-        lambda: snapshots.read(store),  # parse status output
+        lambda: status_output.read(store),  # parse status output
         lambda: nodes.attribute(store),  # assign files and lines to nodes
         lambda: clusters.tell_apart(store),  # assign nodes to clusters
-        lambda: dating.date(store, given),  # complete timestamps with year and zone
+        lambda: dates.date(store, given),  # complete timestamps with year and zone
         lambda: facts.join(store),  # merge lines that several files have
         lambda: names.settle(store),  # resolve node ids, addresses and aliases
-        lambda: clock.align(store, given.offsets),  # put all nodes on one clock
+        lambda: alignment.align(store, given.offsets),  # put all nodes on one clock
         lambda: releases.settle(store, catalog),  # identify releases
         lambda: sequences.fold(store),  # find process runs, startups and shutdowns
         lambda: state.derive(store),  # track membership, quorum, fencing and resources

@@ -13,8 +13,8 @@ from datetime import UTC, datetime
 from functools import cached_property
 from typing import NamedTuple
 
-from pcmklog.clock.local_time import LocalTimes, zone_of
-from pcmklog.dating.assumed import is_year_assumed
+from pcmklog.ingest.time.assumed import is_year_assumed
+from pcmklog.ingest.time.local_time import LocalTimes, zone_of
 from pcmklog.model import Event, Finding
 from pcmklog.state.fence_agents import is_device
 from pcmklog.store import Store, once

@@ -9,8 +9,8 @@ from typing import Literal, NamedTuple
 
 from pcmklog.changes.origins import find_origin
 from pcmklog.checks.fence_devices import name_agent
-from pcmklog.clock.spans import spans
 from pcmklog.database.near import Near
+from pcmklog.ingest.time.spans import spans
 from pcmklog.model import Event, Finding, Line
 from pcmklog.placement.explain import Placement
 from pcmklog.placement.history import Input

@@ -108,7 +108,7 @@ def _given(reading: Reading) -> Given:
     """What the user says of the clocks."""
     if reading.year is None and not reading.tz and not reading.offset:
         return Given()
-    from pcmklog.dating import given
+    from pcmklog.ingest.time.dates import given
 
     return given(reading.year, reading.tz, reading.offset)
 

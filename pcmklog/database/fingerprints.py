@@ -57,7 +57,6 @@ AFTERWARDS = JUDGING | frozenset(
 # What derives the tables from the raw events.
 DERIVING = frozenset(
     [
-        "clock",
         "database/near.py",
         "database/once.py",
         "database/events.py",
@@ -68,14 +67,15 @@ DERIVING = frozenset(
         "database/sql",
         "database/stamps.py",
         "database/store.py",
-        "dating",
-        "identity",
+        "ingest/time",
+        "ingest/identity",
         "sequences",
         "state",
         "store.py",
         "words.py",
     ]
 )
+MIXED = ("database", "ingest")
 COMMENT = re.compile(r"--[^\n]*|\s+")
 
 
@@ -102,9 +102,9 @@ def schema() -> str:
 
 
 def _parts() -> dict[str, Traversable]:
-    """List the top-level modules and folders; `database` is listed by module because it serves every stage."""
+    """List the top-level modules and folders; of those that serve several stages, what they contain."""
     top = {entry.name: entry for entry in files("pcmklog").iterdir()}
-    own = {f"database/{entry.name}": entry for entry in top.pop("database").iterdir()}
+    own = {f"{name}/{entry.name}": entry for name in MIXED for entry in top.pop(name).iterdir()}
     return dict(sorted((top | own).items()))
 
 

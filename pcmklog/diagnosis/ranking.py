@@ -15,8 +15,8 @@ from typing import NamedTuple
 from pcmklog import packaged
 from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.parsers import daemons
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import LogLine, read_lines
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.diagnosis.subjects import Subject
-from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.store import Query, Row, Store
 from pcmklog.surroundings.measurements import read_measurements
 from pcmklog.words import listing

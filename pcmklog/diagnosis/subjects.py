@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding
-from pcmklog.placement.history import read_cib_text
 from pcmklog.state.transitions import Results
 from pcmklog.store import Query, Store, once
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.findings.causes import Bystander, graph, is_fault
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.parsers import daemons
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.process_index import Lives, started
 from pcmklog.store import Store

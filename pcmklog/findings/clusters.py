@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from pcmklog.findings import causes
 from pcmklog.findings.incidents import Incident, known_incidents, numbers, renamed
-from pcmklog.identity.parts import events_of_the_whole
+from pcmklog.ingest.identity.parts import events_of_the_whole
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.store import Store
 

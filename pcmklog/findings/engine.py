@@ -22,8 +22,8 @@ from pcmklog.findings.dropped import Dropped, Reason, save_dropped
 from pcmklog.findings.identities import add_identities
 from pcmklog.findings.lines import MAX_PASTE_LINES, InputSize, applies_to, classify_input, detect_lines
 from pcmklog.findings.merge import AcceptedFindings, attach_repeated_errors
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import Event, Finding, Note, interrupted
-from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
 from pcmklog.rule import Rule
 from pcmklog.store import Store
 

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from hashlib import sha256
 
-from pcmklog.clock.local_time import LocalTimes
 from pcmklog.findings.caveats import Caveats, confidence
+from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report_types import Section
 from pcmklog.store import Row, Store

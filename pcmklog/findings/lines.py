@@ -17,8 +17,8 @@ from pcmklog.detectors.candidates import Candidate, MergeRule, Origin
 from pcmklog.detectors.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
 from pcmklog.detectors.tables import LineEntry
 from pcmklog.findings.suppress import find_excuse, usual_errors
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.state.episodes import COUNTED, repeats
 from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Store

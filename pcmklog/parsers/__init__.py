@@ -3,7 +3,7 @@
     decode -> extract -> unwrap -> classify -> parse -> recover
 
 `bundle` decodes. `chain` runs the transforms of `registry`, which extract and unwrap; they lie in `documents`,
-`exports`, `journal`, `pasted` and `cleanup`. `reading` classifies the result and has it parsed as a log (`logs`), as
+`exports`, `journal`, `pasted` and `cleanup`. `ingest` classifies the result and has it parsed as a log (`logs`), as
 status output (`status`) or as configuration (`config`). A format module may also be dropped into this folder: see
 `plugins`.
 """

@@ -5,9 +5,8 @@ from __future__ import annotations
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.database.rawtext import unpacked
+from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
 from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, PcmklogError
-from pcmklog.parsers.pasted.cib import CibText, find_cib
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import natural
 
@@ -15,7 +14,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pcmklog.parsers.cib.model import Cib
-    from pcmklog.parsers.cib.tree import Element
     from pcmklog.placement.explain import Placement
 
 SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
@@ -36,7 +34,6 @@ where i.file in ('cib.xml', 'scheduler input')
 group by s.id, s.path, s.node, s.mtime order by s.id
 """,
 )
-CHUNKS = "select place, size from chunk where source = ? order by first_line"
 NOTES = Query("select code, path, text from note where code in (?, ?) order by path, text", requires="note")
 
 
@@ -111,32 +108,6 @@ def describe_omissions(store: Store, used: Input | None) -> list[str]:
     return [f"{path}: {text}" for path, text in dict.fromkeys(notes)]
 
 
-def read_cib_text(store: Store, source: int) -> CibText | None:
-    """Return the CIB in the stored text of a source."""
-    return find_cib(partial(_peek, store, store.rows(CHUNKS, source)))
-
-
-def _peek(store: Store, chunks: list[Row], size: int) -> bytes:
-    parts, count = [], 0
-    for chunk in chunks:
-        parts.append(unpacked(store.frames.read(chunk.place, chunk.size)))
-        if (count := count + len(parts[-1])) >= size:
-            break
-    return b"".join(parts)[:size]
-
-
-def keep_tree(store: Store, source: int, root: Element) -> None:
-    """Keep the elements of the CIB that was read last, so that it is not parsed a second time."""
-    trees = _get_trees(store)
-    trees.clear()
-    trees[source] = root
-
-
-@once
-def _get_trees(_store: Store) -> dict[int, Element]:
-    return {}
-
-
 def load_placement(store: Store, source: int) -> Placement | None:
     """Return the placement in one of the inputs; None if its XML is broken or cut.  The last few are cached."""
     loaded = _make_loader(store)(source)
@@ -168,7 +139,7 @@ def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str
     if problem := _list_unread(store).get(sources[source].path):
         return problem
     try:
-        text = _get_trees(store).pop(source, None) or read_cib_text(store, source)
+        text = take_tree(store, source) or read_cib_text(store, source)
         return explain(parse_cib(text, sources[source].mtime)) if text else "It has no CIB."
     except PcmklogError as error:
         return str(error)

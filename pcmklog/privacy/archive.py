@@ -20,12 +20,12 @@ import zstandard
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text
 from pcmklog.database import atomic_write
+from pcmklog.ingest.files.journal import Journal, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
 from pcmklog.privacy.redaction import Redaction
 from pcmklog.privacy.selection import Omission, Reason, select_files
-from pcmklog.reading.journal import Journal, Readable, is_journal
 
 MODES = {".gz": "w:gz", ".tgz": "w:gz", ".bz2": "w:bz2", ".tbz": "w:bz2", ".xz": "w:xz", ".txz": "w:xz", ".tar": "w:"}
 BLOCK = 1 << 20

@@ -11,10 +11,10 @@ from importlib.resources.abc import Traversable
 from urllib.parse import quote
 
 from pcmklog.database.rawtext import unpacked
+from pcmklog.ingest.files.signs import Sign
 from pcmklog.privacy.known_values import STRONG
 from pcmklog.privacy.masking import is_secret
 from pcmklog.privacy.search import TextSearch
-from pcmklog.reading.signs import Sign
 from pcmklog.store import Store, once
 
 SECRET_PATH = re.compile(

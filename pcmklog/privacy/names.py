@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle import kinds
 from pcmklog.database.rawtext import unpacked
-from pcmklog.identity.nodes import COMMON
+from pcmklog.ingest.identity.nodes import COMMON
 from pcmklog.privacy.known import vocabulary
 from pcmklog.privacy.ordinary import is_ordinary, is_system_user
 from pcmklog.privacy.parameters import extract_names, find_parameters

@@ -6,8 +6,8 @@ import re
 from functools import cache
 
 from pcmklog import packaged
+from pcmklog.ingest.catalog import HOLE, Catalog
 from pcmklog.parsers import daemons
-from pcmklog.reading.catalog import HOLE, Catalog
 
 PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")
 

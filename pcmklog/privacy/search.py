@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.ingest.files.signs import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, Seen
+from pcmklog.ingest.scanner.matcher import matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.privacy import multiline
 from pcmklog.privacy.masking import secrets
 from pcmklog.privacy.patterns import IN_NAMES, is_random
 from pcmklog.privacy.web import PARAMETER
-from pcmklog.reading.matcher import matcher
-from pcmklog.reading.signs import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, Seen
 
 TELLS = re.compile(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")
 LOWER, UPPER = re.compile(rb"\s*<?\w*value[>:]|[^\n]*\bsent:", re.IGNORECASE), re.compile(rb"[+-]?[ \t\r]*\n")

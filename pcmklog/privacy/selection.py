@@ -13,11 +13,11 @@ from typing import NamedTuple
 
 from pcmklog.bundle import kinds
 from pcmklog.bundle.files import SCHEDULER_INPUT
-from pcmklog.identity.nodes import NODE_FILE
+from pcmklog.ingest.identity.nodes import NODE_FILE
 from pcmklog.model import Line
 from pcmklog.privacy.known import SECRET_PATH
-from pcmklog.reading.snapshots import FORMAT as STATUS_OUTPUT
 from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
+from pcmklog.state.status_output import FORMAT as STATUS_OUTPUT
 from pcmklog.store import Row, Store
 from pcmklog.surroundings.files import find_current_logs, find_named_outputs
 

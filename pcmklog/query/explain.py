@@ -12,10 +12,10 @@ from typing import NamedTuple
 from pcmklog import packaged
 from pcmklog.bundle import open_bundle
 from pcmklog.database.atomic_write import make_temporary_folder
-from pcmklog.findings.origins import function
+from pcmklog.ingest.catalog import Catalog, Template
+from pcmklog.ingest.files.read import read
+from pcmklog.ingest.origins import function
 from pcmklog.model import PcmklogError
-from pcmklog.reading.catalog import Catalog, Template
-from pcmklog.reading.ingest import read
 from pcmklog.report.upstream import documentation
 from pcmklog.report.wording import one_line
 from pcmklog.rule import Rule

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from textwrap import wrap
 from typing import Any
 
-from pcmklog.clock.raw_lines import RawLine
 from pcmklog.findings.evidence import time
+from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.whois import Moment, Profile
 from pcmklog.report.wording import one_line, tame_json
 from pcmklog.words import COMMAND, Zone, local

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.clock import display
 from pcmklog.database import saved
 from pcmklog.findings.kept import kept
+from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.options import find_unknown
 from pcmklog.store import Store

@@ -9,8 +9,8 @@ from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
 
-from pcmklog.clock.raw_lines import RawLine, ends
 from pcmklog.findings.downtime import describe_length
+from pcmklog.ingest.time.raw_lines import RawLine, ends
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.state.presence import describe_return, find_absence
 from pcmklog.store import Row, Store

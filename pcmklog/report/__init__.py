@@ -55,7 +55,7 @@ def encoded(report: Mapping[str, Any], fmt: str) -> bytes:
 
 def in_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
     """Bind the zone that the report names, for the views and templates that format its times."""
-    from pcmklog.clock.display import zone  # noqa: PLC0415 - views of what is analysed already need no more
+    from pcmklog.ingest.time.display import zone  # noqa: PLC0415 - views of what is analysed already need no more
 
     wanted = zone(report.get("display_timezone"))
     clocks = [node.get("clock") or {} for node in report.get("nodes") or ()]

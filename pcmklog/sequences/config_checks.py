@@ -6,7 +6,7 @@ The daemon unloads its services before it logs the same.
 
 from __future__ import annotations
 
-from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.sequences.lives import CONFIG_CHECKED, turns
 from pcmklog.store import Store
 

@@ -6,7 +6,7 @@ import re
 from contextlib import suppress
 from datetime import UTC, datetime
 
-from pcmklog.clock.local_time import LocalTimes, zone_of
+from pcmklog.ingest.time.local_time import LocalTimes, zone_of
 from pcmklog.store import Store, once
 
 DUMP = re.compile(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")

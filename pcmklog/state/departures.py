@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from pcmklog.database.near import Near, within
 from pcmklog.database.rows import hole, ordered, record
-from pcmklog.reading.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.undated import UNDATED
 from pcmklog.store import Row, Store
 

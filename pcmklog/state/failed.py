@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.sequences.coverage import coverage
 from pcmklog.state.answers import NO, THE_DC, UNKNOWN, YES, Answer, Case, CommandRequest, cannot_say, report_of
 from pcmklog.state.failures import DECLARED, Failure, failures

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near, within
 from pcmklog.database.rows import hole
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.state.departures import departures
 from pcmklog.state.heartbeat import ping_nodes
 from pcmklog.state.intervals import during, spells

@@ -11,7 +11,7 @@ from operator import itemgetter
 
 import numpy as np
 
-from pcmklog.clock.raw_lines import Columns, batches, merge_columns
+from pcmklog.ingest.time.raw_lines import Columns, batches, merge_columns
 from pcmklog.store import Store
 from pcmklog.surroundings.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 

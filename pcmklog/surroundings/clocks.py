@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, tzinfo
 
-from pcmklog.clock.local_time import zone_of
-from pcmklog.clock.raw_lines import LEAST_PRECISE, LEAST_WHOLE
+from pcmklog.ingest.time.local_time import zone_of
+from pcmklog.ingest.time.raw_lines import LEAST_PRECISE, LEAST_WHOLE
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.store import Query, Store, once
 from pcmklog.surroundings.timestamps import DAY_S, Timestamp, find_timestamp, remove_colours

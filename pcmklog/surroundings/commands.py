@@ -14,10 +14,10 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.clock.raw_lines import find_chunks
+from pcmklog.ingest.files.signs import COMMANDS, Sign
+from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.reading.signs import COMMANDS, Sign
 from pcmklog.store import Store, once
 from pcmklog.surroundings.search import Hit, get_chunks, search_system_logs, search_text
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.clock.raw_lines import find_chunks
 from pcmklog.database.rows import grouped
+from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.activity import Activity

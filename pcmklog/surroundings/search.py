@@ -7,11 +7,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from pcmklog.clock.raw_lines import read_parts
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import grouped
+from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.time.raw_lines import read_parts
 from pcmklog.model import Line
-from pcmklog.reading.signs import places
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.clocks import get_clock
 from pcmklog.surroundings.service_logs import MAX_UNNAMED

@@ -12,10 +12,10 @@ from itertools import islice
 from math import inf
 from operator import attrgetter
 
+from pcmklog.ingest.files.other_logs import LOG_PATH
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.reading.other_logs import LOG_PATH
-from pcmklog.reading.snapshots import FORMAT as STATUS_FORMAT
+from pcmklog.state.status_output import FORMAT as STATUS_FORMAT
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.clocks import NodeClock, get_clock
 from pcmklog.surroundings.programs import name_program

@@ -7,11 +7,11 @@ from functools import cached_property
 
 import numpy as np
 
-from pcmklog.clock.raw_lines import Lines, find_chunks, unpack_chunk
-from pcmklog.identity.nodes import EMPTY_HOSTS
+from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
+from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
-from pcmklog.reading.signs import places
 from pcmklog.store import Row, Store, once
 from pcmklog.surroundings.records import (
     LogLine,

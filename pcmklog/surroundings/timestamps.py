@@ -10,9 +10,9 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.ingest.files.blocks import plain
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
-from pcmklog.reading.blocks import plain
 from pcmklog.surroundings.fields import find_time_values
 
 if TYPE_CHECKING:

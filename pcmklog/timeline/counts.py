@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
 
-from pcmklog.clock.raw_lines import RawLine
+from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
 from pcmklog.report.wording import one_line
 from pcmklog.timeline.moments import seconds

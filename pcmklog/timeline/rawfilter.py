@@ -13,9 +13,9 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import Expression
 
-from pcmklog.clock.raw_lines import RawLine
+from pcmklog.ingest.scanner.headers import UNSTAMPED, Head, Heads
+from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.parsers import formats
-from pcmklog.reading.scanner.headers import UNSTAMPED, Head, Heads
 from pcmklog.store import Store
 from pcmklog.surroundings.service_logs import find_service_logs
 from pcmklog.timeline import fields

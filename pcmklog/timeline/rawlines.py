@@ -9,10 +9,10 @@ from functools import cache
 from itertools import islice
 from math import inf
 
-from pcmklog.clock.raw_lines import CHUNKS, RawLine, between, ends, iterate_rows
-from pcmklog.findings.origins import with_origins
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.origins import with_origins
+from pcmklog.ingest.time.raw_lines import CHUNKS, RawLine, between, ends, iterate_rows
 from pcmklog.model import Finding
-from pcmklog.reading.catalog import Catalog
 from pcmklog.report.wording import one_line, tame
 from pcmklog.store import Store
 from pcmklog.surroundings.all_lines import read_all_lines

@@ -28,8 +28,8 @@ from pcmklog.diagnosis.diagnose import diagnose_incident
 from pcmklog.findings.evidence import shown
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import next_step, urgent
+from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
-from pcmklog.reading.workers import forks, threads
 from pcmklog.report.content.incidents import incidents
 from pcmklog.report_types import IncidentRow
 from pcmklog.state.lost import unplanned

@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from pcmklog.bundle.machine import PLACES
-from pcmklog.dating.rotation import ROTATED
+from pcmklog.ingest.time.rotation import ROTATED
 
 MAX_LOGS = 200  # logs
 NO_LOG = re.compile(r"(?:^|/)(?:[wb]tmp|lastlog|faillog|fdata.*|README)$|\.(?:gz|bz2|xz|zst|journal~?|xml|bin|db|old)$")

@@ -12,7 +12,7 @@ from pathlib import Path
 from time import monotonic
 
 from pcmklog.bundle import open_bundle
-from pcmklog.dating.rotation import ROTATED
+from pcmklog.ingest.time.rotation import ROTATED
 from pcmklog.model import PcmklogError
 
 HISTORY_BYTES = 4 << 20  # bytes before now that are read when a log is opened

@@ -13,9 +13,9 @@ from enum import IntEnum
 
 import numpy as np
 
+from pcmklog.ingest.files.blocks import plain
+from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, Reader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
-from pcmklog.reading.blocks import plain
-from pcmklog.reading.scanner.lines import SEVERE_LEVELS, Reader
 
 HEAD = 1 << 16
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.

@@ -2,7 +2,7 @@
 
 import re
 
-from pcmklog.database.fingerprints import AFTERWARDS, DERIVING, JUDGING
+from pcmklog.database.fingerprints import AFTERWARDS, DERIVING, JUDGING, MIXED
 from tests.support.paths import ROOT
 
 PACKAGE = ROOT / "pcmklog"
@@ -12,7 +12,7 @@ IMPORT = re.compile(r"^\s*from pcmklog((?:\.\w+)*) import (\([^)]*\)|.*)", re.MU
 def part(path):
     """The name under which the fingerprints list a file."""
     names = path.relative_to(PACKAGE).parts
-    return "/".join(names[: 2 if names[0] == "database" else 1]).removesuffix(".py")
+    return "/".join(names[: 2 if names[0] in MIXED else 1]).removesuffix(".py")
 
 
 def test_every_listed_path_exists():

@@ -9,7 +9,7 @@ import pytest
 from pcmklog.detectors.patterns import ERROR_LEVELS
 from pcmklog.detectors.tables import packaged_tables
 from pcmklog.findings.suppress import excuses
-from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from tests.support.catalog import CATALOG
 from tests.support.few_lines import cases, told
 

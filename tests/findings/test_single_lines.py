@@ -11,8 +11,8 @@ import pytest
 from pcmklog.analyze import analyze, load_rules
 from pcmklog.detectors.patterns import named_contexts
 from pcmklog.detectors.tables import packaged_tables
+from pcmklog.ingest.catalog import HOLE
 from pcmklog.model import Event
-from pcmklog.reading.catalog import HOLE
 from tests.support.catalog import CATALOG
 
 AT_ONCE = 50  # lines in a log that still counts as an excerpt

@@ -5,12 +5,12 @@
 
 import pytest
 
+from pcmklog.ingest.files.blocks import plain
 from pcmklog.parsers import detect_layout, formats, unwrap_blocks
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.timestamps.stamps import FACES, parse_bsd, parse_ctime, parse_iso, parse_unix
 from pcmklog.parsers.transform import Context, Stage
-from pcmklog.reading.blocks import plain
 from tests.support.formats import SAMPLES, expected, logs, reading
 
 

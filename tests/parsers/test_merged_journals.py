@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from pcmklog.reading.scanner.scan import Summary
+from pcmklog.ingest.scanner.scan import Summary
 from tests.support.formats import scanner
 
 BEGIN_S = 1793610900

@@ -12,8 +12,8 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.bundle.encodings import as_text
 from pcmklog.bundle.streams import Stream
+from pcmklog.ingest.scanner.scan import Summary
 from pcmklog.parsers.chain import extract_records
-from pcmklog.reading.scanner.scan import Summary
 from tests.support.formats import scanner
 from tests.support.paths import ROOT
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows

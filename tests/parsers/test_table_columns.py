@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from pcmklog.reading.scanner.scan import Summary
+from pcmklog.ingest.scanner.scan import Summary
 from tests.support.formats import scanner
 from tests.support.shapes import HEADER, LOG, WRITTEN, rows
 

@@ -8,8 +8,8 @@ from typing import NamedTuple
 import pytest
 
 from pcmklog import analyze
+from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import SEVERITIES
-from pcmklog.reading.catalog import Catalog
 from pcmklog.rule import REMEDY, WHAT, WHY, rules
 from pcmklog.store import Store
 from tests.support.catalog import KINDS, kinds_named_in

@@ -4,7 +4,7 @@ import ast
 import re
 
 from pcmklog.analyze import load_messages
-from pcmklog.reading.catalog import Catalog
+from pcmklog.ingest.catalog import Catalog
 
 CATALOG = load_messages()
 # With those that no template gives: the code derives them.

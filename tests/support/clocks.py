@@ -22,9 +22,9 @@ from typing import NamedTuple
 
 from pcmklog import analyze
 from pcmklog.analyze import Examined
-from pcmklog.clock.causal import Bound, bounds, trips
-from pcmklog.clock.moments import common
-from pcmklog.clock.order import together
+from pcmklog.ingest.time.causal import Bound, bounds, trips
+from pcmklog.ingest.time.moments import common
+from pcmklog.ingest.time.order import together
 from pcmklog.model import Finding
 from pcmklog.report.content import assemble
 from pcmklog.store import Row, Store

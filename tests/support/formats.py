@@ -7,8 +7,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from pcmklog.reading.catalog import Catalog
-from pcmklog.reading.scanner.scan import Scanner, Summary
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.scanner.scan import Scanner, Summary
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs" / "formats"

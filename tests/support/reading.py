@@ -3,8 +3,9 @@
 from functools import cache
 
 from pcmklog.bundle import open_bundle
-from pcmklog.reading import ingest, snapshots
-from pcmklog.reading.catalog import Catalog
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files import read
+from pcmklog.state import status_output
 from pcmklog.store import Store
 
 catalog = cache(Catalog.load)
@@ -12,8 +13,8 @@ catalog = cache(Catalog.load)
 
 def read_store(path) -> Store:
     store = Store()
-    ingest.read(open_bundle([path]), store, catalog(), jobs=1)
-    snapshots.read(store)
+    read.read(open_bundle([path]), store, catalog(), jobs=1)
+    status_output.read(store)
     return store
 
 

@@ -3,8 +3,8 @@
 import io
 import re
 
+from pcmklog.ingest.scanner.scan import Summary
 from pcmklog.parsers.chain import extract_records
-from pcmklog.reading.scanner.scan import Summary
 from tests.support.formats import scanner
 
 LOG = """\

@@ -6,7 +6,7 @@ from math import inf
 import pytest
 
 from pcmklog.analyze import load
-from pcmklog.dating import Given
+from pcmklog.ingest.time.dates import Given
 from pcmklog.store import Store
 from pcmklog.surroundings.lines import read_lines
 from pcmklog.surroundings.records import split_after_timestamp

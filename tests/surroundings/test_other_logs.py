@@ -7,7 +7,7 @@ from operator import attrgetter
 import pytest
 
 from pcmklog.analyze import analyze, lines
-from pcmklog.dating import Given
+from pcmklog.ingest.time.dates import Given
 from pcmklog.timeline.entries import Wanted
 from tests.support.diagnosis import CIB, line, said, start
 from tests.support.logs import bundle

@@ -12,8 +12,8 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from pcmklog import analyze
+from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
-from pcmklog.reading.catalog import Catalog
 from pcmklog.report.cells import taken
 from pcmklog.timeline import Wanted, filters, render, timeline
 from pcmklog.timeline.moments import Known, moment, seconds

@@ -17,7 +17,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pcmklog.analyze import load_messages, load_rules
-from pcmklog.reading.scanner.lines import Reader
+from pcmklog.ingest.scanner.lines import Reader
 from pcmklog.watch.analysis import DetectedIncident, Mark
 from pcmklog.watch.folders import list_machine_folders
 from pcmklog.watch.history import History

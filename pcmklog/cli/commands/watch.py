@@ -70,9 +70,9 @@ def watch(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
     """
     with sentences(debug=debug):
-        from pcmklog.clock import display
-        from pcmklog.dating import given
         from pcmklog.findings.baseline import load
+        from pcmklog.ingest.time import display
+        from pcmklog.ingest.time.dates import given
         from pcmklog.timeline.moments import Known, moment
         from pcmklog.watch.history import History
         from pcmklog.watch.loop import Watch

@@ -3,7 +3,7 @@
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT prov>
 Nov 02 10:15:01 alpha corosync[2112]:   [QUORUM] This node is within the non-primary component and will NOT pr...
 
-One mark stands for all of them then; `reading/recovery/chopped.py` completes the messages from the catalogue.
+One mark stands for all of them then; `ingest/recovery/chopped.py` completes the messages from the catalogue.
 Without a mark lines were cut where many different ones are as wide as the widest.
 """
 

@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import PurePosixPath
 from typing import cast
 
-from pcmklog import __version__, dating
+from pcmklog import __version__
 from pcmklog.advice.environment import detect_environment
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.advice.render import render_advice
@@ -20,11 +20,12 @@ from pcmklog.findings.dropped import report_dropped
 from pcmklog.findings.evidence import shown, time
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
-from pcmklog.findings.origins import origins
 from pcmklog.findings.verdict import verdict
 from pcmklog.findings.window import Window
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.origins import origins
+from pcmklog.ingest.time import dates
 from pcmklog.model import Bundle, Finding
-from pcmklog.reading.catalog import Catalog
 from pcmklog.report import in_report_zone
 from pcmklog.report.content.application_lines import list_application_logs, list_evidence
 from pcmklog.report.content.changes import told_changes
@@ -281,7 +282,7 @@ def _nodes(store: Store) -> list[Section]:
                     "residual_ms": clock.residual_ms if clock else None,
                     "error_s": clock.error_s if clock else None,
                     "timezone_proof": _zone_proof(store, node.name, clock),
-                    "year_proof": dating.year_proof(store, node.name),
+                    "year_proof": dates.year_proof(store, node.name),
                 },
                 "span": [time(span.first), time(span.last)] if span else [None, None],
                 "files": files[node.name].paths if node.name in files else [],
@@ -299,7 +300,7 @@ def _zone_proof(store: Store, node: str, clock: Row | None) -> str | None:
     """What proves the zone: the node's own lines and files, else the moments that it shares with others."""
     if clock is not None and clock.zone_s:
         return f"proved by {clock.anchors} events that other nodes logged too"
-    return dating.zone_proof(store, node)
+    return dates.zone_proof(store, node)
 
 
 def _zone(seconds: float) -> str:

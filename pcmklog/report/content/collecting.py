@@ -13,8 +13,8 @@ from pcmklog.advice.arguments import is_valid
 from pcmklog.advice.environment import Environment, detect_environment
 from pcmklog.advice.render import describe_place, fill_command
 from pcmklog.advice.table import load_commands
-from pcmklog.clock.local_time import LocalTimes
-from pcmklog.dating.assumed import are_zones_known, is_year_assumed
+from pcmklog.ingest.time.assumed import are_zones_known, is_year_assumed
+from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.report.content.missing_files import find_other_names
 from pcmklog.state.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown
-from pcmklog.identity.releases import words
+from pcmklog.ingest.files.other_logs import CLUSTER_LOG
+from pcmklog.ingest.identity.releases import words
 from pcmklog.model import Line
-from pcmklog.reading.other_logs import CLUSTER_LOG
 from pcmklog.report_types import Section
 from pcmklog.store import Store
 from pcmklog.surroundings.service_logs import find_service_logs

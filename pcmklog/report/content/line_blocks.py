@@ -10,7 +10,7 @@ from typing import NamedTuple, Protocol
 
 import numpy as np
 
-from pcmklog.clock.raw_lines import Lines, find_chunks, unpack_chunk
+from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.report.content.application_lines import name_application
 from pcmklog.store import Row, Store

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from pcmklog.reading.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.types import Entry, make_entry

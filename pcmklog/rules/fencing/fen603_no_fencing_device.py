@@ -30,8 +30,8 @@ from typing import NamedTuple
 
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down

@@ -19,9 +19,9 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.ingest.files.glance import has_daemon_header
+from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.model import Finding, Line
-from pcmklog.reading.glance import has_daemon_header
-from pcmklog.reading.other_logs import CLUSTER_LOG
 from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.surroundings.service_logs import find_service_logs

@@ -22,8 +22,8 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing

@@ -23,8 +23,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.episodes import repeats
 from pcmklog.store import Store

@@ -32,9 +32,9 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.departures import VICTIMS
 from pcmklog.state.heartbeat import never_heard, took_over

@@ -27,8 +27,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.status_facts import Stated, has_dated_logs, stated
 from pcmklog.store import Store

@@ -19,8 +19,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
-from pcmklog.reading.excerpts import is_excerpt
 from pcmklog.rule import rule
 from pcmklog.state.failures import failures
 from pcmklog.state.process_index import lives

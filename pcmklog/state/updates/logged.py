@@ -29,8 +29,8 @@ from itertools import islice
 
 import numpy as np
 
-from pcmklog.clock.raw_lines import Lines, having
-from pcmklog.reading.signs import NEW_EDITS, OLD_EDIT, Sign, places
+from pcmklog.ingest.files.signs import NEW_EDITS, OLD_EDIT, Sign, places
+from pcmklog.ingest.time.raw_lines import Lines, having
 from pcmklog.state.updates.edit import Edit, Element
 from pcmklog.store import Store
 

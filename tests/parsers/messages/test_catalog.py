@@ -2,9 +2,9 @@
 
 import pytest
 
+from pcmklog.ingest.catalog import HOLE, Catalog, is_plain
+from pcmklog.ingest.catalog.proofread import find_mistakes, proofread
 from pcmklog.model import PcmklogError
-from pcmklog.reading.catalog import HOLE, Catalog, is_plain
-from pcmklog.reading.catalog.proofread import find_mistakes, proofread
 
 CATALOG = Catalog.load()
 SHOWN = [template for template in CATALOG.templates if template.sample]

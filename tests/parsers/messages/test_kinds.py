@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 import pytest
 
-from pcmklog.reading.catalog import HOLE, KIND, Catalog
+from pcmklog.ingest.catalog import HOLE, KIND, Catalog
 from tests.support.catalog import KINDS, LITERAL, SQL_KIND, kinds_named_in
 from tests.support.paths import ROOT
 

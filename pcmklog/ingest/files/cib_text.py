@@ -1,0 +1,46 @@
+"""Read the CIB of a source again from the stored text, or take it from the reader that has just parsed it."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pcmklog.database.rawtext import unpacked
+from pcmklog.parsers.pasted.cib import CibText, find_cib
+from pcmklog.store import Row, Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.tree import Element
+
+CHUNKS = "select place, size from chunk where source = ? order by first_line"
+
+
+def read_cib_text(store: Store, source: int) -> CibText | None:
+    """Return the CIB in the stored text of a source."""
+    return find_cib(partial(_peek, store, store.rows(CHUNKS, source)))
+
+
+def _peek(store: Store, chunks: list[Row], size: int) -> bytes:
+    parts, count = [], 0
+    for chunk in chunks:
+        parts.append(unpacked(store.frames.read(chunk.place, chunk.size)))
+        if (count := count + len(parts[-1])) >= size:
+            break
+    return b"".join(parts)[:size]
+
+
+def keep_tree(store: Store, source: int, root: Element) -> None:
+    """Keep the elements of the CIB that was read last, so that it is not parsed a second time."""
+    trees = _get_trees(store)
+    trees.clear()
+    trees[source] = root
+
+
+def take_tree(store: Store, source: int) -> Element | None:
+    """Return the elements that were kept for this source, and forget them."""
+    return _get_trees(store).pop(source, None)
+
+
+@once
+def _get_trees(_store: Store) -> dict[int, Element]:
+    return {}

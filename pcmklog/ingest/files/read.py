@@ -1,0 +1,286 @@
+"""Read a bundle into the store: open each file, classify it, and store its events, settings and text."""
+
+from __future__ import annotations
+
+import gc
+import re
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
+from typing import IO, cast
+
+from pcmklog.bundle import LEFT_OUT, Bundle
+from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.bundle.limits import LimitNote, format_size
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.cibs import CibCollector
+from pcmklog.ingest.files.classify import SourceKind, classify_source
+from pcmklog.ingest.files.journal import Journal, is_journal
+from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
+from pcmklog.ingest.scanner.scan import LARGE, Scanner, Summary
+from pcmklog.model import ConfigResult, Member, Note, PcmklogError, Setting
+from pcmklog.parsers.chain import extract_records
+from pcmklog.parsers.pasted import cib
+from pcmklog.state.status_output import FORMAT as STATUS_FORMAT
+from pcmklog.store import Store
+
+MANY_UNKNOWN = 10  # lines, and a twentieth of the log
+GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
+SCHEDULER_ATTRIBUTES = {
+    "execution_date": re.compile(r' execution-date="(\d{9,10})"'),
+    "cib.cib-last-written": re.compile(r' cib-last-written="([^"]{24})"'),
+    "cib.admin_epoch": re.compile(r' admin_epoch="(\d+)"'),
+    "cib.epoch": re.compile(r' epoch="(\d+)"'),
+    "cib.update-origin": re.compile(r' update-origin="([^"]+)"'),
+    "cib.update-client": re.compile(r' update-client="([^"]+)"'),
+    "cib.update-user": re.compile(r' update-user="([^"]+)"'),
+}
+NO_LOG = (
+    "There is no cluster log in it: no message of Corosync, Pacemaker, CMAN, Heartbeat, DRBD, sbd or Proxmox VE, "
+    "no output of their commands, and none of their configuration. "
+    "Send the log of the time, for example the output of `journalctl -u corosync -u pacemaker`."
+)
+# What the list of files shows for a kind, as its format and as its note.
+FORMATS = {SourceKind.STATUS: STATUS_FORMAT, SourceKind.OTHER_PROGRAM_LOG: "log of another program"}
+NOTES = {
+    SourceKind.QUOTED_MESSAGES: "It has no log lines. The messages of cluster daemons that it quotes were read.",
+    SourceKind.OTHER_PROGRAM_LOG: "not read",
+    SourceKind.UNKNOWN_LOG: "format not known",
+}
+Progress = Callable[[int, int], None]
+
+
+def read(
+    bundle: Bundle,
+    store: Store,
+    catalog: Catalog,
+    progress: Progress | None = None,
+    jobs: int = 0,
+    engine: str = "",
+) -> None:
+    """Read a bundle into the store.
+
+    `progress` is called with the bytes that were read and the bytes in all; `jobs` is with how many processes large
+    logs are read (0: what the machine has), `engine` is the name of a matcher.  Raises PcmklogError when the bundle
+    holds no line of any cluster daemon.
+    """
+
+    def tick() -> None:
+        if progress is not None:
+            progress(bundle.bytes_read, bundle.bytes_total)
+
+    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE)
+    reader = _Reader(store, scanner, tick)
+    with closing(scanner), _reduced_gc():
+        for member in bundle:
+            by_hand = bundle.kind == "logs"
+            reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
+            tick()
+    reader.finish(bundle)
+    store.add_notes([*bundle.notes, *reader.notes, *reader.cibs.notes])
+
+
+@contextmanager
+def _reduced_gc() -> Iterator[None]:
+    """Run the garbage collector less often: lines make millions of objects, and hardly any form a cycle."""
+    before = gc.get_threshold()
+    gc.set_threshold(max(GC_THRESHOLD, before[0]), *before[1:])
+    try:
+        yield
+    finally:
+        gc.set_threshold(*before)
+
+
+class _Reader:
+    """Stores the files of one bundle."""
+
+    def __init__(self, store: Store, scanner: Scanner, tick: Callable[[], None]) -> None:
+        self.tick = tick
+        self.store = store
+        self.scanner = scanner
+        self.notes: list[Note] = []
+        self.cibs = CibCollector(store)
+        self.rows: dict[str, list[object]] = {}
+        self.digests: dict[str, int] = {}
+        self.count = 0  # also the id of the source that is being read
+        self.reason = ""  # why there may be no log
+
+    def read(self, member: Member, *, by_hand: bool = False, alone: bool = False) -> None:
+        """Read a member; `by_hand` and `alone` are described at `Source`."""
+        head = member.stream.read(HEAD_BYTES)
+        if is_journal(head):
+            self._read_journal(member, head)
+        else:
+            stream, note = self._extract(member, head)
+            self._read_source(Source(member, stream, self.scanner, by_hand, alone), note)
+
+    def _read_journal(self, member: Member, head: bytes) -> None:
+        """Read a binary journal through journalctl, or list it as a binary file if that gives nothing."""
+        binary = PeekableStream(head, member.stream)
+        journal = Journal(binary, member.file)
+        first = journal.read(HEAD_BYTES)
+        self._read_source(Source(member, PeekableStream(first or head, journal), self.scanner))
+        if journal.failure:
+            self.notes.append(Note("", member.path, journal.failure))
+            self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
+
+    def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
+        """Return the text with each record on a line of its own, and a sentence on what was done for that."""
+        is_cib = head.startswith(b"<cib ") and SCHEDULER_INPUT.search(member.path)  # a bundle has thousands
+        extracted = None if is_cib else extract_records(head, member.stream)
+        if extracted is None:
+            return PeekableStream(head, member.stream), ""
+        self.notes += [LimitNote("", member.path, text) for text in extracted.limits]
+        return PeekableStream(extracted.text, member.stream), extracted.note
+
+    def _read_source(self, source: Source, note: str = "") -> None:
+        """Store a source as what it is; `note` is shown beside it in the list of files."""
+        self.count += 1
+        kind = classify_source(source)
+        summary = Summary(when=source.member.mtime, quoted=kind is SourceKind.QUOTED_MESSAGES, by_hand=source.by_hand)
+        configuration = source.pasted_config or source.file_config
+        self.cibs.add(self.count, source)
+        if configuration is not None:
+            self._store_settings(configuration)
+        match kind:
+            case SourceKind.LOG | SourceKind.QUOTED_MESSAGES:
+                self._store_log(source, summary)
+            case SourceKind.SCHEDULER_INPUT:
+                self._store_scheduler_input(source)
+            case SourceKind.BINARY:
+                pass
+            case _:
+                self._store_text(source, kind, summary)
+        if kind.role == "binary":
+            summary.bytes = source.member.size or len(source.head)
+        if kind is SourceKind.UNKNOWN_LOG:
+            self.notes.append(Note("LOG004", source.path, "The format of this file was not recognised."))
+        if name := _name_format(source, kind, configuration):
+            summary.formats[name] += 1
+        self._note_damage(source.path, summary, source.cib.last + 1 - source.cib.first if source.cib else 0)
+        self._add_row(source.member, kind.role, summary, NOTES.get(kind, note))
+
+    def _store_log(self, source: Source, summary: Summary) -> None:
+        stream, layout = source.stream, source.layout
+        if summary.quoted:
+            stream.read(len(source.head))
+            stream = PeekableStream(source.quoted_messages or b"", stream)
+        before, late_signs = None, 0
+        for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
+            self.store.add_block(self.count, block, before or summary.first, summary.last)
+            before = summary.last
+            late_signs |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
+            self.tick()
+        if late_signs & Sign.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
+            self._note_limit(
+                source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
+            )
+
+    def _store_scheduler_input(self, source: Source) -> None:
+        self._store_settings(_parse_scheduler_attributes(source.head))
+        summary = Summary()
+        for block in self.scanner.text(cast("IO[bytes]", source.stream), summary):
+            if summary.bytes > cib.MAX_CIB_BYTES:
+                break
+            self.store.add_block(self.count, block)
+        self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
+
+    def _store_text(self, source: Source, kind: SourceKind, summary: Summary) -> None:
+        limit = MAX_CONFIG_BYTES if kind is SourceKind.CONFIG else MAX_TEXT_BYTES
+        if source.cib is not None and source.cib.xml:
+            limit += cib.MAX_CIB_BYTES
+        is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
+        for block in self.scanner.text(cast("IO[bytes]", source.stream), summary):
+            if is_log or summary.bytes <= limit:
+                self.store.add_block(self.count, block)
+        if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
+            self._note_limit(source.path, limit, "were searched for lines of a cluster")
+        elif summary.bytes > limit and not is_log and (source.cib is None or source.cib.xml or source.cib.is_part):
+            self._note_limit(source.path, limit, "were read, the limit for a file that does not begin as a log")
+
+    def _store_settings(self, result: ConfigResult) -> None:
+        self.store.add_settings(self.count, result.settings)
+        errors = result.errors
+        self.store.insert(
+            "config_error",
+            {
+                "source": [self.count] * len(errors),
+                "line": [e.line for e in errors],
+                "column": [e.column for e in errors],
+                "text": [e.text for e in errors],
+            },
+        )
+
+    def _note_limit(self, path: str, size: int, what: str) -> None:
+        self.notes.append(LimitNote("", path, f"Only its first {format_size(size)} {what}."))
+
+    def _note_damage(self, path: str, summary: Summary, cib_lines: int) -> None:
+        """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
+        self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
+        if n := summary.cut_lines:
+            said = "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
+            self.notes.append(Note("", path, said))
+        if n := summary.impossible:
+            said = "1 line has an impossible timestamp" if n == 1 else f"{n} lines have impossible timestamps"
+            told = f"{said}, such as 25:61:61 or Feb 30; the timestamp of the line before is used instead."
+            self.notes.append(Note("", path, told))
+        if summary.unknown - cib_lines >= MANY_UNKNOWN and summary.unknown * 20 >= summary.lines:
+            told = f"{summary.unknown} of {summary.lines} lines have no known header"
+            self.notes.append(Note("", path, f"{told}; the first is line {summary.first_unknown}."))
+
+    def _add_row(self, member: Member, role: str, summary: Summary, note: str) -> None:
+        """Add the row of the table `source`."""
+        source, note = self.count, " ".join(filter(None, (note, *summary.told))).rstrip(".")
+        same_as = self.digests.setdefault(summary.digest, source) if summary.digest and summary.bytes else source
+        first, last = summary.first or (None, None, None), summary.last or (None, None, None)
+        row = {
+            "id": source, "path": member.path, "role": role,
+            "format": summary.format or None,
+            "host": summary.hosts.most_common(1)[0][0] if summary.hosts else None,
+            "bytes": summary.bytes, "lines": summary.lines, "first_line": member.first_line,
+            "parsed": summary.parsed, "continued": summary.continued, "unknown": summary.unknown, "classified": 0,
+            "cut_lines": summary.cut_lines, "mtime": member.mtime, "digest": summary.digest,
+            "same_as": None if same_as == source else same_as, "note": note or None,
+            "first_year": first[0], "first_local": first[1], "first_zone": first[2],
+            "last_year": last[0], "last_local": last[1], "last_zone": last[2],
+        }  # fmt: skip
+        for name, value in row.items():
+            self.rows.setdefault(name, []).append(value)
+
+    def finish(self, bundle: Bundle) -> None:
+        """Write what is still held back; raise PcmklogError if there was no log."""
+        self.store.flush()
+        for number, shell in self.cibs.finish().items():
+            if self.rows["role"][number - 1] == "text" and self.rows["format"][number - 1] != STATUS_FORMAT:
+                self.rows["role"][number - 1], self.rows["format"][number - 1] = "config", f"listing of {shell}"
+        self.store.flush()
+        self.store.insert("source", self.rows)
+        rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
+        if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
+            raise PcmklogError(self.reason or self._explain_missing_log(bundle))
+
+    def _explain_missing_log(self, bundle: Bundle) -> str:
+        """Return the message for a bundle without a cluster log, with the limit or damage that may be the reason."""
+        if unread := next(iter(self.cibs.notes), None):
+            return f"{unread.path}: {unread.text}"
+        limits = (note for note in (*bundle.notes, *self.notes) if isinstance(note, LimitNote))
+        if bundle.kind == "logs" and (limit := next(limits, None)):
+            return f"There is no cluster log in it, as far as {limit.path} was read. {limit.text}"
+        reasons = [note.text for note in bundle.notes if isinstance(note, LimitNote) or note.text.startswith(LEFT_OUT)]
+        if self.rows.get("path") == [bundle.name] and cast("int", self.rows["bytes"][0]) > HEAD_BYTES:
+            reasons.append(f"Messages quoted in sentences are looked for in its first {format_size(HEAD_BYTES)} only.")
+        return " ".join([NO_LOG, *reasons[:1]])
+
+
+def _name_format(source: Source, kind: SourceKind, configuration: ConfigResult | None) -> str:
+    """Return the format of a source that is no log; empty if it is not known."""
+    if kind is SourceKind.CONFIG and configuration is not None:
+        return configuration.settings[0].file if configuration.settings else ""
+    return FORMATS.get(kind) or (source.known_type if kind.role in ("binary", "text") else "")
+
+
+def _parse_scheduler_attributes(head: bytes) -> ConfigResult:
+    """Return when the scheduler ran and when the CIB was last changed, from the root element of its input."""
+    root = head[: head.find(b">")].decode("utf-8", "replace")
+    found = ((path, match[1]) for path, pattern in SCHEDULER_ATTRIBUTES.items() if (match := pattern.search(root)))
+    return ConfigResult(tuple(Setting("scheduler input", path, value, 1) for path, value in found))

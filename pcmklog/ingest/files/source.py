@@ -1,0 +1,249 @@
+"""One file of a bundle, opened so that it can be inspected before it is read."""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.bundle.files import SCHEDULER_INPUT, what
+from pcmklog.bundle.text import is_text
+from pcmklog.ingest.files.blocks import BLOCK, plain
+from pcmklog.ingest.files.glance import has_cluster_line
+from pcmklog.ingest.files.journal import Readable
+from pcmklog.ingest.scanner.scan import Scanner
+from pcmklog.model import ConfigParser, ConfigResult, Member
+from pcmklog.parsers import Layout, apply_layout, config, detect_layout
+from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.headers import may_have_records
+from pcmklog.parsers.pasted.cib import CibText, find_cib
+from pcmklog.parsers.transform import Context
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.tree import Element
+
+HEAD_BYTES = 1 << 16
+MAX_CONFIG_BYTES = 32 << 20
+MAX_TEXT_BYTES = 8 << 20
+PASTE_BYTES = 1 << 20  # of a longer text only the part that looks like configuration is parsed
+LISTING_MARKS = (b"primitive ", b"Resource: ", b"Bundle: ", b" Constraints:", b"cib-bootstrap-options")
+# Where collectors keep what `crm configure show` and `pcs config` print.
+LISTING_NAME = re.compile(r"cib\.txt$|pcs[_-]config|crm[_-]configure|(?:^|[/!])ha\.txt")
+
+
+class ParsedCib(NamedTuple):
+    """What a file has of a CIB.  Only one that can be used has a `root`; a file that is cut has settings too."""
+
+    text: CibText | None
+    config: ConfigResult | None = None
+    root: Element | None = None
+
+
+class PeekableStream(io.RawIOBase):
+    """A stream whose first bytes can be looked at and are still read afterwards."""
+
+    def __init__(self, head: bytes, rest: Readable) -> None:
+        super().__init__()
+        self._head = memoryview(head)
+        self._rest = rest
+
+    def peek(self, size: int) -> bytes:
+        """Return the next `size` bytes without consuming them."""
+        if len(self._head) < size:
+            self._head = memoryview(b"".join((self._head, self._rest.read(size - len(self._head)))))
+        whole = self._head.obj
+        return whole if isinstance(whole, bytes) and len(whole) == len(self._head) <= size else bytes(self._head[:size])
+
+    def read(self, size: int | None = -1, /) -> bytes:
+        if not self._head:
+            return self._rest.read(-1 if size is None else size)
+        count = len(self._head) if size is None or size < 0 else size
+        taken, self._head = self._head[:count], self._head[count:]
+        if size is None or size < 0:
+            return b"".join((taken, self._rest.read()))
+        return b"".join((taken, self._rest.read(size - len(taken)))) if len(taken) < size else bytes(taken)
+
+
+@dataclass
+class Source:
+    """A file and the facts that classify it; each is computed when it is first needed.
+
+    `by_hand` means that no collector made the bundle, so any text may hold pasted lines. `alone` means that the file
+    is the whole bundle, so a message quoted in a sentence counts too.
+    """
+
+    member: Member
+    stream: PeekableStream
+    scanner: Scanner
+    by_hand: bool = False
+    alone: bool = False
+
+    def __post_init__(self) -> None:
+        self.path = self.member.path
+        self.head = self.stream.peek(HEAD_BYTES)
+
+    @cached_property
+    def is_text(self) -> bool:
+        return self.head.count(b"\0") * 20 <= len(self.head) and is_text(self.head)
+
+    @cached_property
+    def known_type(self) -> str:
+        """What the name or the first bytes say that it is, such as `core dump`; empty if they do not."""
+        return what(self.path, self.head)
+
+    @cached_property
+    def layout(self) -> Layout:
+        """How its lines are unwrapped; detected once, for the classifier and the scanner."""
+        return detect_layout(b"".join(take_lookahead(self._peek_blocks())), plain, self.member.mtime)
+
+    @cached_property
+    def begins_as_log(self) -> bool:
+        head = self._peek_beside_cib(HEAD_BYTES)
+        return may_have_records(head) and self.scanner.looks_like_a_log(b"".join(self._unwrap([head])))
+
+    @cached_property
+    def has_cluster_line(self) -> bool:
+        return self.is_text and any(
+            has_cluster_line(self.scanner.reader, text) for text in self._unwrap(self._peek_blocks())
+        )
+
+    @cached_property
+    def begins_with_status(self) -> bool:
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+        return status.is_status(plain(self._peek_beside_cib(HEAD_BYTES)), by_hand=self.by_hand)
+
+    @cached_property
+    def has_status(self) -> bool:
+        """Whether it has the output of a status command; only in a text sent by hand that may come far down."""
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+        longer = self.by_hand and len(self.head) == HEAD_BYTES
+        return self.begins_with_status or (
+            longer and status.begins_output(plain(self._peek_beside_cib(MAX_TEXT_BYTES)))
+        )
+
+    @cached_property
+    def _parser(self) -> ConfigParser | None:
+        return None if SCHEDULER_INPUT.search(self.path) else config.find(self.path, self.head)
+
+    @property
+    def is_cib_file(self) -> bool:
+        """Whether it begins as a CIB, and is neither an older one nor an input of the scheduler."""
+        return getattr(self._parser, "FILE", "") == "cib.xml"
+
+    @property
+    def _may_have_paste(self) -> bool:
+        return self.by_hand and self.is_text and not self.known_type
+
+    @cached_property
+    def parsed_cib(self) -> ParsedCib:
+        """The CIB in it with its settings and elements; listings are not looked for."""
+        is_searched = self.is_cib_file or self._may_have_paste or self.path.endswith("cib.xml")
+        cib = find_cib(self.stream.peek, listings=False) if is_searched else None
+        if cib is None or (cib.problem and not self.is_cib_file):
+            return ParsedCib(cib)
+        if not cib.xml:
+            return ParsedCib(cib, ConfigResult())
+        from pcmklog.parsers.cib.tree import read_elements  # noqa: PLC0415
+        from pcmklog.parsers.config.cib_xml import Reader  # noqa: PLC0415 - an ordinary log does not need them
+
+        root, errors = read_elements(cib, reader := Reader())
+        result = ConfigResult(tuple(reader.found), errors)
+        if problem := cib.problem or (cib.describe_error(errors[0]) if errors else ""):
+            return ParsedCib(cib._replace(problem=problem), result if self.is_cib_file else None)
+        return ParsedCib(cib, result, root)
+
+    @property
+    def cib(self) -> CibText | None:
+        """The CIB in it, also one that cannot be used."""
+        return self.parsed_cib.text
+
+    @property
+    def has_whole_cib(self) -> bool:
+        return self.cib is not None and not self.cib.problem
+
+    @property
+    def may_have_listing(self) -> bool:
+        """Whether it may have what `crm configure show` or `pcs config` prints."""
+        is_candidate = self._may_have_paste or LISTING_NAME.search(self.path) is not None
+        return is_candidate and any(mark in self.stream.peek(MAX_TEXT_BYTES) for mark in LISTING_MARKS)
+
+    @cached_property
+    def file_config(self) -> ConfigResult | None:
+        """The result of the configuration parser that takes the file as a whole, if one does."""
+        if self.is_cib_file and self.cib is not None:
+            return self.parsed_cib.config
+        if self._parser is None:
+            return None
+        data = self.stream.peek(MAX_CONFIG_BYTES)
+        result = self._parser.settings(data)
+        return ConfigResult(result.settings) if len(data) == MAX_CONFIG_BYTES else result  # the cut is no syntax error
+
+    @cached_property
+    def may_have_pasted_config(self) -> bool:
+        """Whether somebody may have put a title or log lines around configuration; a collector does not."""
+        if self.cib is not None and not self.cib.is_part:
+            return self._may_have_paste and bool(self._peek_beside_cib(MAX_TEXT_BYTES).strip())
+        understood = self.file_config is not None and self.file_config.settings and not self.file_config.errors
+        return self._may_have_paste and not understood
+
+    @cached_property
+    def pasted_config(self) -> ConfigResult | None:
+        """The configuration that stands between other text, if there is any."""
+        cib, other = self.parsed_cib.config, self._parse_pasted() if self.may_have_pasted_config else None
+        if cib is None or other is None:
+            return other or (cib if self.may_have_pasted_config or not self.is_cib_file else None)
+        return ConfigResult(cib.settings + other.settings, cib.errors)
+
+    def _parse_pasted(self) -> ConfigResult | None:
+        text = self._peek_beside_cib(PASTE_BYTES)
+        if len(text) == PASTE_BYTES:
+            text = config.excerpt(self._peek_beside_cib(MAX_TEXT_BYTES), PASTE_BYTES)
+        result = config.pasted(plain(text)) if text else None
+        return None if result is None or result.errors else result  # lines of a log may look like pieces of a file
+
+    @cached_property
+    def quoted_messages(self) -> bytes | None:
+        """The head with a line for each message that its sentences quote; None if it quotes none."""
+        if not self.is_text or self.has_whole_cib or config.pasted(plain(self.head)) or self._is_command_output():
+            return None
+        return self.scanner.quotes.split_messages(self.head)
+
+    def _peek_beside_cib(self, size: int) -> bytes:
+        """Return the first bytes of the text without its CIB, whose lines are no log and may be very many."""
+        return self.stream.peek(size) if self._beside_cib is None else self._beside_cib[:size]
+
+    @cached_property
+    def _beside_cib(self) -> bytes | None:
+        cib = self.cib
+        return None if cib is None or cib.is_part else cib.remove_from(self.stream.peek, MAX_TEXT_BYTES)
+
+    def _peek_blocks(self) -> Iterator[bytes]:
+        """Yield the first MAX_TEXT_BYTES as blocks of whole lines, without consuming them."""
+        start = 0
+        for size in range(BLOCK, MAX_TEXT_BYTES + 1, BLOCK):
+            data = self._peek_beside_cib(size)
+            if len(data) < size or size == MAX_TEXT_BYTES:
+                yield data[start:].removesuffix(b"\n") + b"\n"
+                return
+            if (end := data.rfind(b"\n") + 1) > start:
+                yield data[start:end]
+                start = end
+
+    def _unwrap(self, blocks: Iterable[bytes]) -> Iterator[bytes]:
+        return (text for _, text in apply_layout(self.layout, blocks, plain, Context(self.member.mtime)) if text)
+
+    def _is_command_output(self) -> bool:
+        """Return whether commands printed the text; they share some messages with the daemons."""
+        from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+        if not self.begins_with_status:
+            return False
+        text = plain(self.head)
+        facts = sum(len(snapshot.facts) for snapshot in status.find(text.decode("utf-8", "replace").split("\n")))
+        logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.parse_message(line)]
+        return len(logged) <= 2 * max(facts, 1)

@@ -1,0 +1,43 @@
+"""Who wrote a log of which no message is known: the hosts that its headers name."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+
+from pcmklog.database.speakers import speakers
+from pcmklog.ingest.files.blocks import plain
+from pcmklog.ingest.scanner.headers import Heads
+from pcmklog.parsers import daemons, formats, unwrap_blocks
+from pcmklog.store import Store
+
+LINES = 400  # of one source
+AGENT = re.compile(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
+
+
+def hosts(store: Store) -> dict[int, Counter[str]]:
+    """By source the hosts under whose names cluster daemons or agents speak, with how many lines say so."""
+    found: dict[int, Counter[str]] = {}
+    known = {row.source for row in speakers(store)}
+    sources = [row for row in store.table("source") if row.role == "log" and row.host is None and row.id not in known]
+    heads = Heads(formats()) if sources else None
+    for row in sources:
+        if heads is not None and (counted := _counted(heads, store.raw_lines(row.id, 1, LINES))):
+            found[row.id] = counted
+    return found
+
+
+def _counted(heads: Heads, lines: list[str]) -> Counter[str]:
+    data = "".join(f"{line}\n" for line in lines).encode("utf-8", "replace")
+    counted: Counter[str] = Counter()
+    for _, text in unwrap_blocks([data], plain):
+        heads.afresh()
+        start = 0
+        while (end := text.find(b"\n", start)) >= 0:
+            parts = heads.parts(text, start, end)
+            if parts.header is not None and parts.found is not None:
+                head, _ = parts.header.head(parts.found, parts.lead)
+                if head.host and (daemons.family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)):
+                    counted[head.host] += 1
+            start = end + 1
+    return counted

@@ -1,0 +1,355 @@
+"""Whose file is it: node names from folders, from the host names in lines, and from configuration.
+
+A host name counts as a node when a daemon of the cluster speaks under it.  Short and full names are one node.  The
+name of a folder wins over a host name that says nothing (`localhost`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping
+from pathlib import PurePosixPath
+from typing import NamedTuple
+
+from pcmklog.database.rows import grouped, ordered, record
+from pcmklog.database.speakers import speakers
+from pcmklog.ingest.identity import headers, masked, renamed
+from pcmklog.ingest.time.rotation import YEARLESS, Rotation, base_years, rotations, years_of_neighbours
+from pcmklog.store import Query, Row, Store
+from pcmklog.words import NOBODY
+
+# Folders that stand in every bundle and never name a node.
+COMMON = frozenset(
+    [
+        "var",
+        "log",
+        "logs",
+        "cluster",
+        "corosync",
+        "pacemaker",
+        "heartbeat",
+        "etc",
+        "ha.d",
+        "sos_commands",
+        "sos_reports",
+        "pengine",
+        "pe-inputs",
+        "cib",
+        "crm",
+        "cores",
+        "openais",
+        "rsyslog",
+        "syslog",
+        "journal",
+        "systemd",
+        "sysconfig",
+        "default",
+        "service.d",
+        "uidgid.d",
+        "pcmk",
+        "lib",
+        "lib64",
+        "run",
+        "proc",
+        "sys",
+        "usr",
+        "opt",
+        "tmp",
+        "home",
+        "root",
+        "bundle",
+        "bundles",
+        "messages",
+        "report",
+        "reports",
+        "blackbox",
+        "trace",
+        "old",
+        "archive",
+        "tar",
+        "data",
+        "files",
+        "host",
+        "hosts",
+        "nodes",
+        "node",
+        "conf",
+        "config",
+        "configuration",
+        "lrm",
+        "qdevice",
+        "bad",
+        "good",
+        "sample",
+        "samples",
+        "expected",
+        "hacluster",
+        "crmd",
+        "stonith",
+        "fence",
+        "services",
+        "boot.iso",
+        "kernel",
+    ]
+)
+EMPTY_HOSTS = frozenset({"", "localhost", "localhost.localdomain", "(none)", "linux", "host", "corosync", "last"})
+ROOT = re.compile(
+    r"(?:sosreport-(?P<sos>[A-Za-z0-9][\w.]*(?:-[A-Za-z][\w.]*|-\d{1,3}(?=-))*?)-\d{4,}|(?:scc|nts)_(?P<scc>[\w.-]+?)_\d{6})"
+)
+# What syslog-ng adds to the host of a line with `chain-hostnames`: `s_sys@db2/relay.example.com`.
+CHAIN = re.compile(r"^[\w-]+@(?=[\w.-]+(?:/|$))|(?<=[\w.-])/[\w.:-]+$")
+NODE_FILE = re.compile(
+    r"(?:^|/)(?:cib\.xml|cib\.txt|corosync\.conf|sysinfo\.txt|messages|syslog|[\w.-]*\.log|[\w.-]+\.extract\.txt|ha-log\.txt|RUNNING|STOPPED|DC)$"
+)
+MEMBER_SETTINGS = """
+select distinct value as name from setting
+where (file = 'corosync.conf' and regexp_matches(path, '^nodelist\\.node\\[\\d+\\]\\.name$'))
+   or (file = 'cluster.conf' and regexp_matches(path, 'clusternode\\[\\d+\\]\\.name$'))
+   or (file = 'cib.xml' and regexp_matches(path, '^node\\[\\d+\\]\\.uname$'))
+"""
+# Members that a status output names; guests and remote nodes are the host's and have no logs of a member.
+STATUS_NODES = Query(
+    requires="snapshot",
+    sql="""
+select distinct name from (
+  select name from snapshot_fact where subject = 'node' and action = '' union all select dc from snapshot
+) where name <> '' order by name
+""",
+)
+STATUS_HOSTS = Query("select source, host from snapshot where host is not null order by id", requires="snapshot")
+# Hosts that only the system speaks for, but of which a cluster daemon tells, or whose lines are about such a daemon.
+CONCERNED = """
+with told as (
+  select distinct lower(split_part(unnest([fields->>'node', fields->>'target']), '.', 1)) as name from raw_event
+  where starts_with(kind, 'node.') or starts_with(kind, 'fencing.') or starts_with(kind, 'cpg.')
+), spoken as (
+  select r.host, bool_or(regexp_matches(r.text, 'corosync|pacemaker|dlm|cman|heartbeat|sbd|pve-')) as concerned
+  from raw_event r join daemon d on d.name = r.daemon where d.family = 'system' and r.host <> '' group by r.host
+)
+select host from spoken where concerned or lower(split_part(host, '.', 1)) in (select name from told) order by host
+"""
+# A controller logs the results of its own executor's operations with the name of the node.
+OWN_WORDS = """
+select split_part(fields->>'node', '.', 1) as name from raw_event
+where daemon in ('crmd', 'pacemaker-controld') and coalesce(fields->>'node', '') <> ''
+  and (starts_with(text, 'Result of ') or regexp_matches(text, '^(process_lrm_event: *)?Operation .*[(]node='))
+group by name order by count(*) desc, name limit 1
+"""
+# Where stamps with and without a year stand in one source: the last of these and the first of those.
+MIXED = f"""
+with mixed as (
+  select source, min(line) filter (year >= {YEARLESS}) as dated, max(line) filter (year < {YEARLESS}) as bare
+  from raw_event where local is not null group by source
+)
+select m.source, b.year as turns, b.local as bare, d.year as year, d.local as dated, m.bare < m.dated as before
+from mixed m
+join raw_event b on b.source = m.source and b.line = m.bare
+join raw_event d on d.source = m.source and d.line = m.dated
+"""
+
+
+class Names(NamedTuple):
+    """The nodes, and which node each host or folder name stands for."""
+
+    nodes: tuple[str, ...]
+    alias: dict[str, str]
+
+
+def attribute(store: Store) -> None:
+    """Fills `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
+    sources = ordered(store.table("source"), "id")
+    asked = [row for row in store.rows(STATUS_HOSTS) if not _is_address(row.host)]
+    ran = {row.source: row.host for row in asked}
+    unknown = headers.hosts(store)
+    # Of a central log the owner is one who speaks for the cluster, not the busiest file server.
+    members = grouped((row for row in speakers(store) if row.member), "source")
+    counted = unknown | {source: _counted(rows) for source, rows in members.items()}
+    busiest = {source: found.most_common(1)[0][0] for source, found in counted.items()}
+    sources = [s._replace(host=busiest.get(s.id) or s.host or ran.get(s.id)) for s in sources]
+    names = _names(
+        store, sources, [*(row.host for row in asked), *(host for found in unknown.values() for host in found)]
+    )
+    store.execute("create table node_alias (host varchar, node varchar)")
+    store.insert("node_alias", {"host": [*names.alias], "node": [*names.alias.values()]})
+    owners: dict[int, str | None] = {s.id: _owner(s, names) for s in sources}
+    if hidden := masked.owners(store, [s for s in sources if not _named(s, names)]):
+        owners |= hidden
+        hosts = {s.host for s in sources if s.id in hidden}
+        store.execute("delete from node_alias where node in (select unnest(?::varchar[]))", [*hosts])
+    owners |= _unnamed(store, sources, owners)
+    _note_foreign(store, {s.id for s in sources if _named(s, names)})
+    _set(store, "node", {**owners, **_neighbours(sources, owners)})
+    _set(store, "base_year", base_years(sources) | years_of_neighbours(store.rows(MIXED)))
+    found = rotations(sources)
+    store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
+    store.execute("update setting set node = source.node from source where source.id = setting.source")
+    store.execute(
+        Query(
+            "update config_error set node = source.node from source where source.id = config_error.source",
+            requires="config_error",
+        )
+    )
+
+
+def _unnamed(store: Store, sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
+    """The logs of a node that no host and no folder names: they are one node's if each is another log.
+
+    It has the name that its controller uses for it, if there is one.
+    """
+    if any(owner and owner.lower() not in EMPTY_HOSTS for owner in owners.values()):
+        return {}
+    logs = [source for source in sources if source.role == "log"]
+    kinds = {re.split(r"[.-]", PurePosixPath(source.path).name)[0] for source in logs}
+    own = store.one(OWN_WORDS)
+    name = own.name if own is not None else NOBODY
+    return {source.id: name for source in logs if owners[source.id] or len(kinds) == len(logs)}
+
+
+def _set(store: Store, column: str, values: Mapping[int, object]) -> None:
+    known = {key: value for key, value in values.items() if value is not None}
+    kind = "integer" if column == "base_year" else "varchar"
+    store.execute(
+        f"update source set {column} = k.value "
+        f"from (select unnest(?::integer[]) as id, unnest(?::{kind}[]) as value) k where k.id = source.id",
+        [*known], [*known.values()],
+    )  # fmt: skip
+
+
+def _counted(rows: Iterable[Row]) -> Counter[str]:
+    hosts: Counter[str] = Counter()
+    for row in rows:
+        hosts[row.host] += row.n
+    return hosts
+
+
+def _note_foreign(store: Store, named: set[int]) -> None:
+    """Hosts beside nodes in one log, all of whose lines are the system's; not those of a source that a folder names."""
+    alias = dict(store.table("node_alias"))
+    shared = {row.source for row in speakers(store) if row.host in alias} - named
+    found = [
+        record(source=source, host=host)
+        for (source, host), rows in grouped(speakers(store), "source", "host").items()
+        if source in shared
+        and host not in alias
+        and host.lower() not in EMPTY_HOSTS
+        and all(row.family == "system" for row in rows)
+    ]
+    store.execute("create table foreign_host (source integer, host varchar)")
+    store.add("foreign_host", found)
+
+
+def _names(store: Store, sources: list[Row], ran: Iterable[str]) -> Names:
+    named = [row for row in speakers(store) if row.host.lower() not in EMPTY_HOSTS]
+    counted = _counted(row for row in named if row.member or row.agent)
+    hosts = sorted(counted, key=lambda host: (-counted[host], host))
+    if hosts and any(row.host not in counted for row in named):
+        hosts += [row.host for row in store.rows(CONCERNED) if row.host.lower() not in EMPTY_HOSTS]
+    hosts += [host for host in ran if host.lower() not in EMPTY_HOSTS]
+    configured = [row.name for row in store.rows(MEMBER_SETTINGS)]
+    members = configured + [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
+    folders = _folders(sources, {_short(name) for name in (*hosts, *members)})
+    preferred: dict[str, str] = {}
+    for name in configured:
+        preferred.setdefault(_short(name), name)
+    for name in (*members, *folders, *hosts):
+        host = CHAIN.sub("", name)
+        preferred.setdefault(_short(name), host if _is_address(host) else host.partition(".")[0])
+    speaking = {_short(host) for host in hosts}
+    for host, name in renamed.names(store).items():
+        if _short(host) in speaking and _short(name) not in speaking:
+            preferred[_short(host)] = preferred.setdefault(_short(name), name)
+    alias = {name: preferred[_short(name)] for name in (*members, *folders, *hosts)}
+    alias |= {_short(name): node for name, node in alias.items()}
+    nodes = dict.fromkeys(alias[name] for name in (*folders, *hosts))
+    return Names(tuple(sorted(nodes)), alias)
+
+
+def _is_address(name: str) -> bool:
+    return re.fullmatch(r"[\d.]+|[\da-fA-F:]*:[\da-fA-F:]*", name) is not None
+
+
+def _short(name: str) -> str:
+    name = CHAIN.sub("", name)
+    return name.lower() if _is_address(name) else name.split(".", maxsplit=1)[0].lower()
+
+
+def _folders(sources: list[Row], known: set[str]) -> list[str]:
+    """Folder names that are nodes: those that hosts or configuration name, and their siblings with files of a node."""
+    parents: dict[str, Counter[str]] = defaultdict(Counter)
+    for source in sources:
+        parts = PurePosixPath(source.path.replace("!", "/")).parts
+        for depth, part in enumerate(parts[:-1]):
+            if NODE_FILE.search("/".join(parts[depth + 1 :])) or source.role == "log":
+                parents["/".join(parts[:depth])][part] += 1
+    found: list[str] = []
+    for children in parents.values():
+        if any(_short(child) in known for child in children):
+            found.extend(child for child in children if _plausible(child))
+        found.extend(match for child in children if (match := _root(child)))
+    return list(dict.fromkeys(found))
+
+
+def _plausible(folder: str) -> bool:
+    return (
+        folder.lower() not in COMMON
+        and not folder.startswith((".", "sos"))
+        and "." not in folder.removesuffix(".local")[-4:]
+    )
+
+
+def _root(folder: str) -> str | None:
+    match = ROOT.match(folder)
+    return (match["sos"] or match["scc"]) if match else None
+
+
+def _named(source: Row, names: Names) -> str | None:
+    """The node that the deepest folder of a source names."""
+    for part in reversed(PurePosixPath(source.path.replace("!", "/")).parts[:-1]):
+        name = names.alias.get(part) or names.alias.get(_short(part)) if _plausible(part) else None
+        name = name or names.alias.get(_root(part) or "")
+        if name:
+            return name
+    return None
+
+
+def _owner(source: Row, names: Names) -> str | None:
+    """The node of a source: the deepest folder that names one, else the host that dominates its lines."""
+    if name := _named(source, names):
+        return name
+    parts = PurePosixPath(source.path.replace("!", "/")).parts
+    if source.host and source.host in names.alias:
+        return names.alias[source.host]
+    if len(names.nodes) == 1:
+        return names.nodes[0]
+    if source.role != "log":
+        return None
+    own = [part for part in parts[:-1] if _plausible(part)]
+    if len(own) > 1 or (own and not names.nodes):
+        return own[-1]
+    return names.alias.get(source.host, source.host) or None
+
+
+def _neighbours(sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
+    """Configuration that nothing names is that of the node whose logs, and no other's, stand nearest above it.
+
+    So it is in the archives that a collector made on each node, when their folders bear no names of nodes.
+    """
+    whose: dict[str, set[str]] = defaultdict(set)
+    for source in sources:
+        owner = owners[source.id]
+        if owner is not None and source.role == "log":
+            for folder in _above(source):
+                whose[folder].add(owner)
+    found: dict[int, str] = {}
+    for source in sources:
+        if owners[source.id] is None and source.role == "config":
+            near = next((whose[folder] for folder in _above(source) if folder in whose), set())
+            if len(near) == 1:
+                found[source.id] = next(iter(near))
+    return found
+
+
+def _above(source: Row) -> list[str]:
+    """The folders and archives that hold a source, the nearest first."""
+    return [str(folder) for folder in PurePosixPath(source.path.replace("!", "/")).parents]

@@ -1,0 +1,70 @@
+"""Choose the templates to try where a literal was found, and hold the result of a match."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from itertools import chain
+
+from pcmklog.ingest.catalog import Template
+from pcmklog.ingest.scanner.rows import decode_message, format_fields
+
+# A word behind the literal and one before it that the template needs, and whether no blank stands behind the latter.
+_Try = tuple[bytes, bytes, bool, Template]
+
+
+class Fit:
+    """A text that a template fits from its literal on; what a row says of it is made once, however often it comes."""
+
+    __slots__ = ("_told", "before", "match", "near", "template")
+
+    def __init__(self, template: Template, match: re.Match[bytes], before: bytes = b"", *, near: bool = False) -> None:
+        self.template = template
+        self.match = match
+        self.before = before  # a word that has to stand before the literal
+        self.near = near  # with no blank between them
+        self._told: tuple[str, str] | None = None
+
+    @property
+    def told(self) -> tuple[str, str]:
+        """The message, and its holes."""
+        if self._told is None:
+            match = self.match
+            self._told = decode_message(match.string, match.start(), match.endpos), format_fields(self.template, match)
+        return self._told
+
+
+Placed = tuple[Fit, int]  # and where the literal begins in the block
+
+
+class Groups(dict[int, list[_Try]]):
+    """By the number of a literal: its templates, the most specific first, each with words that it needs.
+
+    Of each template those are taken that fewest of the others have.  Its expression is compiled when they were found.
+    """
+
+    def __init__(self, templates: Sequence[Template], groups: list[list[int]]) -> None:
+        super().__init__()
+        self._templates, self._groups = templates, groups
+        self.less: dict[int, list[Template]] = {}  # by the id of a template that was tried: the less specific ones
+
+    def __missing__(self, literal: int) -> list[_Try]:
+        templates = [self._templates[place] for place in self._groups[literal]]
+        self.less.update((one.id, templates[at:]) for at, one in enumerate(templates, 1))
+        common = Counter(word for template in templates for word in {*chain(*template.words)})
+
+        def rarest(words: list[bytes]) -> bytes:
+            return min(words, key=lambda word: (common[word], -len(word)), default=b"")
+
+        group = self[literal] = []
+        for one in templates:
+            before, behind = map(rarest, one.words)
+            group.append((behind, before, bool(before) and one.is_near(before), one))
+        return group
+
+
+def rank_fit(place: Placed) -> tuple[int, bool]:
+    """Return a sort key: the most specific last, and of equals one whose message begins with its literal."""
+    template = place[0].template
+    return template.rank, template.leads

@@ -1,0 +1,356 @@
+"""One block of lines -> rows: the automaton finds literals, only lines that have one are looked at.
+
+What a block gives depends on the block alone, so that blocks can be read by several processes; what runs on from block
+to block (the year, the last stamp, line numbers) is put right where they come together (`scan.py`).
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+
+import numpy as np
+
+from pcmklog.ingest.catalog import Catalog, Template, is_plain
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.signs import CASELESS, EXACT, HARMLESS, PIECE, REPEATED, SIGNS, Seen
+from pcmklog.ingest.recovery import plain_words
+from pcmklog.ingest.recovery.edited import Edited
+from pcmklog.ingest.scanner.fits import Fit, Groups, Placed, rank_fit
+from pcmklog.ingest.scanner.headers import Head, Heads, Moment, Parts, Said, classify_stamps, find_stamp_ends
+from pcmklog.ingest.scanner.matcher import Hits, matcher
+from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, Found, Place, Row, decode_message, fill_columns
+from pcmklog.parsers import clean_block, daemons, formats
+from pcmklog.parsers.chain import list_cleaning_marks
+
+SAMPLED_LINES = 16  # lines of a block that are parsed to see where its messages begin
+BEFORE_MESSAGE = (b": ", b"] ", b") ", b"  ")
+# A line that carries one of these is worth a look even if no template knows it: errors and warnings not recognised.
+WORDS = (b"emerg", b"alert", b"crit", b"error", b"warning")
+SEVERE = tuple(word + b": " for word in (*WORDS, b"EMERG", b"ALERT", b"CRIT", b"ERROR", b"WARN", b"WARNING"))
+SEVERE += tuple(b"corosync" + gap + word for gap in (b" ", b"") for word in WORDS)
+SEVERE += tuple(b"<%s> " % word for word in (*WORDS[:3], b"err", b"warning"))  # rgmanager until RHEL 5
+SEVERE += (b":emerg :", b":alert :", b":crit  :", b":err   :")  # `dmesg -x`
+SEVERE_LEVELS = frozenset({"emerg", "alert", "crit", "error", "warning"})
+AGENT = re.compile(r"(?P<agent>[\w.-]+)\((?P<rsc>[^()\s]+)\)")  # how a resource agent logs: `apache(web)`
+COMPLAINT = "agent.complained"
+UNEXPLAINED = "log.unexplained"
+# Agents name their functions after operations: `ERROR: pgsql_promote: ...`
+TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
+LONGEST_FUNCTION = 60
+MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before
+Told = tuple[Head, int | None, str, int, str, str, str] | None  # a row behind its place, if a template gives one
+
+
+class Reader:
+    """Reads blocks with one automaton, which is made once."""
+
+    def __init__(self, catalog: Catalog, engine: str = "") -> None:
+        literals, numbers, leading, words = catalog.index
+        self.severe_from = len(literals)
+        self.marks_from = self.severe_from + len(SEVERE)
+        self.templates = Groups(catalog.templates, numbers)
+        # Where a message begins with its literal, it is not looked for in the middle of others.
+        self.only_leading = np.array(leading, bool)
+        # A word that is followed by a blank in all its templates is not looked at inside a longer word.
+        self.words = np.array(words, bool)
+        self.lengths = np.array([len(literal) for literal in (*literals, *SEVERE)])
+        self.signs_from = self.marks_from + len(list_cleaning_marks())
+        self.matcher = matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS)
+        self.heads = Heads(formats())
+        self.seen = Seen()
+        self.edited = Edited(catalog.templates)
+        self.known: dict[tuple[int, bytes], list[Fit]] = {}  # by the number of a literal, and the text from it on
+        self.told: dict[tuple[int, int, bytes], Told] = {}  # by face, number of fits, and the line behind its stamp
+
+    def tidied(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
+        """Clean a block; return it with the hits of the automaton and its signs."""
+        hits = self.matcher.hits(block)
+        literals = hits[0]
+        marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
+        clean = clean_block(block, marked=marked)
+        return clean, hits if clean is block or clean == block else self.matcher.hits(clean), self.signs(block, hits)
+
+    def learn(self, literal: int, text: bytes) -> list[Fit]:
+        """Match and cache the templates of a literal against a text that begins with it."""
+        found, plain = [], is_plain(text)
+        for behind, before, near, template in self.templates[literal]:
+            if text.find(behind) >= 0 and (match := (template.plain if plain else template.tail).match(text)):
+                found.append(Fit(template, match, before, near=near))
+                if not before:  # what is less specific is not asked any more
+                    break
+        if len(self.known) >= MAX_CACHED_TEXTS:
+            self.known.clear()
+        self.known[literal, text] = found
+        return found
+
+    def signs(self, block: bytes, hits: Hits) -> Mapping[int, int]:
+        """Return what later stages have to look for, by the number of the PIECE of the block."""
+        found: dict[int, int] = {}
+        numbers = hits[0] - self.signs_from
+        ours = numbers >= 0
+        for number, end in zip(numbers[ours].tolist(), hits[1][ours].tolist(), strict=True):
+            if block.startswith(HARMLESS, end):
+                continue
+            piece, sign = (end - 1) // PIECE, SIGNS[number]
+            known = found.get(piece, 0)
+            if not known & sign and (number not in REPEATED or self.seen.is_new(block, end)):
+                found[piece] = known | sign
+        return found
+
+    def read(self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False) -> Found:
+        """The rows of a tidied block whose lines stand at `starts` to `ends`; in an `excerpt` plain words count."""
+        failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
+        return _BlockReader(self, block, starts, ends).read(hits, failing)
+
+
+class _BlockReader:
+    """The state of one block while it is read."""
+
+    def __init__(self, reader: Reader, block: bytes, starts: np.ndarray, ends: np.ndarray) -> None:
+        self.reader = reader
+        self.heads = reader.heads
+        self.block = block
+        self.data = np.frombuffer(block, np.uint8)
+        self.starts = starts
+        self.ends = ends
+        self.found = Found()
+        self.rows: list[Row] = []
+        self.severe: dict[int, list[int]] = {}  # by line: where words end that say that it is severe
+        self.failing: frozenset[int] = frozenset()
+
+    def read(self, hits: Hits, failing: frozenset[int]) -> Found:
+        """The rows; `failing` are lines that may speak of a failure in words that no template has."""
+        found = self.found
+        self.failing = failing
+        self.heads.afresh()
+        literals, offsets = hits
+        told = literals < self.reader.marks_from
+        found.see(self.moment(0))
+        if told.any() or failing:
+            self._read_hits(literals[told], offsets[told])
+        fill_columns(found, self.rows, self)
+        if not self.rows and (host := self._find_host()):
+            found.hosts[host] += 1
+        found.see(self.heads.last(self.block, self.starts, self.ends))
+        return found
+
+    def _find_host(self) -> str:
+        """Return the host of the first line if a cluster program wrote it; used for a block without events."""
+        start, end = int(self.starts[0]), int(self.ends[0])
+        head, _ = self.heads.head(self.block, self.heads.parts(self.block, start, end), (start, start), 0)
+        ours = AGENT.fullmatch(head.daemon) or daemons.family(head.daemon) not in ("", "system")
+        return head.host if ours else ""
+
+    def moment(self, line: int) -> Moment | None:
+        """The stamp of a line, whatever its format."""
+        return self.heads.parts(self.block, int(self.starts[line]), int(self.ends[line])).moment
+
+    def _read_hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
+        """Try the templates whose literals were found, and read the matching lines in order."""
+        is_severe = literals >= self.reader.severe_from
+        severe = np.sort(offsets[is_severe])
+        for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
+            self.severe.setdefault(line, []).append(end)
+        fits = self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
+        lines = np.array(sorted(fits.keys() | self.severe.keys() | self.failing), int)
+        starts = self.starts[lines]
+        kinds = classify_stamps(self.data, starts)
+        columns = lines, starts, find_stamp_ends(self.data, starts, kinds), self._find_stops(lines), kinds
+        if len(self.reader.told) >= MAX_CACHED_TEXTS:
+            self.reader.told.clear()
+        for place in zip(*map(np.ndarray.tolist, columns), strict=True):
+            line = place[0]
+            if line in fits and (told := self._read_line(place, fits[line])):
+                self.rows.append((place, *told))
+            elif line in self.failing:
+                self._read_excerpt_line(place)
+            elif line in self.severe:
+                self._read_unexplained(place)
+
+    def _filter_hits(self, literals: np.ndarray, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return the literals that may begin a message, with their offsets."""
+        begins = offsets - self.reader.lengths[literals]
+        after = self.data[np.minimum(offsets, len(self.data) - 1)]
+        apart = ~self.reader.words[literals] | (after == 32) | (after == 9) | (after == 35)
+        literals, begins = literals[apart], begins[apart]
+        if self._has_usual_headers():
+            keep = self._may_begin_message(begins) | ~self.reader.only_leading[literals]
+            literals, begins = literals[keep], begins[keep]
+        return literals, begins
+
+    def _find_stops(self, lines: np.ndarray) -> np.ndarray:
+        """Return where these lines end, without a carriage return."""
+        ends = self.ends[lines]
+        stops: np.ndarray = ends - (self.data[np.maximum(ends - 1, self.starts[lines])] == ord("\r"))
+        return stops
+
+    def _match_literals(self, literals: np.ndarray, begins: np.ndarray) -> dict[int, list[Placed]]:
+        """Return by line the most specific template that matches from each of its literals on.
+
+        Most literals stand in messages of others, which this tells at the least cost: no header is parsed for them.
+        """
+        lines = np.searchsorted(self.ends, begins)
+        order = np.lexsort((begins, literals, lines))
+        lines = lines[order]
+        columns = lines, literals[order], self.starts[lines], begins[order], self._find_stops(lines)
+        block, known, learn = self.block, self.reader.known, self.reader.learn
+        fits: dict[int, list[Placed]] = {}
+        for line, literal, start, begin, end in zip(*map(np.ndarray.tolist, columns), strict=True):
+            text = block[begin:end]
+            found = known.get((literal, text))
+            for fit in learn(literal, text) if found is None else found:
+                if before := fit.before:
+                    at = block.rfind(before, start, begin)
+                    if at < 0 or (fit.near and b" " in block[at:begin].rstrip()):
+                        continue
+                fits.setdefault(line, []).append((fit, begin))
+                break
+        return fits
+
+    def _try_next_template(self, fit: Fit, begin: int, end: int) -> list[Placed]:
+        """Match the next template of the same literal, after the first one was rejected."""
+        for other in self.reader.templates.less[fit.template.id]:
+            if found := other.tail.match(self.block, begin, end):
+                return [(Fit(other, found), begin)]
+        return []
+
+    def _has_usual_headers(self) -> bool:
+        """Return whether messages of this block begin only behind `: `, `] `, `) ` or a tab.
+
+        A sample of lines tells.  It saves looking at short literals in the middle of other messages.
+        """
+        usual_block = True
+        filled = np.flatnonzero(self.ends > self.starts)  # an exported journal leaves one line in twenty
+        for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:
+            start, end = int(self.starts[line]), int(self.ends[line])
+            parts = self.heads.parts(self.block, start, end)
+            before = self.block[max(0, parts.outer - 2) : parts.outer]
+            usual = before in BEFORE_MESSAGE or before[-1:] == b"\t"
+            if parts.header is not None:
+                self.found.sampled[parts.header.name] += 1
+                usual_block &= not (start < parts.outer < end and (parts.bare or not usual))
+        return usual_block
+
+    def _may_begin_message(self, begins: np.ndarray) -> np.ndarray:
+        """Tell for each offset whether it is at a line start, or behind a colon, bracket or tab.
+
+        Where a log was copied without its tabs, messages stand right behind the colon of a function.
+        """
+        gap, before = self.data[begins - 1], self.data[begins - 2]
+        colon = (before == 58) | (before == 93) | (before == 41) | (before == 32) | (before == 9)
+        placed: np.ndarray = (begins < 2) | (gap == 10) | (gap == 9) | (gap == 58) | ((gap == 32) & colon)
+        return placed
+
+    def _read_line(self, place: Place, fits: list[Placed]) -> Told:
+        """Return the row of a line by the most specific template that matches."""
+        _, start, stop, end, face = place
+        key, known = (face, len(fits), self.block[stop:end]), self.reader.told
+        if key in known:
+            return known[key]
+        parts, told, usual = None, None, end - stop <= MAX_MESSAGE_BYTES
+        fits.reverse()  # of equals the first is meant
+        while fits and not told:
+            if len(fits) > 1:
+                fits.sort(key=rank_fit)
+            fit, begin = fits.pop()
+            template = fit.template
+            if template.leads:
+                said = self.heads.before(self.block, (start, stop, begin, end), face) if begin >= stop else None
+                meant = fit if said and said[0].may_say(template) else None
+            else:
+                parts = parts or self.heads.parts(self.block, start, end)
+                said = self.heads.head(self.block, parts, (start, stop), face)
+                whole = self._match_whole(template, parts, end) if said[0].may_say(template) else None
+                meant = Fit(template, whole) if whole else None
+            usual = usual and said is not None and said[0].usual
+            if said and meant:
+                told = *said, template.kind, template.id, said[0].level or template.level, *meant.told
+            else:
+                fits += self._try_next_template(fit, begin, end)
+        if usual:  # with another stamp it tells the same
+            known[key] = told
+        return told
+
+    def _match_whole(self, template: Template, parts: Parts, end: int) -> re.Match[bytes] | None:
+        """Match a template that does not begin with its literal."""
+        block, pattern = self.block, template.pattern
+        if template.anywhere:
+            return pattern.search(block, parts.outer, end)
+        match = pattern.match(block, parts.inner, end)
+        if match is None and parts.outer != parts.inner:
+            match = pattern.match(block, parts.outer, end)
+        if match is None and parts.bare:
+            match = pattern.match(block, parts.bare, end)
+        return match
+
+    def _read_excerpt_line(self, place: Place) -> None:
+        """Add the row of an excerpt's line that no template matches; `error: ` in it may be no level."""
+        rows = len(self.rows)
+        if not self._read_edited(place) and place[0] in self.severe:
+            self._read_unexplained(place)
+        if len(self.rows) == rows:
+            self._read_plain_words(place)
+
+    def _read_edited(self, place: Place) -> bool:
+        """Add the row of a message that somebody shortened or retyped; its wording proves no release."""
+        _, start, stop, end, face = place
+        parts = self.heads.parts(self.block, start, end)
+        said = self.heads.head(self.block, parts, (start, stop), face)
+        texts = (decode_message(self.block, begin, end) for begin in sorted({parts.inner, parts.outer}))
+        if found := self.reader.edited.find(said[0], texts):
+            known, text, fields = found
+            self.rows.append((place, *said, known.kind, -1, said[0].level or known.level, text, json.dumps(fields)))
+        return found is not None
+
+    def _read_unexplained(self, place: Place) -> None:
+        """Add the row of a severe line that no template matches."""
+        _, start, stop, end, face = place
+        found = self._parse_up_to_level(place)
+        if found is not None:
+            said, begin = found
+        else:
+            parts = self.heads.parts(self.block, start, end)
+            said, begin = self.heads.head(self.block, parts, (start, stop), face), parts.inner
+        head, _ = said
+        complaint = _classify_complaint(head.daemon) if head.level in SEVERE_LEVELS and head.known else None
+        if complaint is not None:
+            kind, fields = complaint
+            if kind == COMPLAINT and (task := TASK.search(self.block[max(start, begin - LONGEST_FUNCTION) : begin])):
+                fields = json.dumps({**json.loads(fields), "task": task[1].decode()})
+            self.rows.append((place, *said, kind, -1, head.level, decode_message(self.block, begin, end), fields))
+
+    def _read_plain_words(self, place: Place) -> None:
+        """Add the row of an unknown line that reports a failure without a severe level."""
+        _, start, stop, end, face = place
+        parts = self.heads.parts(self.block, start, end)
+        said = self.heads.head(self.block, parts, (start, stop), face)
+        head, agent = said[0], AGENT.fullmatch(said[0].daemon)
+        begin = parts.inner if agent else parts.outer  # `INFO:` looks like a function
+        if head.known and plain_words.is_failure(head.daemon, head.level, self.block[begin:end]):
+            kind, fields = _classify_complaint(head.daemon) or (UNEXPLAINED, "{}")
+            level = head.level or ("info" if agent else "warning")
+            self.rows.append((place, *said, kind, -1, level, decode_message(self.block, begin, end), fields))
+
+    def _parse_up_to_level(self, place: Place) -> tuple[Said, int] | None:
+        """Return the head of a severe line and its message's offset, if its level comes last."""
+        line, start, stop, end, face = place
+        for begin in self.severe[line]:
+            said = self.heads.before(self.block, (start, stop, begin, end), face) if face and begin >= stop else None
+            more = said[0].more.match(self.block, begin, end) if said and said[0].usual and said[0].more else None
+            if said and more and not any(more.groupdict().get(part) for part in ("subsys", "sev")):
+                return said, more.end()
+        return None
+
+
+@lru_cache(4096)
+def _classify_complaint(daemon: str) -> tuple[str, str] | None:
+    """Return kind and fields of an unknown message, if a cluster daemon or an agent logged it."""
+    if agent := AGENT.fullmatch(daemon):
+        return COMPLAINT, json.dumps(agent.groupdict())
+    family = daemons.family(daemon)
+    if family == "agents":
+        return COMPLAINT, json.dumps({"agent": daemon})
+    return (UNEXPLAINED, "{}") if family else None

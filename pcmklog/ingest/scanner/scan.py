@@ -1,0 +1,340 @@
+"""Turns one source into events: blocks of bytes -> hits of the automaton -> header and template of a line -> columns.
+
+Lines are not objects.  A block is 1 to 3 MB of whole lines; the automaton finds the literals of all templates in it,
+and only the lines with a hit are looked at.  What leaves is columns (lists of equal length), and the block's raw text,
+compressed, for the store.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from functools import cached_property
+from hashlib import sha256
+from itertools import chain, groupby, islice
+from typing import IO, TYPE_CHECKING, NamedTuple
+
+import numpy as np
+import zstandard
+
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.blocks import BLOCK, blocks, plain
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.other_logs import only_resembles_syslog
+from pcmklog.ingest.files.signs import ANY, Sign
+from pcmklog.ingest.files.workers import Workers, forks, processors, threads
+from pcmklog.ingest.recovery import skipped
+from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, Completer
+from pcmklog.ingest.scanner.frames import choose_cuts, combine_signs
+from pcmklog.ingest.scanner.headers import Moment
+from pcmklog.ingest.scanner.lines import Reader
+from pcmklog.ingest.scanner.rows import Found, count_year_turns
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Block, Columns
+from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
+from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.sorting import Sorts, sort
+from pcmklog.parsers.transform import Context
+
+if TYPE_CHECKING:
+    from pcmklog.ingest.recovery.quoted import Quotes
+
+NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
+"""A line that is no field of a journal record or of a JSON object."""
+FIRST_YEAR = 1000  # what is below counts turns of the year
+MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
+FIRST_LINES = 400
+SAMPLED_LINES = 80  # lines of its beginning that tell a log
+LARGE = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
+SINGLE, JOINED = 12, 3  # behind so many blocks of a source, so many are read as one
+WORKERS_FROM = 12  # blocks that are read before other processes are worth their start
+
+
+@dataclass
+class Summary:
+    """What is known of a source in the end; `first` and `last` are (year or its turns, local seconds, zone)."""
+
+    bytes: int = 0
+    lines: int = 0
+    parsed: int = 0
+    continued: int = 0
+    unknown: int = 0
+    first_unknown: int = 0
+    layout: str = ""
+    when: float | None = None  # the file was written, in seconds since 1970
+    quoted: bool = False  # whether it has messages without any header
+    by_hand: bool = False  # whether somebody may have copied its lines
+    told: tuple[str, ...] = ()  # what was taken off around its lines, in sentences
+    limits: list[str] = field(default_factory=list)  # a sentence for each that a transform reached
+    cut_lines: int = 0
+    impossible: int = 0  # lines that became rows, and whose stamp no clock shows
+    digest: str = ""  # of the compressed blocks: equal files are cut and compressed alike, and they are far shorter
+    formats: Counter[str] = field(default_factory=Counter)  # of the lines that became rows
+    sampled: Counter[str] = field(default_factory=Counter)  # of some lines of each block
+    hosts: Counter[str] = field(default_factory=Counter)
+    first: tuple[int, float, int | None] | None = None
+    last: tuple[int, float, int | None] | None = None
+
+    @property
+    def format(self) -> str:
+        """How the source is laid out, or else the header format of most of its lines; empty if there was none."""
+        return self.layout or next((name for name, _ in (self.formats or self.sampled).most_common(1)), "")
+
+
+class _Task(NamedTuple):
+    """A block as it is in the file, and its text for reading where that differs; `begun` unless it is the first."""
+
+    raw: bytes
+    text: bytes | None
+    begun: bool
+
+
+class _Part(NamedTuple):
+    """Some lines of a block: their text as they are in the file, compressed, and the last stamp in them, if any."""
+
+    lines: int
+    frame: bytes
+    signs: int
+    last: Moment | None
+
+
+class _Done(NamedTuple):
+    """What was made of a block."""
+
+    parts: list[_Part]
+    sorts: Sorts
+    found: Found
+
+
+class Scanner:
+    """Scans sources one after the other with the same automaton.
+
+    Large ones are read by `jobs` processes (0: as many as there are processors, up to MAX_JOBS), which are forked now
+    or never: only while this process has one thread.  `size` is that of the bundle, in bytes.
+    """
+
+    def __init__(self, catalog: Catalog, engine: str = "", jobs: int = 1, size: int = LARGE) -> None:
+        # For few lines the engine counts that is made in a tenth of the time.
+        self.catalog = catalog
+        self.reader = Reader(catalog, engine or ("" if size >= LARGE else "ahocorasick"))
+        self.compress = zstandard.ZstdCompressor(level=1).compress
+        self.jobs = jobs if jobs and forks() else min(MAX_JOBS, processors())
+        several = size >= LARGE and self.jobs > 1 and threads() == 1
+        self._workers: Workers[_Task, _Done] | None = Workers(self.read_task, self.jobs) if several else None
+        self._blocks = 0
+
+    @cached_property
+    def completer(self) -> Completer:
+        """Completes lines that were cut."""
+        return Completer(self.catalog, self.reader.heads)
+
+    @cached_property
+    def quotes(self) -> Quotes:
+        """Finds messages in sentences."""
+        from pcmklog.ingest.recovery.quoted import Quotes  # noqa: PLC0415 - only a text without log lines needs it
+
+        return Quotes(self.reader)
+
+    def looks_like_a_log(self, text: bytes) -> bool:
+        """Return whether at least a tenth of a sample of the first lines, once unwrapped, have a known header."""
+        first = clean_block(b"\n".join([*text.split(b"\n", FIRST_LINES)[:FIRST_LINES], b""]))
+        lines = [line for line in first.split(b"\n") if line.strip()]
+        lines = lines[:: max(1, len(lines) // SAMPLED_LINES)]
+        known = sum(self.reader.heads.knows(line, 0, len(line)) and not only_resembles_syslog(line) for line in lines)
+        return known > 0 and known * 10 >= len(lines)
+
+    def scan(self, stream: IO[bytes], summary: Summary, layout: Layout | None = None) -> Iterator[Block]:
+        """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
+        return _SourceScan(self, summary, layout).blocks(stream)
+
+    def text(self, stream: IO[bytes], summary: Summary) -> Iterator[Block]:
+        """The blocks of a file that is no log: raw text only."""
+        digest = sha256()
+        for block in blocks(stream, summary):
+            lines, frame = block.count(b"\n"), self.compress(block)
+            digest.update(frame)
+            signs = self.reader.signs(block, self.reader.matcher.hits(block))
+            yield Block(summary.lines + 1, lines, frame, {}, combine_signs(signs, 0, len(block)))
+            summary.lines += lines
+        summary.digest = digest.hexdigest()
+
+    def close(self) -> None:
+        """Stop the worker processes."""
+        if self._workers is not None:
+            self._workers.close()
+            self._workers = None
+
+    def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_Done]:
+        """Read blocks in order; the workers join in once there is enough to be worth their start."""
+        for task in tasks:
+            if self._workers is not None and task.begun and self._blocks >= WORKERS_FROM:
+                yield from self._workers.map(chain([task], tasks))
+                return
+            self._blocks += 1
+            yield self.read_task(task)
+
+    def read_task(self, task: _Task) -> _Done:
+        """Read one block; the result depends on that block alone, whichever process does it."""
+        raw, text, begun = task
+        block, hits, signs = self.reader.tidied(raw if text is None else text)
+        ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
+        starts = np.concatenate(([0], ends[:-1] + 1))
+        self.reader.heads.afresh()
+        sorts = sort(block, starts, ends, self.reader.heads.knows, begun=begun)
+        found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
+        headerless = sorts.headerless if begun or len(raw) > BLOCK // 2 else []  # a small log is searched whole
+
+        def join_headerless(first: int, stop: int) -> bytes:
+            lines = headerless[bisect_left(headerless, first) : bisect_left(headerless, stop)]
+            return b"".join(block[starts[line] : ends[line] + 1] for line in lines)
+
+        if text is not None:  # what was rewritten may have lost a sign
+            others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK // 2 else b""
+            pasted = _find_pasted(join_headerless(0, len(ends)) + others)
+            return _Done([_Part(len(ends), self.compress(raw), int(ANY) | pasted, found.last)], sorts, found)
+        stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
+        parts, view, begin, before = [], memoryview(raw), 0, 0
+        for line in (*choose_cuts(stops, signs), len(stops)):
+            end = int(stops[line - 1]) + 1
+            last = self.reader.heads.last(block, starts[before:line], ends[before:line])
+            part_signs = combine_signs(signs, begin, end) | _find_pasted(join_headerless(before, line))
+            parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs, last))
+            begin, before = end, line
+        return _Done(parts, sorts, found)
+
+
+class _SourceScan:
+    """The state of one source while it is read: what runs on from block to block."""
+
+    def __init__(self, scanner: Scanner, summary: Summary, layout: Layout | None) -> None:
+        self.layout = layout
+        self.scanner = scanner
+        self.summary = summary
+        self.month = 0
+        self.year = 0
+        self.moment: tuple[int, float, int | None] | None = None
+
+    def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
+        summary = self.summary
+        digest = sha256()
+        for parts, sorts, found in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
+            self._count_lines(sorts)
+            before, turns = summary.last, self._count_turns(found)
+            columns = self._continue_columns(found, summary.lines + 1, turns)
+            if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
+                summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
+            last = summary.last
+            for number, part in enumerate(parts, 1):
+                digest.update(part.frame)
+                if number == len(parts):
+                    summary.last = last
+                elif stamp := part.last:
+                    turned = turns + count_year_turns(found.months[0], stamp.month)
+                    before = summary.last = stamp.year or turned, stamp.local, stamp.zone
+                else:
+                    summary.last = before or summary.first
+                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.signs)
+                columns = {}
+                summary.lines += part.lines
+        summary.digest = digest.hexdigest()
+
+    def _make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+        begun, size = False, 0
+        summary = self.summary
+        if summary.quoted:
+            for raw in blocks(stream, summary):
+                yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.when), begun=True)
+            return
+        rest = blocks(stream, summary)
+        first = take_lookahead(rest) if self.layout is None else []
+        layout = detect_layout(b"".join(first), plain, summary.when) if self.layout is None else self.layout
+        summary.layout, summary.told = next(iter(layout.names), ""), layout.notes
+        for raw, text in apply_layout(layout, chain(first, rest), plain, Context(summary.when, limits=summary.limits)):
+            size += len(text)
+            if "chopped" in layout.names:
+                text = self.scanner.completer.complete_cut_lines(text)  # noqa: PLW2901
+            elif size < MAX_RESTORED_BYTES and (whole := self.scanner.completer.restore_messages(text)) != text:
+                text, summary.told = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
+            if summary.by_hand and not begun:
+                summary.limits += skipped.find_damaged_lines(text, self.scanner.completer)
+            yield _Task(raw, None if text == raw else text, begun)
+            begun = True
+
+    def _count_lines(self, sorts: Sorts) -> None:
+        """Add the counts of parsed, continued and unknown lines to the summary."""
+        summary = self.summary
+        if sorts.unknown and not summary.first_unknown:
+            summary.first_unknown = summary.lines + sorts.unknown[0] + 1
+        summary.parsed += sorts.parsed
+        summary.continued += sorts.continued
+        summary.unknown += len(sorts.unknown)
+
+    def _continue_columns(self, found: Found, first_line: int, turns: int) -> Columns:
+        """Return the columns of a block with line numbers, years and timestamps continued from the last."""
+        summary = self.summary
+        summary.formats += found.formats
+        summary.sampled += found.sampled
+        summary.hosts += found.hosts
+        summary.impossible += found.impossible
+        before = self.moment
+        for moment in (found.first, found.last):
+            if moment is not None:
+                self.moment = moment.year or self.year, moment.local, moment.zone
+                summary.first = summary.first or (moment.year or turns, moment.local, moment.zone)
+                summary.last = self.moment
+        columns = found.columns
+        if not columns:
+            return {}
+        years = np.array(columns["year"])
+        columns["line"] = (np.array(columns["line"]) + first_line).tolist()
+        columns["year"] = np.where(years < FIRST_YEAR, years + turns, years).tolist()
+        if before is not None and columns["local"][0] is None:
+            _carry_stamp(columns, before)
+        return columns
+
+    def _count_turns(self, found: Found) -> int:
+        """Return how often the year had turned at the block's first timestamp, and advance to its last."""
+        first, last = found.months
+        turns = self.year
+        if first:
+            turns += count_year_turns(self.month, first)
+            self.month, self.year = last, turns + found.turns
+        return turns
+
+
+def _join_other_lines(raw: bytes, emptied: np.ndarray, headerless: list[int]) -> bytes:
+    """Return the lines of a transformed block that gave no record and are no field of one, as the file has them."""
+    data = np.frombuffer(raw, np.uint8)
+    lengths = np.diff(np.flatnonzero(data == ord("\n")), prepend=-1)
+    if len(lengths) != len(emptied):
+        return raw
+    wanted = emptied.copy()
+    wanted[headerless] = True
+    return b"".join(line + b"\n" for line in NO_FIELD.findall(b"\n" + data[wanted.repeat(lengths)].tobytes()))
+
+
+def _find_pasted(lines: bytes) -> int:
+    """Return the signs of status output and of configuration in lines that are no log records."""
+    if not lines:
+        return 0
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+    return int(Sign.STATUS) * status.begins_output(lines) | int(Sign.CONFIG) * config.begins_in(lines)
+
+
+def _merge_tasks(tasks: Iterator[_Task]) -> Iterator[_Task]:
+    """Merge the blocks of a large log to save per-block work; a transformed block is one frame and stays small."""
+    yield from islice(tasks, SINGLE)
+    for as_written, run in groupby(tasks, lambda task: task.text is None):
+        while some := [*islice(run, JOINED if as_written else 1)]:
+            yield some[0]._replace(raw=b"".join(task.raw for task in some))
+
+
+def _carry_stamp(columns: Columns, before: tuple[int, float, int | None]) -> None:
+    """Give the first lines of a block that have no timestamp that of the previous line."""
+    stamps = columns["local"]
+    bare = next((row for row, stamp in enumerate(stamps) if stamp is not None), len(stamps))
+    for name, value in zip(("year", "local", "zone"), before, strict=True):
+        columns[name][:bare] = [value] * bare

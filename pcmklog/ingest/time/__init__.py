@@ -1,0 +1,1 @@
+"""Put all lines on one clock: `dates` completes timestamps with year and zone, `alignment` finds the offsets."""

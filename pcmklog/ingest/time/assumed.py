@@ -1,0 +1,32 @@
+"""Whether the year or the zone of a time was read or only assumed.  What was assumed must not enter a command."""
+
+from __future__ import annotations
+
+from pcmklog.ingest.time.years import SLACK, YEARLESS
+from pcmklog.store import Store, once
+
+ASSUMED_YEAR_PROOFS = ("near", "files")
+ASSUMED_ZONE_PROOFS = ("times", "others")
+
+
+def is_year_assumed(store: Store, ts: float) -> bool:
+    """Return whether a time on the cluster's clock lies in logs without a proved year, and in no dated ones."""
+    spans = [is_assumed for first, last, is_assumed in _list_spans(store) if first - SLACK <= ts <= last + SLACK]
+    return bool(spans) and all(spans)
+
+
+def are_zones_known(store: Store) -> bool:
+    """Return whether the zone of every node with logs was read or given, so that times in UTC are true."""
+    known = {row.node for row in store.table("node_zone") if row.proof not in ASSUMED_ZONE_PROOFS}
+    return all(row.name in known for row in store.table("node") if row.has_logs)
+
+
+@once
+def _list_spans(store: Store) -> list[tuple[float, float, bool]]:
+    """Return from when to when each file goes, and whether its year is assumed."""
+    proved = {row.source for row in store.table("year_proof") if row.proof not in ASSUMED_YEAR_PROOFS}
+    return [
+        (row.first_ts, row.last_ts, row.last_year < YEARLESS and row.id not in proved)
+        for row in store.table("source")
+        if row.first_ts is not None and row.last_ts is not None
+    ]

@@ -1,0 +1,395 @@
+"""All lines of all nodes around a moment, known messages or not, in the order of the cluster's time.
+
+The chunks say from when to when they are, so few are unpacked.  The stamps of a chunk are read as columns; only lines
+that begin with no usual stamp are parsed by the expressions of the formats.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import pairwise, repeat
+from typing import NamedTuple
+
+import numpy as np
+
+from pcmklog.database.rawtext import unpacked
+from pcmklog.database.rows import ordered
+from pcmklog.ingest.files.blocks import plain
+from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.time.offsets import load_unsteady_clocks
+from pcmklog.ingest.time.owners import hosts, named, spread
+from pcmklog.ingest.time.seasons import compute_utc_offsets
+from pcmklog.ingest.time.spans import spans
+from pcmklog.ingest.time.unwrapped import Span, unwrap_chunk
+from pcmklog.parsers import formats
+from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
+from pcmklog.store import Row, Store, once
+from pcmklog.words import IN_UTC, Zone
+
+SLACK = 5.0  # seconds by which a line may stand behind later ones; syslog writes late what a busy daemon said
+CHUNKS = 6  # that begin in one slice of time: what is at hand at once
+FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its lines take as long
+YEARLESS = 1000
+COMMON = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
+"""Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
+LEAST_WHOLE, LEAST_PRECISE = 1.0, 0.05  # seconds
+MONTH_CODES = np.zeros(1 << 16, np.int64)  # by the second and third letter of the name
+for _name, _number in MONTHS.items():
+    MONTH_CODES[_name[1] << 8 | _name[2]] = _number
+DAY = 86400.0
+
+
+Parts = Callable[[bytes], Iterable[tuple[int, int]]]
+
+
+class RawLine(NamedTuple):
+    """A line as it stands in the bundle; one without a stamp has the time of the line before it.
+
+    `origin` is where its message comes from, if that was asked for; `zone` is the one in which `ts` is shown.
+    """
+
+    ts: float
+    node: str | None
+    file: str
+    line: int
+    text: str
+    origin: str = ""
+    zone: Zone = IN_UTC
+
+
+class Timestamps(NamedTuple):
+    """Numbers of lines, what the clock showed at each, and the offset from UTC that it names (nan for none)."""
+
+    lines: np.ndarray
+    faces: np.ndarray
+    zones: np.ndarray
+
+
+class Columns(NamedTuple):
+    """Lines as `RawLine` has them, column by column."""
+
+    ts: np.ndarray
+    node: np.ndarray
+    file: np.ndarray
+    line: np.ndarray
+    text: np.ndarray
+
+
+@dataclass(frozen=True)
+class Lines:
+    """A chunk unpacked: where each line begins and ends, and its time.
+
+    In a log of several nodes, `owners` has for each line the place of its own in `nodes`.  `readable` is the text as
+    the scanner saw it, line for line: without colours and wrappers, each record on one line.
+    """
+
+    chunk: Row
+    text: bytes
+    starts: np.ndarray
+    ends: np.ndarray
+    ts: np.ndarray
+    nodes: Sequence[str] = ()
+    owners: np.ndarray | None = None
+    readable: bytes = b""
+
+    def of(self, nodes: Sequence[str]) -> np.ndarray:
+        """For each line whether it is of one of these nodes."""
+        wanted = np.array([node in nodes for node in (*self.nodes, self.chunk.node)])
+        return np.asarray(wanted[np.full(len(self.starts), -1) if self.owners is None else self.owners])
+
+    def line(self, index: int) -> RawLine:
+        return next(iterate_rows(self.some(np.array([index])), IN_UTC))
+
+    def some(self, indices: np.ndarray) -> Columns:
+        """The lines with these indices."""
+        chunk, names = self.chunk, np.array([*self.nodes, self.chunk.node], object)  # the last for lines of nobody else
+        count = len(indices)
+        nodes = names[np.full(count, -1) if self.owners is None else self.owners[indices]]
+        numbers = indices + (chunk.above + chunk.first_line)
+        places = zip(self.starts[indices].tolist(), self.ends[indices].tolist(), strict=True)
+        if count > len(self.starts) // 8 and self.text.isascii():
+            text = self.text.decode("ascii")
+            said = [text[start:end] for start, end in places]
+        else:
+            said = [self.text[start:end].decode("utf-8", "replace") for start, end in places]
+        texts = np.empty(count, object)
+        texts[:] = [line.rstrip("\r") for line in said] if b"\r" in self.text else said
+        return Columns(self.ts[indices], nodes, np.full(count, chunk.path, object), numbers, texts)
+
+
+def between(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[RawLine]:
+    """The lines of these nodes (of all when none is named) from `since` to `until`, both on the cluster's clock.
+
+    Lines come as they are found: the first ones at once, however many follow.
+    """
+    for some in batches(store, since, until, nodes):
+        yield from iterate_rows(some, store.zone)
+
+
+def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[Columns]:
+    """The same lines as columns, some thousand at a time."""
+    chunks = find_chunks(store, since, until, nodes)
+    begins = [
+        since,
+        *(chunk.since for chunk in chunks[CHUNKS::CHUNKS] if chunk.since > since),
+        np.nextafter(until, np.inf),
+    ]
+    at_hand: dict[int, Lines] = {}
+    for begin, end in pairwise(begins):
+        inside = [chunk for chunk in chunks if chunk.since < end and chunk.until >= begin]
+        store.frames.expect([(chunk.place, chunk.size) for chunk in inside if chunk.place not in at_hand])
+        at_hand = {c.place: at_hand.get(c.place) or unpack_chunk(store, c) for c in inside}
+        if some := _merged([*at_hand.values()], begin, end, nodes):
+            yield some
+
+
+def iterate_rows(some: Columns, zone: Zone) -> Iterator[RawLine]:
+    """Return the lines of a batch one by one."""
+    return map(RawLine._make, zip(*(column.tolist() for column in some), repeat(""), repeat(zone)))
+
+
+def ends(store: Store, pattern: re.Pattern[bytes], nodes: Sequence[str] = ()) -> tuple[RawLine, RawLine] | None:
+    """The first and the last line that the pattern is found in, in the logs of these nodes; None without any."""
+    chunks = find_chunks(store, -np.inf, np.inf, nodes)
+    first: RawLine | None = None
+    for chunk in chunks:
+        if first and chunk.since > first.ts:
+            break
+        first = min(filter(None, (first, *_matching(store, chunk, pattern, nodes)[:1])), default=None, key=_moment)
+    last = first
+    for chunk in sorted(chunks, key=lambda chunk: -chunk.until) if first else ():
+        if last and last is not first and chunk.until < last.ts:
+            break
+        last = max(filter(None, (last, *_matching(store, chunk, pattern, nodes)[-1:])), default=None, key=_moment)
+    return (first, last) if first and last else None
+
+
+def having(store: Store, sign: Sign, parts: Parts) -> Iterator[Lines]:
+    """The parts of all logs that have a sign of something, source by source in the order of the text.
+
+    `parts` says from where to where the lines of a chunk are wanted: times are read of these only.
+    """
+    return read_parts(store, (chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & sign), parts)
+
+
+def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Lines]:
+    """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
+    for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
+        text = unpacked(store.frames.read(chunk.place, chunk.size))
+        if not (wanted := [*parts(text)]):
+            continue
+        whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
+        before = counted = 0
+        for begin, end in wanted:
+            first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
+            before, counted = before + text.count(b"\n", counted, first), first
+            part = chunk._replace(first_line=chunk.first_line + before)
+            if whole is None:
+                yield unpack_chunk(store, part, text[first:stop])
+            else:
+                there = slice(before, before + text.count(b"\n", first, stop))
+                owners = None if whole.owners is None else whole.owners[there]
+                yield Lines(part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners)
+
+
+def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:
+    """The chunks that may have lines of that time, and of these nodes."""
+    shared = hosts(store)
+    of_them = {source for source, known in shared.items() if any(row.node in nodes for row in known.values())}
+    found = (chunk for chunk in _spans(store) if chunk.until >= since and chunk.since <= until)
+    return [chunk for chunk in found if not nodes or chunk.node in nodes or chunk.source in of_them]
+
+
+def _moment(line: RawLine) -> float:
+    return line.ts
+
+
+def _matching(store: Store, chunk: Row, pattern: re.Pattern[bytes], nodes: Sequence[str]) -> list[RawLine]:
+    """The earliest and the latest line of a chunk with the pattern; times are read only where there is one."""
+    places = [found.start() for found in pattern.finditer(unpacked(store.frames.read(chunk.place, chunk.size)))]
+    if not places:
+        return []
+    lines = unpack_chunk(store, chunk)
+    indices = np.searchsorted(lines.starts, places, "right") - 1
+    if nodes and not len(indices := indices[lines.of(nodes)[indices]]):
+        return []
+    times = lines.ts[indices]
+    return [
+        lines.line(int(indices[np.argmin(times)])),
+        lines.line(int(indices[len(times) - 1 - np.argmax(times[::-1])])),
+    ]
+
+
+def _merged(parts: Sequence[Lines], begin: float, end: float, nodes: Sequence[str]) -> Columns | None:
+    """The lines of a time range in its order, if there are any."""
+    inside = (
+        (part, np.flatnonzero((part.ts >= begin) & (part.ts < end) & (part.of(nodes) if nodes else True)))
+        for part in parts
+    )
+    chosen = [part.some(indices) for part, indices in inside if len(indices)]
+    return merge_columns(chosen) if chosen else None
+
+
+def merge_columns(chosen: Sequence[Columns]) -> Columns:
+    """Return the lines of several batches in order of time; those of one time keep their order."""
+    order = np.argsort(np.concatenate([some.ts for some in chosen]), kind="stable")
+    return Columns(*(np.concatenate(column)[order] for column in zip(*chosen, strict=True)))
+
+
+def _is_usual(chunk: Row) -> bool:
+    """Whether nothing stands around its lines."""
+    return chunk.format in COMMON or any(chunk.format == known.NAME for known in formats())
+
+
+def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = ()) -> Lines:
+    """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already.
+
+    If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
+    """
+    text = text or unpacked(store.frames.read(chunk.place, chunk.size))
+    starts, ends = _grid(np.frombuffer(text, np.uint8))
+    shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
+    if shown.count(b"\n") != len(ends):
+        shown = plain(text)  # line for line the same
+    grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))
+    faces, zones = _read_timestamps(shown, grid, chunk)
+    numbers = np.arange(len(faces)) + chunk.first_line
+    ts = _convert(store, chunk, chunk.source, Timestamps(numbers, faces, zones))
+    known = hosts(store).get(chunk.source)
+    if known is None:
+        return Lines(chunk, text, starts, ends, ts, readable=shown)
+    names, owners = named(shown, *grid)
+    for number, name in enumerate(names):
+        if host := known.get(name):  # else its clock is not known
+            mine = owners == number
+            ts[mine] = _convert(store, host, chunk.source, Timestamps(numbers[mine], faces[mine], zones[mine]))
+    nodes = [known[name].node if name in known else name for name in names]
+    return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
+
+
+def _convert(store: Store, clock: Row, source: int, written: Timestamps) -> np.ndarray:
+    """Return the cluster's time of lines of one node; as in `aligned.sql`, whole seconds tell no smaller offset."""
+    lines, faces, zones = written
+    if (is_bare := np.isnan(zones)).any():
+        zones = np.where(is_bare, compute_utc_offsets(store, clock, source, lines, faces), zones)
+    logged = faces - zones
+    if clock.unsteady:
+        ahead = load_unsteady_clocks(store)[clock.node].compute_offsets(store, source, lines, logged)
+        return np.asarray(logged - ahead - clock.zone_s)
+    least = LEAST_PRECISE if (logged % 1).any() else LEAST_WHOLE
+    return np.asarray(logged - clock.zone_s - (clock.offset_s if clock.given or abs(clock.offset_s) >= least else 0.0))
+
+
+def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Where the lines begin and end."""
+    ends = np.flatnonzero(block == ord("\n"))
+    return np.concatenate(([0], ends[:-1] + 1)), ends
+
+
+def _read_timestamps(text: bytes, grid: tuple[np.ndarray, np.ndarray], chunk: Row) -> tuple[np.ndarray, np.ndarray]:
+    """Return the `faces` and `zones` of `Timestamps`; a line without a timestamp has that of the line before."""
+    block, (starts, ends) = np.frombuffer(text, np.uint8), grid
+    first_zone = np.nan if chunk.first_zone is None else float(chunk.first_zone)
+    year = (chunk.base_year or 2000) + chunk.first_year if chunk.first_year < YEARLESS else 0
+    month = int(np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int) % 12) + 1
+    faces, zones = np.full(len(starts), np.nan), np.full(len(starts), first_zone)
+    room = ends - starts > 18  # so that a stamp is inside the line
+    at = starts[room]
+    columns = np.stack([block[at + n] for n in range(19)]) if len(at) else np.zeros((19, 0), np.uint8)
+    times = _bsd(columns, year, month)
+    is_iso = np.isnan(times)
+    fraction, behind = _fraction(block, at + np.where(is_iso, 19, 15), ends[room])
+    if is_iso.any():
+        times = np.where(is_iso, _iso(columns), times)
+        zones[room] = np.where(is_iso, _read_zones(block, behind, ends[room], first_zone), first_zone)
+    faces[room] = times + fraction
+    for index in np.flatnonzero(np.isnan(faces) & (ends > starts)).tolist():
+        faces[index], zones[index] = _parsed(text, (int(starts[index]), int(ends[index])), year, month)
+    before = np.maximum.accumulate(np.where(np.isnan(faces), -1, np.arange(len(faces))))
+    return np.where(before >= 0, faces[before], chunk.first_face), np.where(before >= 0, zones[before], first_zone)
+
+
+def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: float) -> np.ndarray:
+    """Return the seconds east of Greenwich that stand at these places as `Z`, `+02:00` or `+0200`."""
+    c = np.stack([block[np.minimum(at + n, ends)] for n in range(6)]).astype(np.int64)
+    digits = np.stack([c[1], c[2], *np.where(c[3] == ord(":"), c[4:6], c[3:5])])
+    fits = ((c[0] == ord("+")) | (c[0] == ord("-"))) & ((digits >= ord("0")) & (digits <= ord("9"))).all(axis=0)
+    east = (_number_of(digits[:2]) * 3600 + _number_of(digits[2:]) * 60) * np.where(c[0] == ord("-"), -1, 1)
+    return np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
+
+
+def _bsd(columns: np.ndarray, year: int, month: int) -> np.ndarray:
+    """`Nov  2 10:15:01`: local seconds; nan for other lines.  A month far from the chunk's first is of another year."""
+    c = columns.astype(np.int64)
+    fits = (c[3] == 32) & (c[6] == 32) & (c[9] == 58) & (c[12] == 58)
+    months = MONTH_CODES[np.where(fits, c[1] << 8 | c[2], 0)]
+    fits &= months > 0
+    step = months - month
+    years = year + (step <= -2).astype(np.int64) - (step >= 10)
+    days = np.where(c[4] == 32, 0, c[4] - 48) * 10 + c[5] - 48
+    return np.where(fits, _seconds(years, months, days, _clock(c[7:15])), np.nan)
+
+
+def _iso(columns: np.ndarray) -> np.ndarray:
+    """`2026-11-02T10:15:01`: local seconds; nan for other lines."""
+    c = columns.astype(np.int64)
+    fits = (c[4] == 45) & (c[7] == 45) & (c[13] == 58) & (c[16] == 58)
+    years = _number_of(c[0:4])
+    return np.where(fits, _seconds(years, _number_of(c[5:7]), _number_of(c[8:10]), _clock(c[11:19])), np.nan)
+
+
+def _number_of(digits: np.ndarray) -> np.ndarray:
+    value = np.zeros(digits.shape[1], np.int64)
+    for digit in digits:
+        value = value * 10 + digit - 48
+    return value
+
+
+def _clock(c: np.ndarray) -> np.ndarray:
+    return np.asarray(_number_of(c[0:2]) * 3600 + _number_of(c[3:5]) * 60 + _number_of(c[6:8]))
+
+
+def _seconds(years: np.ndarray, months: np.ndarray, days: np.ndarray, clock: np.ndarray) -> np.ndarray:
+    firsts = ((years - 1970) * 12 + months - 1).astype("datetime64[M]").astype("datetime64[D]").astype(np.int64)
+    return np.asarray((firsts + days - 1) * DAY + clock)
+
+
+def _fraction(block: np.ndarray, at: np.ndarray, ends: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return the value of `.123` or `,123456` at these places, and the places behind it."""
+    value = np.zeros(len(at))
+    dot = block[at]
+    more = (dot == ord(".")) | (dot == ord(","))
+    behind = at + more
+    for n in range(1, 10):
+        if not more.any():
+            break
+        digit = block[np.minimum(at + n, ends)].astype(np.int64) - 48
+        more &= (digit >= 0) & (digit <= 9)
+        value += np.where(more, digit * 10.0**-n, 0)
+        behind += more
+    return value, behind
+
+
+def _parsed(text: bytes, span: tuple[int, int], year: int, month: int) -> tuple[float, float]:
+    """Return face and zone of a line whose stamp is not at its beginning, by the expressions of the formats."""
+    for form in formats():
+        found = form.HEADER.match(text, *span)
+        if found and (stamp := found.groupdict().get("ts")) and (read := FACES[form.STAMP](stamp)):
+            return _of(read, year, month), np.nan if read.offset is None else read.offset
+        if found:
+            break
+    return np.nan, np.nan
+
+
+def _of(stamp: Stamp, year: int, month: int) -> float:
+    step = stamp.month - month
+    turned = year + (step <= -2) - (step >= 10)
+    days = np.datetime64(f"{stamp.year or turned:04d}-{stamp.month:02d}-01", "D").astype(int) + stamp.day - 1
+    return float(days * DAY + stamp.seconds)
+
+
+@once
+def _spans(store: Store) -> list[Row]:
+    return ordered(spans(store, SLACK + spread(hosts(store))), "since", "source", "first_line")

@@ -1,0 +1,40 @@
+"""The offset from UTC of raw lines whose timestamps name none, through changes of daylight saving time."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+import numpy as np
+
+from pcmklog.ingest.time.zones import find_changes, get_rules
+from pcmklog.store import Row, Store
+
+MIN_FALL_S = 1200.0  # by which timestamps go back where the clock was set back for the winter
+LAST_EVENT_OFFSET = "select arg_max(utc_offset, line) as utc_offset from zone_shift where source = ? and line <= ?"
+
+
+def compute_utc_offsets(
+    store: Store, clock: Row, source: int, lines: np.ndarray, faces: np.ndarray
+) -> np.ndarray | float:
+    """Return the seconds east of Greenwich for lines of one node in one file; `faces` is what its clock showed."""
+    if not clock.zone or not len(faces):
+        return float(clock.utc_offset)
+    begin, end = np.clip([faces.min(), faces.max()], 0, 2.0**33)
+    offsets = np.full(len(faces), get_utc_offset(clock.zone, begin))
+    for change in find_changes(clock.zone, *(datetime.fromtimestamp(at, UTC).year for at in (begin, end))):
+        is_after = faces >= change.face
+        is_twice = ~is_after & (faces >= change.face - (change.before - change.after))
+        if is_twice.any():  # the order of the lines decides; without a fall among them, the last event above does
+            falls = np.flatnonzero((faces[:-1] - faces[1:] > MIN_FALL_S) & is_twice[1:])
+            if len(falls):
+                is_after |= is_twice & (np.arange(len(faces)) > falls[0])
+            elif (above := store.one(LAST_EVENT_OFFSET, source, int(lines[is_twice][0]))) is not None:
+                is_after |= is_twice & (above.utc_offset == change.after)
+        offsets[is_after] = change.after
+    return offsets
+
+
+def get_utc_offset(zone: str, face: float, *, is_later: bool = False) -> float:
+    """Return the offset of a named zone when clocks showed `face`; `is_later` chooses where they showed it twice."""
+    shown = datetime.fromtimestamp(face, UTC).replace(tzinfo=get_rules(zone), fold=int(is_later))
+    return round(face - shown.timestamp())

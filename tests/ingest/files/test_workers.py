@@ -1,0 +1,106 @@
+"""Several processes give what one gives, in the same order, also when they are killed."""
+
+import io
+import os
+import signal
+import time
+
+import pytest
+
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.workers import ROOM, Workers
+from pcmklog.ingest.scanner import scan
+from pcmklog.ingest.scanner.scan import Scanner, Summary
+
+
+def slow_double(number):
+    time.sleep(0.002 * (number % 5))
+    return 2 * number
+
+
+def who(_):
+    time.sleep(0.01)
+    return os.getpid()
+
+
+@pytest.fixture
+def workers():
+    workerss = []
+
+    def make(work, count=3):
+        workerss.append(Workers(work, count))
+        return workerss[-1]
+
+    yield make
+    for made in workerss:
+        made.close()
+
+
+def test_results_come_in_the_order_of_the_tasks(workers):
+    assert list(workers(slow_double).map(range(50))) == [2 * number for number in range(50)]
+
+
+def test_several_processes_work(workers):
+    assert len(set(workers(who).map(range(30)))) == 3
+
+
+def test_workers_can_be_used_again(workers):
+    made = workers(slow_double)
+    assert list(made.map([1, 2])) + list(made.map([3])) == [2, 4, 6]
+
+
+@pytest.mark.parametrize("wrong", range(6))
+def test_what_goes_wrong_in_any_process_is_raised(workers, wrong):
+    with pytest.raises(ZeroDivisionError):
+        list(workers(lambda number: 1 / (number - wrong)).map(range(6)))
+
+
+def test_the_work_of_a_killed_process_is_done_by_the_others(workers):
+    made = workers(who)
+    for process in set(made.map(range(30))) - {os.getpid()}:
+        os.kill(process, signal.SIGKILL)
+    assert set(made.map(range(6))) == {os.getpid()}
+
+
+@pytest.mark.parametrize("size", [0, 100, ROOM - 100, ROOM, 3 * ROOM])
+def test_large_tasks_and_large_results_come_whole(workers, size):
+    assert list(workers(bytes, 2).map([size] * 6)) == [bytes(size)] * 6
+    assert list(workers(len, 2).map([bytes(size)] * 6)) == [size] * 6
+
+
+def columns(jobs, data):
+    scanner, summary = Scanner(Catalog.load(), jobs=jobs), Summary()
+    try:
+        return [(b.first_line, b.lines, b.z, b.columns) for b in scanner.scan(io.BytesIO(data), summary)], summary
+    finally:
+        scanner.close()
+
+
+def test_a_log_reads_the_same_in_larger_blocks(monkeypatch):
+    line = b"%s 10:15:01 node1 pacemakerd[51]:  notice: Forked child 7 for process cib\n" + b"x" * 90000 + b"\n"
+    data = b"".join(line % (b"%s %02d" % (month, day)) for month in (b"Nov", b"Dec", b"Jan") for day in range(1, 29))
+    small = [found for *_, found in columns(1, data)[0] if found]
+    monkeypatch.setattr(scan, "SINGLE", 1)
+    large = [found for *_, found in columns(1, data)[0] if found]
+    assert len(large) < len(small)
+    for name in small[0]:
+        assert [value for found in large for value in found[name]] == [
+            value for found in small for value in found[name]
+        ]
+
+
+def test_a_log_reads_the_same_with_several_processes(monkeypatch):
+    monkeypatch.setattr(scan, "WORKERS_FROM", 1)
+    monkeypatch.setattr(scan, "threads", lambda: 1)  # those of the test runner hold no lock that matters here
+    months = ("Oct", "Nov", "Dec", "Jan", "Feb", "Nov", "Jan")
+    data = b"".join(
+        b"%s %02d 10:15:01 node1 pacemakerd[51]:  notice: Forked child %d for process cib\n"
+        b"corosync [MAIN  ] Completed service synchronization, ready to provide service.\n"
+        b"%s\n" % (month.encode(), day, day, b"x" * 30000)
+        for month in months
+        for day in range(1, 29)
+    )
+    (one, first), (two, second) = columns(1, data), columns(2, data)
+    assert len(one) > 4
+    assert one == two
+    assert first == second
