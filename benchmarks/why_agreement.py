@@ -19,7 +19,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from pcmklog.parsers.cib.document import OLD_PROPERTY_NAMES, parse_cib
-from pcmklog.placement.explain import Placement, Reason, explain
+from pcmklog.state.placement.explain import Placement, Reason, explain
 
 SEED, REMOVALS, LOSSES, ROUNDS = 1, 100, 50, 4
 ONLINE = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}

@@ -11,7 +11,6 @@ from pathlib import Path
 from shlex import join
 from typing import Unpack, cast
 
-from pcmklog import sequences, state
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
@@ -34,7 +33,9 @@ from pcmklog.report.content import assemble
 from pcmklog.report.content.application_lines import leave_out_of_context
 from pcmklog.report_types import Report
 from pcmklog.rule import Rule, chosen, rules
-from pcmklog.state import status_output
+from pcmklog.state import derive as state
+from pcmklog.state import sequences
+from pcmklog.state.status import output
 from pcmklog.store import Query, Store
 from pcmklog.words import shown_in
 
@@ -151,7 +152,7 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
     store.tune_for_queries()
     saved.note(store, given)
     stages: tuple[Callable[[], object], ...] = (
-        lambda: status_output.read(store),  # parse status output
+        lambda: output.read(store),  # parse status output
         lambda: nodes.attribute(store),  # assign files and lines to nodes
         lambda: clusters.tell_apart(store),  # assign nodes to clusters
         lambda: dates.date(store, given),  # complete timestamps with year and zone

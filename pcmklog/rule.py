@@ -32,7 +32,7 @@ from pcmklog.detectors.limit import limit_findings
 from pcmklog.detectors.status import detect_entry
 from pcmklog.detectors.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
-from pcmklog.state.stacks import has_pacemaker, stack_of
+from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, dated, hosted
 

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from pcmklog.ingest.time.assumed import is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes, zone_of
 from pcmklog.model import Event, Finding
-from pcmklog.state.fence_agents import is_device
+from pcmklog.state.fencing.agents import is_device
 from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from pcmklog.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.model import Finding
-from pcmklog.state.stacks import CMAN, PLUGIN, SYSV, has_pacemaker, stack_of
+from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, has_pacemaker, stack_of
 from pcmklog.store import Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
 

@@ -27,7 +27,7 @@ from pcmklog.advice.environment import Environment, detect_environment
 from pcmklog.advice.next_step import DANGER
 from pcmklog.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.model import PcmklogError
-from pcmklog.state.stacks import CMAN, PLUGIN, SYSV
+from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out
 
 Lookup = Callable[[str], str | None]

@@ -8,8 +8,8 @@ from pcmklog.checks.fenceable import Answer, judge_fencing
 from pcmklog.checks.quorum import keeps_quorum
 from pcmklog.checks.setup import Setup
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
-from pcmklog.placement.explain import Placement, Reason
-from pcmklog.state.blocked import list_blocked
+from pcmklog.state.placement.explain import Placement, Reason
+from pcmklog.state.resources.blocked import list_blocked
 from pcmklog.words import natural
 
 

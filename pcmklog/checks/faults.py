@@ -7,18 +7,18 @@ from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.changes.origins import find_origin
 from pcmklog.checks.fence_devices import name_agent
 from pcmklog.database.near import Near
 from pcmklog.ingest.time.spans import spans
 from pcmklog.model import Event, Finding, Line
-from pcmklog.placement.explain import Placement
-from pcmklog.placement.history import Input
-from pcmklog.placement.roots import describe_failure
-from pcmklog.state.failures import failures
-from pcmklog.state.fence_agents import is_device
-from pcmklog.state.status_facts import Stated, by_snapshot
-from pcmklog.state.transitions import Results
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.history import Input
+from pcmklog.state.placement.roots import describe_failure
+from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.transitions import Results
+from pcmklog.state.status.status_facts import Stated, by_snapshot
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 

@@ -13,7 +13,7 @@ from pcmklog.checks.faults import Fault
 from pcmklog.checks.fence_devices import SWITCHING, Device, Level
 from pcmklog.checks.quorum import is_two_node, keeps_quorum
 from pcmklog.checks.setup import Setup, UndecidedError
-from pcmklog.placement.reasons import drop_made_up
+from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.words import listing
 
 Outcome = Literal["fenced", "unknown", "unsafe", "blocked", "no quorum", "reset"]

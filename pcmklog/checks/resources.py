@@ -8,8 +8,8 @@ from pcmklog.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Location, Resource
 from pcmklog.parsers.cib.values import PROMOTED, parse_role
-from pcmklog.placement.explain import Reason
-from pcmklog.placement.owners import is_drbd_fence
+from pcmklog.state.placement.explain import Reason
+from pcmklog.state.placement.owners import is_drbd_fence
 from pcmklog.words import clock, day, listing
 
 LEFT_BY_TOOLS = ("cli-ban-", "cli-prefer-", "cli-standby-")

@@ -14,8 +14,8 @@ from pcmklog.checks.fence_devices import Device, Topology, has_watchdog_fencing,
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
-from pcmklog.placement.explain import explain
-from pcmklog.placement.history import find_input, load_placement
+from pcmklog.state.placement.explain import explain
+from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.store import Row, Store
 from pcmklog.words import version_key
 

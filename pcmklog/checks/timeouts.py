@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import ceil
 
 from pcmklog.checks.setup import Number, Setup, Trap, Traps, UndecidedError, join_proofs, locate_row, parse_span
-from pcmklog.state.properties import OFF, ON
+from pcmklog.state.config.properties import OFF, ON
 
 MARGIN = 1.2
 FENCING_TIMEOUT_S = 60  # pacemaker: lib/common/options.c

@@ -69,7 +69,6 @@ DERIVING = frozenset(
         "database/store.py",
         "ingest/time",
         "ingest/identity",
-        "sequences",
         "state",
         "store.py",
         "words.py",

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pcmklog.detectors.candidates import Candidate, MergeRule, Origin
 from pcmklog.detectors.tables import StatusEntry
 from pcmklog.model import Finding
-from pcmklog.state.status_facts import Stated, has_dated_logs, stated
+from pcmklog.state.status.status_facts import Stated, has_dated_logs, stated
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 

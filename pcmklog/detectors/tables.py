@@ -15,7 +15,7 @@ from pcmklog.detectors.patterns import Context, EventPattern, read_contexts
 from pcmklog.detectors.strict_toml import Section, read_section
 from pcmklog.model import SEVERITIES, Event, PcmklogError
 from pcmklog.parsers import daemons
-from pcmklog.state.stacks import WITHOUT_PACEMAKER
+from pcmklog.state.nodes.stacks import WITHOUT_PACEMAKER
 
 SCOPES = ("any", "paste", "excerpt", "undated")
 RESTART = ("startup", "shutdown")

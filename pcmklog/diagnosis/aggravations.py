@@ -9,7 +9,7 @@ from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import find_beginning
 from pcmklog.findings.incidents import Incident
 from pcmklog.model import Finding
-from pcmklog.state.failures import failures
+from pcmklog.state.resources.failures import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import duration
 

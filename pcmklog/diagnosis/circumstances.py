@@ -9,9 +9,9 @@ from pcmklog.diagnosis.ranking import Telling
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.measurements import read_measurements
 from pcmklog.store import Store
-from pcmklog.surroundings.activities import Activity, read_activities
-from pcmklog.surroundings.measurements import read_measurements
 
 EARLIER_S = 86400.0  # how long before a failure an activity that touched its cause is still named
 JUST_BEFORE_S = 10.0  # ... and any login or command on its node, where no line explains it

@@ -22,7 +22,7 @@ from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import urgent
 from pcmklog.model import Finding
-from pcmklog.state.lost import unplanned
+from pcmklog.state.questions.lost import unplanned
 from pcmklog.store import Store
 
 MAX_INCIDENTS = 10

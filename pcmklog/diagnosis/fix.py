@@ -12,15 +12,15 @@ from pcmklog.advice.environment import detect_environment
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.advice.render import PLACEHOLDER, render_advice
 from pcmklog.advice.table import load_commands
-from pcmklog.changes.origins import find_origin
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.diagnosis.subjects import Subject, load_results
 from pcmklog.model import Finding
-from pcmklog.placement.history import find_input, load_cib
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.host.logs.lines import LogLine
+from pcmklog.state.host.machine_history import read_machine_history
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
-from pcmklog.surroundings.lines import LogLine
-from pcmklog.surroundings.machine_history import read_machine_history
 from pcmklog.words import COMMAND, STEP, listing
 
 if TYPE_CHECKING:

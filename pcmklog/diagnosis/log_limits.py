@@ -9,9 +9,9 @@ from math import inf
 
 from pcmklog.diagnosis.ranking import reports_trouble
 from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.state.host.logs.programs import list_other_names, name_program
+from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.store import Row, Store
-from pcmklog.surroundings.programs import list_other_names, name_program
-from pcmklog.surroundings.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.words import NOBODY, listing
 
 MAX_NAMED = 2  # files in a sentence

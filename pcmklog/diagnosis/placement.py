@@ -6,19 +6,19 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from pcmklog.changes.origins import find_origin
 from pcmklog.diagnosis.ranking import find_agent_complaint
 from pcmklog.diagnosis.statement import Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S
 from pcmklog.diagnosis.triggers import REACTION_S, describe_change
 from pcmklog.model import Finding
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
-from pcmklog.state.blocked import FAILED, NODE_GONE, Blockage, find_blockages
-from pcmklog.state.resource_units import find_unmanaged_deaths
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.resources.blocked import FAILED, NODE_GONE, Blockage, find_blockages
+from pcmklog.state.resources.resource_units import find_unmanaged_deaths
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.placement.explain import Reason
+    from pcmklog.state.placement.explain import Reason
 
 MAX_BLOCKAGES, MAX_ROOTS, MAX_LINKS = 2, 3, 2
 

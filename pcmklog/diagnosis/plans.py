@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.changes import changes
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
-from pcmklog.placement.history import load_placement
-from pcmklog.state.transitions import DONE_BY, Move, Results, Transition, transitions
+from pcmklog.state.config.changes import changes
+from pcmklog.state.placement.history import load_placement
+from pcmklog.state.resources.transitions import DONE_BY, Move, Results, Transition, transitions
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock
 

@@ -17,8 +17,8 @@ from pcmklog.diagnosis.reasons import classify_reason
 from pcmklog.diagnosis.subjects import Subject, find_stems
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.parsers import daemons
+from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
-from pcmklog.surroundings.lines import LogLine, read_lines
 
 # Points.
 SAME_PROGRAM, NAMES_IT, DURING_THE_RUN = 3, 2, 2

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from pcmklog.diagnosis.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.state.host.measurements import read_measurements
 from pcmklog.store import Query, Row, Store
-from pcmklog.surroundings.measurements import read_measurements
 from pcmklog.words import listing
 
 KERNEL_TROUBLE = {

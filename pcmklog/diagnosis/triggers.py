@@ -13,15 +13,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
-from pcmklog.changes import Change, changes
 from pcmklog.diagnosis.statement import Basis, Statement
 from pcmklog.diagnosis.subjects import Subject, find_beginning, find_stems
 from pcmklog.model import Finding
-from pcmklog.state.failures import failures
-from pcmklog.state.transitions import Transition, transitions
+from pcmklog.state.config.changes import Change, changes
+from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.commands import changes_cluster
+from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.transitions import Transition, transitions
 from pcmklog.store import Query, Row, Store
-from pcmklog.surroundings.activities import Activity, read_activities
-from pcmklog.surroundings.commands import changes_cluster
 from pcmklog.words import listing
 
 LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure

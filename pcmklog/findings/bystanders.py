@@ -12,8 +12,8 @@ from pcmklog.findings.causes import Bystander, graph, is_fault
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.parsers import daemons
-from pcmklog.sequences.coverage import coverage
-from pcmklog.state.process_index import Lives, started
+from pcmklog.state.nodes.process_index import Lives, started
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Store
 
 BEFORE_S = 120.0  # memory is short for a while before the kernel kills a process

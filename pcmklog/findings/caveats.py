@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from pcmklog.findings.causes import is_about_bundle
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
-from pcmklog.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pcmklog.model import Finding, Line
-from pcmklog.state.crash_dumps import crash_dumps
+from pcmklog.state.nodes.crash_dumps import crash_dumps
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 

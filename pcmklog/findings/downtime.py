@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, extended, grouped
 from pcmklog.model import Finding
-from pcmklog.state.presence import Absence, describe_return
+from pcmklog.state.nodes.presence import Absence, describe_return
 from pcmklog.store import Row
 from pcmklog.words import clock, duration, listing, natural
 

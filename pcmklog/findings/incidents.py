@@ -15,7 +15,7 @@ from pcmklog.findings import causes
 from pcmklog.findings.downtime import OUTAGES, assign_outages
 from pcmklog.findings.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
-from pcmklog.state.presence import Absence, list_absences
+from pcmklog.state.nodes.presence import Absence, list_absences
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents

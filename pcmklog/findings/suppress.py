@@ -11,8 +11,8 @@ from pcmklog.detectors.patterns import ERROR_LEVELS, Context, EventPattern, name
 from pcmklog.detectors.strict_toml import Section, read_section
 from pcmklog.detectors.tables import RESTART, LineEntry
 from pcmklog.model import Event
-from pcmklog.state.complaints import ended_well
-from pcmklog.state.members import names
+from pcmklog.state.nodes.members import names
+from pcmklog.state.resources.complaints import ended_well
 from pcmklog.store import Store
 
 DEFAULT_WINDOW_S = 60.0  # between a line and the one that explains it

@@ -6,10 +6,10 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pcmklog.changes import Change, changes
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.kept import OURS, kept
 from pcmklog.model import Evidence, Finding
+from pcmklog.state.config.changes import Change, changes
 from pcmklog.store import Store
 from pcmklog.words import natural
 

@@ -17,9 +17,9 @@ from pcmklog.ingest.identity.nodes import NODE_FILE
 from pcmklog.model import Line
 from pcmklog.privacy.known import SECRET_PATH
 from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
-from pcmklog.state.status_output import FORMAT as STATUS_OUTPUT
+from pcmklog.state.host.files import find_current_logs, find_named_outputs
+from pcmklog.state.status.output import FORMAT as STATUS_OUTPUT
 from pcmklog.store import Row, Store
-from pcmklog.surroundings.files import find_current_logs, find_named_outputs
 
 AUTHKEY = re.compile(r"(?:^|/)authkey$")
 PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")

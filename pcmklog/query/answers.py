@@ -137,7 +137,7 @@ class Answers(Questions):
 
     def _unpack(self, first: float, last: float) -> None:
         """The lines of all logs between two times."""
-        from pcmklog.surroundings.all_lines import read_all_lines  # noqa: PLC0415 - few questions are about lines
+        from pcmklog.state.host.logs.all_lines import read_all_lines  # noqa: PLC0415 - few questions are about lines
 
         clean = self._clean or list
         name = cache(lambda text: text and clean([text])[0])  # of nodes and files, of which there are few

@@ -11,15 +11,15 @@ from pcmklog.advice.arguments import is_valid
 from pcmklog.advice.environment import detect_environment
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.advice.render import render_advice
-from pcmklog.changes.origins import find_origin
 from pcmklog.checks.failover import Failover, simulate_losses
 from pcmklog.checks.run import Result, run_checks
 from pcmklog.checks.setup import Setup, Trap
 from pcmklog.examined import Examined
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.placement.history import describe_omissions
-from pcmklog.placement.reasons import drop_made_up
 from pcmklog.report import wording
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.placement.history import describe_omissions
+from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.store import Store
 from pcmklog.words import COMMAND, listing, local, shown_in
 

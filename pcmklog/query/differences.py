@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
 
-from pcmklog.changes import changes
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.scores import scores
 from pcmklog.query.transitions import Plan, Step, named, plans
+from pcmklog.state.config.changes import changes
 from pcmklog.store import Store
 from pcmklog.words import listing
 

@@ -13,9 +13,9 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
-from pcmklog.state.intervals import VOID, during, spells
-from pcmklog.state.occupancy import Twice, twice_active
-from pcmklog.state.votes import quorum_by_votes
+from pcmklog.state.nodes.intervals import VOID, during, spells
+from pcmklog.state.nodes.votes import quorum_by_votes
+from pcmklog.state.resources.occupancy import Twice, twice_active
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 

@@ -13,8 +13,8 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
 
-from pcmklog.changes import changes
 from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.state.config.changes import changes
 from pcmklog.store import Row, Store
 from pcmklog.timeline import fields
 from pcmklog.timeline.topics import topics

@@ -16,8 +16,8 @@ from duckdb import Expression
 from pcmklog.ingest.scanner.headers import UNSTAMPED, Head, Heads
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.parsers import formats
+from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
-from pcmklog.surroundings.service_logs import find_service_logs
 from pcmklog.timeline import fields
 from pcmklog.timeline.entries import Wanted, conditions
 

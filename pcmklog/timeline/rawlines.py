@@ -1,4 +1,4 @@
-"""All lines of all nodes in the order of time, for a terminal or a pager; `surroundings/all_lines.py` finds them."""
+"""All lines of all nodes in the order of time, for a terminal or a pager; `state/host/logs/all_lines.py` finds them."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from pcmklog.ingest.origins import with_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS, RawLine, between, ends, iterate_rows
 from pcmklog.model import Finding
 from pcmklog.report.wording import one_line, tame
+from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
-from pcmklog.surroundings.all_lines import read_all_lines
 from pcmklog.timeline.entries import Wanted, stretch
 from pcmklog.timeline.rawfilter import condition, fitting
 from pcmklog.words import local

@@ -32,7 +32,7 @@ from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.content.incidents import incidents
 from pcmklog.report_types import IncidentRow
-from pcmklog.state.lost import unplanned
+from pcmklog.state.questions.lost import unplanned
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 

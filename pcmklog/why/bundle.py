@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.placement.explain import Placement
-from pcmklog.placement.history import (
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.history import (
     CIB_FILE,
     Input,
     describe_omissions,
@@ -16,7 +16,7 @@ from pcmklog.placement.history import (
     list_inputs,
     load_placement,
 )
-from pcmklog.state.places import find_places
+from pcmklog.state.resources.places import find_places
 from pcmklog.store import Store
 from pcmklog.timeline import moments
 from pcmklog.why.chains import Chains, Json, format_time

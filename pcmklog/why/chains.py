@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.placement.explain import Placement
-from pcmklog.placement.reasons import Reason, drop_made_up
-from pcmklog.placement.remedies import lift_step, write_last_resort
-from pcmklog.placement.roots import describe_failure
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.reasons import Reason, drop_made_up
+from pcmklog.state.placement.remedies import lift_step, write_last_resort
+from pcmklog.state.placement.roots import describe_failure
 from pcmklog.words import IN_UTC, Zone, local, version_key
 
 if TYPE_CHECKING:
@@ -75,7 +75,7 @@ class Chains:
     def _find_origin(self, reason: Reason) -> Json | None:
         if self.store is None or not reason.ids:
             return None
-        from pcmklog.changes.origins import find_origin  # noqa: PLC0415 - a lone CIB does not need the store
+        from pcmklog.state.config.origins import find_origin  # noqa: PLC0415 - a lone CIB does not need the store
 
         change = find_origin(self.store, reason.ids, self.ts)
         if change is None:

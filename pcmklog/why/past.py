@@ -8,13 +8,13 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
-from pcmklog.placement.explain import Placement
-from pcmklog.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
-from pcmklog.placement.propagation import Dependency, list_dependencies
-from pcmklog.placement.reasons import Reason
-from pcmklog.placement.roots import list_node_reasons
 from pcmklog.query.transitions import Plan, plans
-from pcmklog.state.transitions import Move, transitions
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
+from pcmklog.state.placement.propagation import Dependency, list_dependencies
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.state.placement.roots import list_node_reasons
+from pcmklog.state.resources.transitions import Move, transitions
 from pcmklog.store import Row, Store
 from pcmklog.why.chains import Chains, Json, format_time, list_failures
 

@@ -7,9 +7,9 @@ from difflib import get_close_matches
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
-from pcmklog.placement.explain import Placement
-from pcmklog.placement.reasons import Reason, drop_made_up
-from pcmklog.placement.roots import list_node_reasons
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.reasons import Reason, drop_made_up
+from pcmklog.state.placement.roots import list_node_reasons
 from pcmklog.why.chains import Chains, Json, list_failures
 from pcmklog.words import listing
 

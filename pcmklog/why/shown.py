@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.state.status_facts import Stated, by_snapshot, stated
+from pcmklog.state.status.status_facts import Stated, by_snapshot, stated
 from pcmklog.store import Store
 from pcmklog.timeline import moments
 from pcmklog.why.chains import Json

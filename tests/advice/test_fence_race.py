@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from pcmklog.analyze import analyze
-from tests.placement.cibs import cib, pairs, primitive
+from tests.state.placement.cibs import cib, pairs, primitive
 from tests.support.paths import SAMPLES
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.advice.next_step import first_safe_step
 from pcmklog.analyze import analyze, check, why
-from tests.placement.cibs import DOWN, cib, history, node, pairs, primitive, wrap
+from tests.state.placement.cibs import DOWN, cib, history, node, pairs, primitive, wrap
 from tests.support.diagnosis import report_of, start
 
 DRBD = primitive("db", agent='class="ocf" provider="linbit" type="drbd"')

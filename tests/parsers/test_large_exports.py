@@ -16,8 +16,8 @@ from pcmklog.parsers.exports import embedded, json_arrays, json_records
 from pcmklog.parsers.records import UNDATED, Finder
 from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
 from pcmklog.parsers.timestamps.times import parse_column_time, parse_time
+from pcmklog.state.host.logs.search import search_system_logs
 from pcmklog.store import Store
-from pcmklog.surroundings.search import search_system_logs
 from tests.support.paths import ROOT
 from tests.support.reading import notes, read_file
 
@@ -106,7 +106,7 @@ def test_a_large_block_is_cleaned_where_it_has_a_mark(tmp_path):
 @pytest.mark.usefixtures("small_blocks")
 @pytest.mark.parametrize("name", ["csv", "journal-export"])
 def test_status_output_below_a_large_export_is_found(tmp_path, monkeypatch, name):
-    monkeypatch.setattr("pcmklog.state.status_output.SEARCHED_WHOLE_BYTES", 0)
+    monkeypatch.setattr("pcmklog.state.status.output.SEARCHED_WHOLE_BYTES", 0)
     status = "Cluster name: shop\nNode List:\n  * Node node2: UNCLEAN (offline)\n  * Online: [ node1 ]\n"
     facts = read_file(tmp_path, export(name) + status).table("snapshot_fact")
     assert ("node2", "unclean") in [(fact.name, fact.state) for fact in facts]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.state.occupancy import twice_active
+from pcmklog.state.resources.occupancy import twice_active
 from tests.support.cluster_logs import daemon, files, healthy, started
 from tests.support.logs import loaded
 

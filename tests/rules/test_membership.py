@@ -1,6 +1,6 @@
 """Memberships: who was in them as the nodes saw it, who came and who went."""
 
-from pcmklog.state.member_losses import all_losses, member_names
+from pcmklog.state.nodes.member_losses import all_losses, member_names
 from tests.support.cluster_logs import LATE, files, ring
 from tests.support.logs import corosync, loaded
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.rule import rules
-from pcmklog.state.failures import failures
+from pcmklog.state.resources.failures import failures
 from tests.support.logs import loaded
 
 FAILED = "Nov 02 10:00:05 node1 pacemaker-controld[65]: notice: Result of start operation for vip on node1: error"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.state.answers import LogRequest
-from pcmklog.state.failed import failed_resources
-from pcmklog.state.lost import lost_nodes
+from pcmklog.state.questions.answers import LogRequest
+from pcmklog.state.questions.failed import failed_resources
+from pcmklog.state.questions.lost import lost_nodes
 from tests.support.cluster_logs import daemon, fenced, files, healthy, ring, started
 from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_stop
 

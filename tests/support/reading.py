@@ -5,7 +5,7 @@ from functools import cache
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files import read
-from pcmklog.state import status_output
+from pcmklog.state.status import output
 from pcmklog.store import Store
 
 catalog = cache(Catalog.load)
@@ -14,7 +14,7 @@ catalog = cache(Catalog.load)
 def read_store(path) -> Store:
     store = Store()
     read.read(open_bundle([path]), store, catalog(), jobs=1)
-    status_output.read(store)
+    output.read(store)
     return store
 
 

@@ -21,7 +21,7 @@ from pcmklog.ingest.scanner.scan import LARGE, Scanner, Summary
 from pcmklog.model import ConfigResult, Member, Note, PcmklogError, Setting
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
-from pcmklog.state.status_output import FORMAT as STATUS_FORMAT
+from pcmklog.state.status.output import FORMAT as STATUS_FORMAT
 from pcmklog.store import Store
 
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log

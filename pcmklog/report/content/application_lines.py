@@ -13,10 +13,10 @@ from functools import lru_cache
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons, tidy
 from pcmklog.report_types import Section
+from pcmklog.state.host.logs.records import split_cut_header, split_known_header
+from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs
+from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
 from pcmklog.store import Store, once
-from pcmklog.surroundings.records import split_cut_header, split_known_header
-from pcmklog.surroundings.service_logs import find_service_logs, find_undated_logs
-from pcmklog.surroundings.system_logs import AGENT_OUTPUT
 
 LEFT_OUT = "[line of an application left out]"
 OWN_NAME = compile_lazily(r"[\w.-]+\([\w.:@-]+\)|crmsh(?:\.\w+)*|systemd-(?!cat$|run$|nspawn$)[\w-]+")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from pcmklog.changes import changes
 from pcmklog.findings.evidence import shown, time
+from pcmklog.state.config.changes import changes
 from pcmklog.store import Store
 
 MOST = 500

@@ -16,7 +16,7 @@ from pcmklog.advice.table import load_commands
 from pcmklog.ingest.time.assumed import are_zones_known, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.report.content.missing_files import find_other_names
-from pcmklog.state.answers import CommandRequest, LogRequest, Request
+from pcmklog.state.questions.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import natural
 

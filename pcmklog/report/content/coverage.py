@@ -8,8 +8,8 @@ from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import words
 from pcmklog.model import Line
 from pcmklog.report_types import Section
+from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
-from pcmklog.surroundings.service_logs import find_service_logs
 
 MOST_UNEXPLAINED = 100  # texts
 # Errors and warnings that no template knows: equal but for numbers they are one text.

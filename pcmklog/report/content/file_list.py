@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from typing import Any
 
+from pcmklog.state.host.files import find_named_outputs
+from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Row, Store
-from pcmklog.surroundings.files import find_named_outputs
-from pcmklog.surroundings.service_logs import find_service_logs
 
 NEAR_INCIDENTS = "read near incidents"
 SOURCES = """

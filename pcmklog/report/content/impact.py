@@ -12,8 +12,8 @@ from pcmklog.findings.incidents import Incident
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
 from pcmklog.report_types import Section
-from pcmklog.state.places import Place, find_end_of_logs, find_places, find_requested_stops
-from pcmklog.state.presence import NodeState, describe_return, find_node_states
+from pcmklog.state.nodes.presence import NodeState, describe_return, find_node_states
+from pcmklog.state.resources.places import Place, find_end_of_logs, find_places, find_requested_stops
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, natural
 

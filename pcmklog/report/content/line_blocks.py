@@ -13,10 +13,10 @@ import numpy as np
 from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.report.content.application_lines import name_application
+from pcmklog.state.host.logs.records import LogLine, Record
+from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
+from pcmklog.state.host.logs.system_logs import ROUTINE, SplitChunk
 from pcmklog.store import Row, Store
-from pcmklog.surroundings.records import LogLine, Record
-from pcmklog.surroundings.service_logs import PAGE_LINES, ServiceLog, find_service_logs
-from pcmklog.surroundings.system_logs import ROUTINE, SplitChunk
 
 VARIABLE = b"0123456789abcdefABCDEF"
 PROGRAM = re.compile(rb"(?<!\S)[^\s\[:]++(?:\[\]|: )")  # in a line without its variable characters

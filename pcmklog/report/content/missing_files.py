@@ -9,8 +9,8 @@ from pcmklog.ingest.time.assumed import is_year_assumed
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
 from pcmklog.rules.logs.log001_node_missing import MISSING
-from pcmklog.state.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
-from pcmklog.state.remote_hosts import map_remote_hosts
+from pcmklog.state.nodes.remote_hosts import map_remote_hosts
+from pcmklog.state.questions.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
 from pcmklog.store import Store, once
 from pcmklog.words import clock, day, listing, local, natural
 

@@ -19,9 +19,9 @@ from pcmklog.model import Finding
 from pcmklog.report.content.application_lines import find_application_logs
 from pcmklog.report.content.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
 from pcmklog.report_types import Section
+from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
+from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store
-from pcmklog.surroundings.activities import SAME_ACTIVITY_S, read_activities
-from pcmklog.surroundings.records import LogLine
 
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
 MAX_LINES, MAX_BYTES = 50_000, 8_000_000

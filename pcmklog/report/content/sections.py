@@ -8,9 +8,9 @@ from pcmklog.database.rows import ordered
 from pcmklog.findings.evidence import shown, time
 from pcmklog.model import Finding, Line
 from pcmklog.report_types import Section
-from pcmklog.state.answers import Case
-from pcmklog.state.failed import failed_resources
-from pcmklog.state.lost import lost_nodes, proofs_of
+from pcmklog.state.questions.answers import Case
+from pcmklog.state.questions.failed import failed_resources
+from pcmklog.state.questions.lost import lost_nodes, proofs_of
 from pcmklog.store import Row, Store
 
 Prove = Callable[[Iterable[int | Line | None], int], list[Section]]

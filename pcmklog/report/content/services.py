@@ -8,7 +8,7 @@ from pcmklog.database.rows import grouped
 from pcmklog.findings.downtime import describe_length, merge_outages, split_into_parts
 from pcmklog.findings.evidence import shown, time
 from pcmklog.report_types import Section
-from pcmklog.state.places import find_places
+from pcmklog.state.resources.places import find_places
 from pcmklog.store import Row, Store
 from pcmklog.words import natural
 

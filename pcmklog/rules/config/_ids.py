@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.process_index import started
 from pcmklog.store import Row, Store, once
 
 REJECTED = """

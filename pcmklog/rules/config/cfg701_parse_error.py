@@ -29,8 +29,8 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.sequences.model import version_key
 from pcmklog.state.recoveries import add_recovery
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

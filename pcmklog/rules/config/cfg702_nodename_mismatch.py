@@ -37,8 +37,8 @@ from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import shared_ids
-from pcmklog.state import config_files
-from pcmklog.state.process_index import started
+from pcmklog.state.config import config_files
+from pcmklog.state.nodes.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

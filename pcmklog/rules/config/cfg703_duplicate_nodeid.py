@@ -27,7 +27,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import SharedId, shared_ids
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing, times
 

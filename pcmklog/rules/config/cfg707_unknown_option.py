@@ -23,7 +23,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Store
 
 # corosync.conf(5) and votequorum(5) of 1.x, 2.x and 3.x; coroparse.c and totemconfig.c for what these leave out.

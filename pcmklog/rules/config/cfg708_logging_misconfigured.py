@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Store
 from pcmklog.words import clock
 

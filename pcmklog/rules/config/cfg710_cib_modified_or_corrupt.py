@@ -35,10 +35,10 @@ from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.status_facts import by_snapshot
+from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.host.logs.service_logs import select_service_logs
+from pcmklog.state.status.status_facts import by_snapshot
 from pcmklog.store import Row, Store
-from pcmklog.surroundings.records import LogLine
-from pcmklog.surroundings.service_logs import select_service_logs
 from pcmklog.words import clock
 
 # What a first start says as well: there is no file, and no checksum.

@@ -27,7 +27,7 @@ from itertools import pairwise
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing, times
 

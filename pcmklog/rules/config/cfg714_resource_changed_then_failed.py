@@ -21,11 +21,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.changes import Change, changes
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS
-from pcmklog.state.failures import Failure, failures
+from pcmklog.state.config.changes import Change, changes
+from pcmklog.state.resources.failures import Failure, failures
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 

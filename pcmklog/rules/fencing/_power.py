@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole
-from pcmklog.state.fencing_operations import Operation
+from pcmklog.state.fencing.operations import Operation
 from pcmklog.store import Store, once
 
 BOOT_S = 600.0  # a node that is back so soon did not wait for a person

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import DAY_S, facts_about, status_candidate
 from pcmklog.model import Finding
-from pcmklog.state.status_facts import Stated
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 
 

@@ -31,9 +31,9 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
-from pcmklog.state.fencing import PLANS, TRIED
-from pcmklog.state.fencing_operations import ASKED, READS, Operation, operations
-from pcmklog.state.fencing_startup import is_startup_fencing
+from pcmklog.state.fencing.operations import ASKED, READS, Operation, operations
+from pcmklog.state.fencing.requests import PLANS, TRIED
+from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 

@@ -33,8 +33,8 @@ from pcmklog.detectors.unread_actions import detect_unread_actions
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
-from pcmklog.state.fence_agents import Complaint, between, reason
-from pcmklog.state.fencing_operations import READS, Operation, operations
+from pcmklog.state.fencing.agents import Complaint, between, reason
+from pcmklog.state.fencing.operations import READS, Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

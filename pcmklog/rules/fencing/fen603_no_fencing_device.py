@@ -35,10 +35,10 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down
-from pcmklog.state.intervals import judge_losses
-from pcmklog.state.member_losses import losses
-from pcmklog.state.properties import fencing_disabled, was_fencing_ever_disabled
-from pcmklog.state.status_facts import by_snapshot
+from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_disabled
+from pcmklog.state.nodes.intervals import judge_losses
+from pcmklog.state.nodes.member_losses import losses
+from pcmklog.state.status.status_facts import by_snapshot
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 

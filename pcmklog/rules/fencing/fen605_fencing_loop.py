@@ -26,11 +26,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.model import Finding
-from pcmklog.placement.history import find_input, load_cib
 from pcmklog.rule import rule
-from pcmklog.state.fencing import PLANS
-from pcmklog.state.fencing_operations import ASKED, DONE, READS, Operation, operations
-from pcmklog.state.fencing_startup import UNCLEAN, UNSEEN, has_met
+from pcmklog.state.fencing.operations import ASKED, DONE, READS, Operation, operations
+from pcmklog.state.fencing.requests import PLANS
+from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 from pcmklog.words import clock
 

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fencing_operations import operations
+from pcmklog.state.fencing.operations import operations
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 

@@ -31,8 +31,8 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fence_agents import SPECIFIC, complaints, plain
-from pcmklog.state.fencing_operations import Operation, operations
+from pcmklog.state.fencing.agents import SPECIFIC, complaints, plain
+from pcmklog.state.fencing.operations import Operation, operations
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

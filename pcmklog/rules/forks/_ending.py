@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from dataclasses import dataclass, field
 
 from pcmklog.parsers import daemons
-from pcmklog.sequences.life import whole
+from pcmklog.state.sequences.life import whole
 
 UNITS = {
     "corosync": "corosync",

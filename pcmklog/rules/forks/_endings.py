@@ -16,7 +16,7 @@ from pcmklog.database.rows import grouped, ordered
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, Endings, number, of_program, of_unit
-from pcmklog.state.process_index import starts
+from pcmklog.state.nodes.process_index import starts
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pcmklog.detectors.candidates import Candidate
 from pcmklog.detectors.status import LAST, NORMAL, facts_about, status_candidate, status_finding
 from pcmklog.rules.forks._ending import of_unit
-from pcmklog.state.status_facts import Stated
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 
 SUPERSEDED_BY = ("ORD", "FRK", "CFG701", "VER308", "FEN604")  # findings of the logs that say why a daemon is gone

@@ -37,7 +37,7 @@ from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import endings
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.rules.forks._loops import loops, members
-from pcmklog.state.units import failures
+from pcmklog.state.nodes.units import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

@@ -33,7 +33,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes
-from pcmklog.state.upgrades import upgrade_restarts
+from pcmklog.state.nodes.upgrades import upgrade_restarts
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

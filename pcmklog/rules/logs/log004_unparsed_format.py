@@ -23,8 +23,8 @@ from pcmklog.ingest.files.glance import has_daemon_header
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
-from pcmklog.surroundings.service_logs import find_service_logs
 
 LEAST = 20  # lines
 ALIKE = 0.9  # the part of the lines that has one shape

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.state.episodes import episodes
-from pcmklog.state.heartbeat import GAP, ping_nodes, was_declared_dead
+from pcmklog.state.nodes.heartbeat import GAP, ping_nodes, was_declared_dead
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

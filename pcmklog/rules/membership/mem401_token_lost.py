@@ -29,7 +29,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.member_losses import all_losses, lost_between
+from pcmklog.state.nodes.member_losses import all_losses, lost_between
 from pcmklog.state.undated import dated, moment
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times

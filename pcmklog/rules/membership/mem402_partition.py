@@ -33,8 +33,8 @@ from pcmklog.database.rows import record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.state.member_losses import Loss, losses, partitions
-from pcmklog.state.status_facts import Stated, of_one_time, stated
+from pcmklog.state.nodes.member_losses import Loss, losses, partitions
+from pcmklog.state.status.status_facts import Stated, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

@@ -38,8 +38,8 @@ from pcmklog.detectors.status import facts_about, status_candidate, status_findi
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
-from pcmklog.state.fencing_operations import operations
-from pcmklog.state.member_losses import Stops, member_names
+from pcmklog.state.fencing.operations import operations
+from pcmklog.state.nodes.member_losses import Stops, member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.undated import moment, timed
 from pcmklog.store import Row, Store, once

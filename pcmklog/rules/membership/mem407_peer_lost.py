@@ -36,9 +36,9 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.state.departures import VICTIMS
-from pcmklog.state.heartbeat import never_heard, took_over
-from pcmklog.state.member_losses import FOREVER, Loss, Stops, all_losses, member_names, partitions
+from pcmklog.state.nodes.departures import VICTIMS
+from pcmklog.state.nodes.heartbeat import never_heard, took_over
+from pcmklog.state.nodes.member_losses import FOREVER, Loss, Stops, all_losses, member_names, partitions
 from pcmklog.state.undated import moment
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing

@@ -30,8 +30,8 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, ordered, record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.members import listed, names
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.members import listed, names
+from pcmklog.state.nodes.process_index import started
 from pcmklog.state.undated import dated, moment
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing

@@ -29,11 +29,11 @@ from collections.abc import Iterator
 from pcmklog.database.near import within
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.sequences.coverage import coverage
 from pcmklog.state.episodes import episodes
-from pcmklog.state.member_losses import Stops
-from pcmklog.state.members import names
-from pcmklog.state.process_index import messaging
+from pcmklog.state.nodes.member_losses import Stops
+from pcmklog.state.nodes.members import names
+from pcmklog.state.nodes.process_index import messaging
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, times
 

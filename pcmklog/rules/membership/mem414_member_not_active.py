@@ -30,7 +30,7 @@ from dataclasses import replace
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.status_facts import Stated, has_dated_logs, stated
+from pcmklog.state.status.status_facts import Stated, has_dated_logs, stated
 from pcmklog.store import Store
 from pcmklog.words import clock
 

@@ -10,8 +10,8 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
 from pcmklog.parsers import daemons
-from pcmklog.state.node_losses import find_node_losses
-from pcmklog.state.process_index import starts
+from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.state.nodes.process_index import starts
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 

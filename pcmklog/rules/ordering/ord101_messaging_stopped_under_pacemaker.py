@@ -31,7 +31,7 @@ from pcmklog.database.rows import coalesce, extended
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

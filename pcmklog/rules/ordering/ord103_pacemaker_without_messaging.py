@@ -28,10 +28,10 @@ from pcmklog.database.near import near
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import unserved
-from pcmklog.sequences.coverage import coverage
 from pcmklog.state.episodes import episodes
-from pcmklog.state.process_index import messaging
-from pcmklog.state.status_facts import stated
+from pcmklog.state.nodes.process_index import messaging
+from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 

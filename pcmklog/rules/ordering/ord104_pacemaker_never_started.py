@@ -28,8 +28,8 @@ from pcmklog.database.near import near
 from pcmklog.database.rows import coalesce, extended, record
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.sequences.coverage import coverage
-from pcmklog.state.process_index import Lives, lives, started
+from pcmklog.state.nodes.process_index import Lives, lives, started
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -28,8 +28,8 @@ from pcmklog.database.rows import coalesce
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.sequences import child_order
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.process_index import started
+from pcmklog.state.sequences import child_order
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.sequences import child_order
+from pcmklog.state.sequences import child_order
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

@@ -42,7 +42,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.state.units import failures
+from pcmklog.state.nodes.units import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, times
 

@@ -34,7 +34,7 @@ from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
 

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.state.process_index import lives
+from pcmklog.state.nodes.process_index import lives
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

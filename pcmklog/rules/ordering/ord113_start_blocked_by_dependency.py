@@ -31,7 +31,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.episodes import episodes
-from pcmklog.state.units import unit
+from pcmklog.state.nodes.units import unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

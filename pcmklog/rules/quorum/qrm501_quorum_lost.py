@@ -30,10 +30,10 @@ from pcmklog.detectors.status import facts_about, status_candidate, status_findi
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.daemons import family
 from pcmklog.rule import rule
-from pcmklog.sequences.coverage import coverage
-from pcmklog.state.member_losses import Stops, losses
-from pcmklog.state.members import names
-from pcmklog.state.process_index import Lives
+from pcmklog.state.nodes.member_losses import Stops, losses
+from pcmklog.state.nodes.members import names
+from pcmklog.state.nodes.process_index import Lives
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -31,8 +31,8 @@ from pcmklog.database.rows import coalesce, extended, ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.sequences.coverage import coverage
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.process_index import started
+from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
 

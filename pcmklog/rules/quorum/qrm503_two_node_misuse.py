@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.properties import is_on, property_settings
+from pcmklog.state.config.properties import is_on, property_settings
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
 

@@ -30,8 +30,8 @@ from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.state.member_losses import Stops
-from pcmklog.state.members import names
+from pcmklog.state.nodes.member_losses import Stops
+from pcmklog.state.nodes.members import names
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing, times
 

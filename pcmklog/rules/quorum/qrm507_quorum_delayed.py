@@ -24,7 +24,7 @@ from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, extended
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.process_index import started
+from pcmklog.state.nodes.process_index import started
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration
 

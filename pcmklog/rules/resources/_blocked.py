@@ -8,15 +8,15 @@ from math import ceil, inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
-from pcmklog.placement.history import load_placement
-from pcmklog.state.blocked import SLACK_S, Blockage, was_lost
-from pcmklog.state.failures import failures
-from pcmklog.state.resource_units import Death, find_unmanaged_deaths
+from pcmklog.state.placement.history import load_placement
+from pcmklog.state.resources.blocked import SLACK_S, Blockage, was_lost
+from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.resource_units import Death, find_unmanaged_deaths
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
-    from pcmklog.placement.explain import Reason
+    from pcmklog.state.placement.explain import Reason
 
 NAMED = 4
 MAX_ROOTS = 3  # in a title, and steps in the advice
@@ -127,7 +127,7 @@ def _name_roots(store: Store, blockage: Blockage) -> str:
 
 
 def _write_advice(store: Store, blockage: Blockage) -> str:
-    from pcmklog.placement.remedies import lift_step, write_last_resort  # noqa: PLC0415 - most bundles have no blockage
+    from pcmklog.state.placement.remedies import lift_step, write_last_resort  # noqa: PLC0415 - most bundles have no blockage
 
     placement = load_placement(store, blockage.input.source)
     assert placement is not None

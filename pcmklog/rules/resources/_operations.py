@@ -8,9 +8,9 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import Finding
-from pcmklog.state.failures import Failure, failures
-from pcmklog.state.fence_agents import is_device
-from pcmklog.state.mounts import is_busy
+from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.resources.failures import Failure, failures
+from pcmklog.state.resources.mounts import is_busy
 from pcmklog.store import Store
 from pcmklog.words import listing, times
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import near
-from pcmklog.state.resource_units import load_steps, map_units
+from pcmklog.state.resources.resource_units import load_steps, map_units
 from pcmklog.store import Row, Store
 
 REQUEST_S = 30.0  # from the cluster's request to systemd's line

@@ -17,10 +17,10 @@ from pcmklog.detectors.status import (
 )
 from pcmklog.model import Finding
 from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, mark_declared, often, remedy
-from pcmklog.state.failures import DECLARED, SIMULATED
-from pcmklog.state.fence_agents import is_device
-from pcmklog.state.mounts import is_busy
-from pcmklog.state.status_facts import Stated
+from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.resources.failures import DECLARED, SIMULATED
+from pcmklog.state.resources.mounts import is_busy
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

@@ -31,8 +31,8 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS, episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations
-from pcmklog.state.fencing import TRIED
-from pcmklog.state.fencing_operations import operations
+from pcmklog.state.fencing.operations import operations
+from pcmklog.state.fencing.requests import TRIED
 from pcmklog.store import Store
 
 SOON = 10.0  # seconds in which the scheduler reacts

@@ -33,7 +33,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS, episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
-from pcmklog.state.failures import DECLARED, failures
+from pcmklog.state.resources.failures import DECLARED, failures
 from pcmklog.store import Store
 from pcmklog.words import clock
 

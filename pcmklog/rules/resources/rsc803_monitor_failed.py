@@ -33,7 +33,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS, episodes, mark_declared, often
 from pcmklog.rules.resources._outside import find_outside_stop
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
-from pcmklog.state.failures import DECLARED
+from pcmklog.state.resources.failures import DECLARED
 from pcmklog.store import Store
 
 

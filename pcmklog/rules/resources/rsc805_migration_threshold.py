@@ -21,7 +21,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.failures import failures
+from pcmklog.state.resources.failures import failures
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

@@ -22,9 +22,9 @@ from collections.abc import Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.failures import failures
-from pcmklog.state.process_index import lives
-from pcmklog.state.properties import find_change, is_on
+from pcmklog.state.config.properties import find_change, is_on
+from pcmklog.state.nodes.process_index import lives
+from pcmklog.state.resources.failures import failures
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

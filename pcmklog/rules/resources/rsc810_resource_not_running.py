@@ -31,8 +31,8 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
-from pcmklog.state.blocked import find_blockages
-from pcmklog.state.status_facts import Stated, by_snapshot, has_dated_logs, of_one_time, stated
+from pcmklog.state.resources.blocked import find_blockages
+from pcmklog.state.status.status_facts import Stated, by_snapshot, has_dated_logs, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

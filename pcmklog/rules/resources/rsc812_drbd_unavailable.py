@@ -33,7 +33,7 @@ from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate,
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._drbd import volume
-from pcmklog.state.status_facts import Stated
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

@@ -26,8 +26,8 @@ from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.crash_dumps import crash_dumps
 from pcmklog.state.episodes import episodes, named
+from pcmklog.state.nodes.crash_dumps import crash_dumps
 from pcmklog.state.undated import moment, timed
 from pcmklog.store import Store
 from pcmklog.words import clock, times

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from pcmklog.sequences.model import version_key
+from pcmklog.state.sequences.model import version_key
 from pcmklog.words import listing
 
 

@@ -26,7 +26,7 @@ from math import inf
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

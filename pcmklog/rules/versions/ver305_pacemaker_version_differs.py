@@ -26,7 +26,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Sign, mixtures
-from pcmklog.sequences.model import version_key
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Store
 from pcmklog.words import clock
 

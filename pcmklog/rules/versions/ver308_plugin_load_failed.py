@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

@@ -23,8 +23,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.sequences.model import version_key
-from pcmklog.state import config_files
+from pcmklog.state.config import config_files
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

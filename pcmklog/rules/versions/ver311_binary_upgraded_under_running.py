@@ -33,9 +33,9 @@ from itertools import pairwise
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.sequences.model import version_key
-from pcmklog.state.process_index import messaging
-from pcmklog.state.upgrades import Restart, upgrade_restarts
+from pcmklog.state.nodes.process_index import messaging
+from pcmklog.state.nodes.upgrades import Restart, upgrade_restarts
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 

@@ -21,7 +21,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Sign, mixtures
-from pcmklog.sequences.model import version_key
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Store
 from pcmklog.words import clock
 

@@ -8,7 +8,7 @@ from pcmklog.bundle import open_bundle, walk
 from pcmklog.ingest.recovery.chopped import Completer
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.pasted import cib
-from pcmklog.state import status_output
+from pcmklog.state.status import output
 from tests.support.bundles import LOG
 from tests.support.logs import bundle
 from tests.support.reading import notes, read_file, read_store
@@ -98,11 +98,11 @@ def test_status_output_is_found_below_a_long_text(tmp_path):
 
 
 def test_status_outputs_beyond_the_limit_get_a_note(tmp_path):
-    store = read_file(tmp_path, STATUS * (status_output.MAX_SNAPSHOTS + 1))
+    store = read_file(tmp_path, STATUS * (output.MAX_SNAPSHOTS + 1))
     store.execute("drop table snapshot; drop table snapshot_fact")
-    status_output.read(store)  # as for a database that is analysed again
-    assert store.one("select count(*) as n from snapshot").n == status_output.MAX_SNAPSHOTS
-    assert notes(store).count(f"{status_output.MAX_SNAPSHOTS} outputs") == 1
+    output.read(store)  # as for a database that is analysed again
+    assert store.one("select count(*) as n from snapshot").n == output.MAX_SNAPSHOTS
+    assert notes(store).count(f"{output.MAX_SNAPSHOTS} outputs") == 1
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ from tests.support.paths import ROOT
 PACKAGE = ROOT / "pcmklog"
 SOURCES = sorted(PACKAGE.rglob("*.py"))
 SCRIPTS = sorted(PACKAGE.rglob("*.sql"))
-MODELS = sorted((PACKAGE / "sequences/models").glob("*.toml"))
+MODELS = sorted((PACKAGE / "state/sequences/models").glob("*.toml"))
 PREFIX = re.compile(r"starts_with\((?:\w+\.)?kind, '([^']+)'\)")
 HOLE_IN_SQL = re.compile(r"fields\s*->>\s*'([^']+)'")
 

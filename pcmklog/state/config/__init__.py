@@ -1,0 +1,1 @@
+"""The configuration files of the nodes, and who changed what in the CIB."""

@@ -1,0 +1,132 @@
+"""Cluster properties as cib.xml sets them and as they were at a time, whichever of their names it uses.
+
+Pacemaker 3.0.2 renamed the properties of fencing: `stonith-enabled` is `fencing-enabled` now.  The old names are still
+read; where a configuration has both, the new one wins.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterable
+from itertools import takewhile
+from math import inf
+from operator import attrgetter
+
+from pcmklog.database.near import Near
+from pcmklog.model import Line
+from pcmklog.state.config.property_changes import PropertyChange, list_changes
+from pcmklog.store import Row, Store, once
+
+FORMER = {
+    "fencing-enabled": ("stonith-enabled",),
+    "fencing-timeout": ("stonith-timeout",),
+    "fencing-action": ("stonith-action",),
+    "fencing-max-attempts": ("stonith-max-attempts",),
+    "fencing-watchdog-timeout": ("stonith-watchdog-timeout",),
+    "fencing-reaction": ("fence-reaction",),
+}
+"""The former names of each property."""
+OFF = frozenset({"false", "no", "off", "n", "0"})
+ON = frozenset({"true", "yes", "on", "y", "1"})
+SETTINGS = """
+-- needs setting:cib.xml
+select * from setting where list_contains(?::varchar[], path)
+qualify rank() over (partition by source order by list_position(?::varchar[], path)) = 1
+order by source, line
+"""
+NEWEST_CIB = """
+-- needs setting:cib.xml
+select source, [coalesce(try_cast(any_value(value) filter (path = 'cib.admin_epoch') as bigint), 0),
+  coalesce(try_cast(any_value(value) filter (path = 'cib.epoch') as bigint), 0)] as version
+from setting where file = 'cib.xml' and (path like 'cib.%' or path like 'property.%') group by source
+qualify rank() over (order by version desc) = 1
+"""
+REACTION_S = 60.0  # from the loss of a node to the plan to fence it
+SLACK_S = 2.0
+MAX_PROOFS = 4
+
+
+def names(name: str) -> tuple[str, ...]:
+    """A property's names, today's first."""
+    return (name, *FORMER.get(name, ()))
+
+
+def property_settings(store: Store, name: str) -> list[Row]:
+    """The settings of a property by its present name that count: one name for each cib.xml of the bundle."""
+    paths = [f"property.{known}" for known in names(name)]
+    return store.rows(SETTINGS, paths, paths)
+
+
+def switched_off(rows: Iterable[Row]) -> list[Row]:
+    """Those whose value says no."""
+    return [row for row in rows if str(row.value).strip().lower() in OFF]
+
+
+def is_on(row: Row | PropertyChange) -> bool:
+    """Whether the value says yes."""
+    return str(row.value).strip().lower() in ON
+
+
+def find_change(store: Store, name: str, ts: float) -> PropertyChange | None:
+    """Return the last change of a property up to a time that the logs or the inputs of the scheduler show."""
+    changes = _get_changes(store, name)
+    place = bisect_right(changes, ts, key=attrgetter("ts"))
+    return changes[place - 1] if place else None
+
+
+def fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
+    """The events and lines that say that fencing was disabled at a time; none if it was not, or if nothing tells.
+
+    cib.xml has the value after the last change.  Logs may lack changes, so a value does not reach across a fencing that
+    the scheduler planned.  Without a time it is the end of the logs.
+    """
+    at, changes = inf if ts is None else ts, _get_changes(store, "fencing-enabled")
+    place = bisect_right(changes, at, key=attrgetter("ts"))
+    following = changes[place].ts if place < len(changes) else inf
+    until, plans = min(at + REACTION_S, following - SLACK_S), _index_fencing_plans(store)
+    said = [*takewhile(lambda change: (change.value or "").lower() in OFF, (changes[n] for n in range(place)[::-1]))]
+    if said and plans.has("", said[0].ts + SLACK_S, until):
+        said = []
+    version, lines = _read_disabling_lines(store)
+    is_outdated = place < len(changes) or (not said and bool(changes) and changes[-1].version > version)
+    if is_outdated or (not said and plans.has("", at - SLACK_S, inf)):
+        lines = []
+    events: list[int | Line] = [change.proof for change in reversed(said) if isinstance(change.proof, int)]
+    return [*lines, *(events[:MAX_PROOFS] or [change.proof for change in said[-1:]])]
+
+
+def was_fencing_ever_disabled(store: Store) -> bool:
+    """Return whether cib.xml or any change disables fencing."""
+    changes = _get_changes(store, "fencing-enabled")
+    return bool(_read_disabling_lines(store)[1]) or any((change.value or "").lower() in OFF for change in changes)
+
+
+def _get_changes(store: Store, name: str) -> list[PropertyChange]:
+    known = _get_cache(store)
+    if name not in known:
+        known[name] = list_changes(store, names(name))
+    return known[name]
+
+
+@once
+def _get_cache(_store: Store) -> dict[str, list[PropertyChange]]:
+    return {}
+
+
+@once
+def _read_disabling_lines(store: Store) -> tuple[tuple[int, ...], list[Line]]:
+    """Return the version of the newest cib.xml, and the lines in which its copies disable fencing."""
+    newest = {row.source: tuple(row.version) for row in store.rows(NEWEST_CIB)}
+    off = switched_off(row for row in property_settings(store, "fencing-enabled") if row.source in newest)
+    return max(newest.values(), default=()), [Line(row.source, row.line) for row in off[:MAX_PROOFS]]
+
+
+@once
+def _index_fencing_plans(store: Store) -> Near:
+    """Index the lines that only a scheduler with fencing enabled logs; guest nodes are fenced without it too."""
+    plans = store.events("fencing.scheduled")
+    return Near(
+        event._replace(node="")
+        for event in plans
+        if not event.text.startswith("Guest") and "container" not in event.text
+    )

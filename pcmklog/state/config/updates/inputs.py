@@ -1,0 +1,102 @@
+"""Changes of the configuration between the inputs of the scheduler, each of which holds a whole CIB.
+
+They tell of changes that no log has: the CIB's daemon logs its differences at level info only.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache, partial
+from itertools import pairwise
+
+from pcmklog.parsers.config import _xml
+from pcmklog.state.config.updates.edit import Edit, Element
+from pcmklog.state.config.updates.logged import Logged
+from pcmklog.store import Query, Store
+
+ALL = 1 << 40  # lines
+# The first run with each configuration, by the clock of the cluster.
+INPUTS = Query(
+    requires="setting:scheduler input",
+    sql="""
+with input as (
+  select i.source, any_value(i.node) as node,
+    any_value(i.value) filter (i.path = 'cib.admin_epoch') as admin,
+    any_value(i.value) filter (i.path = 'cib.epoch') as epoch,
+    try_cast(any_value(i.value) filter (i.path = 'execution_date') as double) as ran,
+    any_value(i.value) filter (i.path = 'cib.update-origin') as origin,
+    any_value(i.value) filter (i.path = 'cib.update-client') as client,
+    any_value(i.value) filter (i.path = 'cib.update-user') as "user"
+  from setting i where i.file = 'scheduler input' group by i.source
+)
+select i.admin || '.' || i.epoch as version, min(i.ran - coalesce(c.offset_s, 0)) as ts,
+  min(i.source) filter (i.source in (select source from chunk)) as source, arg_min(i.node, (i.ran, i.source)) as node,
+  any_value(i.origin) as origin, any_value(i.client) as client, any_value(i."user") as "user"
+from input i left join clock c on c.node = i.node
+where i.ran is not null and i.epoch is not null
+group by i.admin, i.epoch having source is not null order by ts, try_cast(i.epoch as bigint)
+""",
+)
+Elements = dict[str, Element]
+
+
+def between_inputs(
+    store: Store, is_known: Callable[[float, float], bool] = lambda *_: False
+) -> Iterator[tuple[float, Logged]]:
+    """Yield each change with the time of the input before it: it was made between the two.
+
+    Two inputs are not parsed if `is_known` says that the change between their times is known from elsewhere.
+    """
+    parse = lru_cache(2)(partial(_configuration, store))
+    for old, new in pairwise(store.rows(INPUTS)):
+        if is_known(old.ts, new.ts):
+            continue
+        before, now = parse(old.source), parse(new.source)
+        edits = [*_edits(before, now)] if before and now else []
+        if edits:
+            yield old.ts, Logged(
+                f"{new.version}.0", new.ts, new.node, new.source, 1, edits,
+                new.origin or "", new.client or "", new.user or "",
+            )  # fmt: skip
+
+
+def _configuration(store: Store, source: int) -> Elements:
+    """The elements of the configuration by their places."""
+    found: Elements = {}
+    stack: list[str] = []
+
+    def opened(tag: str, values: dict[str, str], _: int) -> None:
+        name = values.get("id")
+        stack.append(f"/{tag}" + (f"[@id='{name}']" if name else ""))
+        if len(stack) > 2 and stack[1] == "/configuration":
+            found["".join(stack)] = tag, values
+
+    def closed(_: str) -> None:
+        stack.pop()
+
+    text = "\n".join(store.raw_lines(source, 1, ALL)).lstrip("\0")
+    errors = _xml.read(text.encode("utf-8", "replace"), opened, closed)
+    return {} if errors else found
+
+
+def _edits(before: Elements, now: Elements) -> Iterator[Edit]:
+    for path, inside in _wholes([path for path in before if path not in now]):
+        yield Edit("removed", path, before[path][1], tuple(before[each] for each in inside))
+    for path, inside in _wholes([path for path in now if path not in before]):
+        yield Edit("added", path, now[path][1], tuple(now[each] for each in inside))
+    for path in (path for path in now if path in before):
+        changed = {name: value for name, value in now[path][1].items() if before[path][1].get(name) != value}
+        if changed:
+            kept = {"name": now[path][1]["name"]} if "name" in now[path][1] else {}
+            yield Edit("set", path, kept | changed)
+
+
+def _wholes(paths: Sequence[str]) -> list[tuple[str, list[str]]]:
+    """Elements that stand in none of the others, each with those in it, which come right behind it."""
+    found: list[tuple[str, list[str]]] = []
+    for path in paths:
+        if found and path.startswith(f"{found[-1][0]}/"):
+            found[-1][1].append(path)
+        else:
+            found.append((path, []))
+    return found

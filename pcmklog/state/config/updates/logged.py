@@ -1,0 +1,221 @@
+"""Changes of the CIB as its daemon logs them at level info, in the two forms that releases have.
+
+Since Pacemaker 1.1.12 (xml_log_patchset):
+
+    Diff: --- 0.5.7 2
+    Diff: +++ 0.6.0 (null)
+    +  /cib:  @epoch=6, @num_updates=0
+    ++ /cib/configuration/resources:  <primitive id="vip" class="ocf" provider="pacemaker" type="Dummy"/>
+    ++                                  <operations/>
+    -- /cib/configuration/constraints/rsc_location[@id='cli-ban-vip-on-node1']
+    Completed cib_apply_diff operation for section 'all': OK (rc=0, origin=node1/cibadmin/2, version=0.6.0)
+
+Before (log_xml_diff), the elements that changed with all above them:
+
+    cib:diff: - <cib admin_epoch="0" epoch="1" num_updates="1" />
+    cib:diff: + <cib epoch="2" num_updates="1" admin_epoch="0" update-origin="node1" update-client="cibadmin" >
+    cib:diff: +   <configuration >
+    cib:diff: +         <nvpair id="x" name="stonith-enabled" value="false" __crm_diff_marker__="added:top" />
+    Operation complete: op cib_modify for section crm_config (origin=local/crmd/9, version=0.1.1): ok (rc=0)
+"""
+
+from __future__ import annotations
+
+import html
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from itertools import islice
+
+import numpy as np
+
+from pcmklog.ingest.files.signs import NEW_EDITS, OLD_EDIT, Sign, places
+from pcmklog.ingest.time.raw_lines import Lines, having
+from pcmklog.state.config.updates.edit import Edit, Element
+from pcmklog.store import Store
+
+MARKS = ((NEW_EDITS, 3, b"Diff: +++ "), ((OLD_EDIT,), 0, b"<cib "))
+"""What shows a change of the configuration in each form, the letters in which these differ, and what begins the new
+version before it."""
+NEAR = 1 << 16  # bytes within which the lines of a change stand
+FINISHED = re.compile(  # a fixed beginning is found faster than one of two
+    rb"cib_(?:(?<=Completed cib_)\w+ operation|(?<=Operation complete: op cib_))[^\n]*"
+)
+MOST_FINISHED = 3  # updates whose end may be logged before that of this one
+HINTS = (b" /cib", b"Diff: +", b"++ ", b"cib:diff:", b" cib_")  # one of them is in each interesting line
+INTERESTING = re.compile(
+    rb"Diff: \+\+\+ \d|[+-][+~ -]? +/cib|\+\+  +<|cib:diff: ?[+-]"
+    rb"|Completed cib_\w+ operation|Operation complete: op cib_"
+)
+VERSION = re.compile(r"Diff: \+\+\+ (\d+\.\d+\.\d+)")
+PATH = re.compile(r"(\+\+|--|\+~|\+ )\s*(/cib(?:/[\w-]+(?:\[@[\w-]+='[^']*'\])?)*):?\s*(.*)")
+CHILD = re.compile(r"\+\+\s+(<.*)")
+OLD = re.compile(r"cib:diff: ?([+-])[+-]?\s*(<.*)")
+SET = re.compile(r"@([\w:.-]+)=(.*?)(?=, @[\w:.-]+=|$)")
+TAG = re.compile(r"<(/?)([\w-]+)((?:\s+[\w:.-]+=\"[^\"]*\")*)\s*(/?)>?")
+ATTRIBUTE = re.compile(r"([\w:.-]+)=\"([^\"]*)\"")
+DONE = re.compile(
+    r"(?:Completed|Operation complete: op) cib_\w+.*?origin=([^/,]*)/([^/,]+)/[^,]*, version=(\d+\.\d+\.\d+)\)"
+)
+MARKER = "__crm_diff_marker__"
+
+
+@dataclass
+class Logged:
+    """A new version of the CIB with what was edited; `origin` and `client` are who asked for it."""
+
+    version: str
+    ts: float
+    node: str | None
+    source: int
+    line: int
+    edits: list[Edit] = field(default_factory=list)
+    origin: str = ""
+    client: str = ""
+    user: str = ""
+
+
+def logged(store: Store) -> Iterator[Logged]:
+    """Each change as each node logged it."""
+    reader, source = _Reader(), None
+    for lines in having(store, Sign.EDIT, _parts):
+        if lines.chunk.source != source:
+            yield from reader.finished()
+            reader, source = _Reader(), lines.chunk.source
+        yield from reader.read(lines)
+    yield from reader.finished()
+
+
+def _parts(text: bytes) -> Iterator[tuple[int, int]]:
+    """From where to where changes are logged: from the new version to the message that the update is done.
+
+    Updates of the status are far more frequent, and are not looked through.
+    """
+    end = 0
+    for marks, ahead, first in MARKS:
+        for place in (at - ahead for at in places(text, marks[0][ahead:])):
+            if place < end or not text.startswith(marks, place):
+                continue
+            begin = text.rfind(first, max(end, place - NEAR), place)
+            begin = text.rfind(b"\n", 0, place if begin < 0 else begin) + 1
+            done = [found.end() for found in islice(FINISHED.finditer(text, place, place + NEAR), MOST_FINISHED)]
+            end = done[-1] if done else min(place + NEAR, len(text))
+            yield begin, end
+
+
+def _hinted(lines: Lines) -> Iterator[int]:
+    """The numbers of the lines that may be interesting."""
+    if len(lines.starts):
+        begin, end = int(lines.starts[0]), int(lines.ends[-1])
+        found = [at for hint in HINTS for at in places(lines.text, hint, begin, end)]
+        yield from sorted(set(np.searchsorted(lines.ends, found).tolist()))
+
+
+class _Reader:
+    """Puts the lines of one log together; what one process logs of a change stands in one piece."""
+
+    def __init__(self) -> None:
+        self.now: Logged | None = None
+        self.waiting: list[Logged] = []
+        self.is_status = True
+        self.stack: list[Element] = []  # of the older form
+        self.removed: list[Edit] = []  # of the older form, which logs them before the new version
+
+    def read(self, lines: Lines) -> Iterator[Logged]:
+        for index in _hinted(lines):
+            line = lines.text[int(lines.starts[index]) : int(lines.ends[index])]
+            found = INTERESTING.search(line)
+            if found is None:
+                continue
+            known = len(self.now.edits) if self.now else 0
+            text = line[found.start() :].decode("utf-8", "replace").rstrip()
+            if done := DONE.match(text):
+                yield from self.done(done[1], done[2], done[3], lines.chunk.node)
+            elif version := VERSION.match(text):
+                self.begin(version[1], lines, index)
+            elif old := OLD.match(text):
+                self.old(old[1], old[2], lines, index)
+            elif self.now and (path := PATH.match(text)):
+                self.path(*path.groups())
+            elif self.now and not self.is_status and (child := CHILD.match(text)) and self.now.edits:
+                edit = self.now.edits[-1]
+                self.now.edits[-1] = Edit(edit.how, edit.path, edit.values, (*edit.inside, *_elements(child[1])))
+            if self.now and not known and self.now.edits:
+                self.now.line = lines.chunk.first_line + index  # the first difference is the proof
+
+    def begin(self, version: str, lines: Lines, index: int) -> None:
+        chunk = lines.chunk
+        self.now = Logged(version, float(lines.ts[index]), chunk.node, chunk.source, chunk.first_line + index)
+        self.waiting = [*self.waiting[-3:], self.now]
+        self.is_status = True
+
+    def done(self, origin: str, client: str, version: str, node: str | None) -> Iterator[Logged]:
+        """The daemon says who asked for the version."""
+        for change in self.waiting:
+            if change.version == version and change.edits:
+                # The attributes of the older form may still be those of the update before.
+                change.user = change.user if client == change.client else ""
+                change.origin, change.client = (node or "") if origin == "local" else origin, client
+                yield change
+        self.waiting = [change for change in self.waiting if change.version != version]
+
+    def finished(self) -> Iterator[Logged]:
+        yield from (change for change in self.waiting if change.edits)
+
+    def path(self, how: str, path: str, rest: str) -> None:
+        """A line of the newer form that names a place."""
+        assert self.now is not None
+        self.is_status = not path.startswith("/cib/configuration")
+        if self.is_status or how == "+~":
+            return
+        if how == "++":
+            for tag, values in _elements(rest)[:1]:
+                place = f"{path}/{tag}[@id='{values.get('id', '')}']"
+                self.now.edits.append(Edit("added", place, values))
+        elif how == "--":
+            self.now.edits.append(Edit("unset" if rest.startswith("@") else "removed", path))
+        elif rest:
+            self.now.edits.append(Edit("set", path, dict(SET.findall(rest))))
+
+    def old(self, sign: str, text: str, lines: Lines, index: int) -> None:
+        """A line of the older form: an element of what was there, or of what is there now."""
+        for end, tag, attributes, closed in TAG.findall(text):
+            if end:
+                self.stack = self.stack[:-1]
+                continue
+            values = _attributes(attributes)
+            if tag == "cib":
+                self.stack = []
+                if sign == "+":
+                    numbers = (values.get(name, "0") for name in ("admin_epoch", "epoch", "num_updates"))
+                    self.begin(".".join(numbers), lines, index)
+                    assert self.now is not None
+                    self.now.origin, self.now.client = values.get("update-origin", ""), values.get("update-client", "")
+                    self.now.user = values.get("update-user", "")
+                    self.now.edits = self.removed
+                self.removed = []
+            marker = values.pop(MARKER, "")
+            self._place(sign, tag, values, marker)
+            if not closed:
+                self.stack.append((tag, values | ({MARKER: marker} if marker else {})))
+
+    def _place(self, sign: str, tag: str, values: dict[str, str], marker: str) -> None:
+        inside = any(MARKER in above for _, above in self.stack)
+        edits = self.removed if sign == "-" else self.now.edits if self.now else None
+        if edits is None or not any(name == "configuration" for name, _ in self.stack):
+            return
+        if inside and edits:
+            edit = edits[-1]
+            edits[-1] = Edit(edit.how, edit.path, edit.values, (*edit.inside, (tag, values)))
+        elif marker or (sign == "+" and len(values) > 1 and tag in ("nvpair", "op")):
+            path = "".join(f"/{name}" + (f"[@id='{at['id']}']" if "id" in at else "") for name, at in self.stack)
+            how = "removed" if sign == "-" else "added" if marker else "set"
+            edits.append(Edit(how, f"{path}/{tag}[@id='{values.get('id', '')}']", values))
+
+
+def _elements(text: str) -> list[Element]:
+    return [(tag, _attributes(attributes)) for end, tag, attributes, _ in TAG.findall(text) if not end]
+
+
+def _attributes(text: str) -> dict[str, str]:
+    return {name: html.unescape(value) for name, value in ATTRIBUTE.findall(text)}

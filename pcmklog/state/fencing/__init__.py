@@ -1,0 +1,1 @@
+"""What fencers were asked to do, and what came of it."""

@@ -1,0 +1,89 @@
+"""What each line says about the fencing of a node, in the same columns whoever wrote it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+from math import inf
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.model import Event
+from pcmklog.state.nodes.members import names
+from pcmklog.store import Row, Store
+
+Said = tuple[Event, str, str | None]  # with its target, and a reason
+HARMLESS = ("on", "monitor", "status", "list", "metadata")
+WITH_ID = ("fencing.initiated", "fencing.succeeded", "fencing.failed", "fencing.result")
+WORKED = re.compile(r"(?i:ok|done|complete)\b")
+OPERATION = re.compile(r"(?:^|=)([0-9a-f]{8})(?:-|$)")
+OF_CLIENT = re.compile(r"[^@]*@.*\.([0-9a-f]{8})$")
+
+
+def lines(store: Store, results: Collection[str]) -> list[Row]:
+    """In the order of time.
+
+    Where no event of the kinds `results` tells how the fencing of a node ended, what its device returned does, and what
+    Proxmox HA did next.
+    """
+    said = [*_of_fencers(store), *_of_dlm(store)]
+    ended = {target for event, target, _ in said if event.kind in results}
+    said = [(event if target in ended else _by_device(store, event), target, why) for event, target, why in said]
+    for event in store.events("ha.service_recovered", "ha.recovery_failed"):
+        if (target := hole(event, "source")) not in ended:
+            said.append((event._replace(kind="fenced.succeeded", fields={}), target, None))
+    rows = [row for one in said if (row := _row(*one)).action not in HARMLESS and "unfenc" not in row.text.lower()]
+    return sorted(rows, key=lambda row: (coalesce(row.ts, -inf), row.id))
+
+
+def _of_fencers(store: Store) -> Iterator[Said]:
+    """Without a device a node may be left to its own watchdog, which is no failure."""
+    watchdogs = Near(event._replace(node=hole(event, "target")) for event in store.events("fencing.self"))
+    for event in store.events("fencing.*", "fenced.*"):
+        target, ts = hole(event, "target"), coalesce(event.ts, inf)
+        if target is not None and not (event.kind == "fencing.no_device" and watchdogs.has(target, ts, ts + 5)):
+            by_hand = event.kind == "fenced.needs_operator"
+            yield event, target, "an operator has to reset it by hand" if by_hand else hole(event, "reason")
+
+
+def _of_dlm(store: Store) -> Iterator[Said]:
+    """dlm_controld knows nodes by their ids, and gives the exit status of its fence agent."""
+    known = names(store)
+    # Pacemaker, which is then asked for it, names the node.
+    named = store.has("dlm.fence_requested") and any(hole(event, "target") for event in store.events("fencing.*"))
+    for event in store.events("dlm.fence_requested", "dlm.fence_result", "dlm.fence_no_actor"):
+        nodeid, status = hole(event, "nodeid"), hole(event, "status")
+        target = known.get(nodeid, f"node {nodeid}")
+        if event.kind == "dlm.fence_no_actor":
+            yield event._replace(kind="fenced.failed"), target, "DLM found no node that may fence it"
+        elif event.kind == "dlm.fence_result":
+            kind = "fenced.succeeded" if status == "0" else "fenced.failed"
+            yield event._replace(kind=kind), target, status and f"the fence agent of DLM ended with status {status}"
+        elif nodeid in known or not named:
+            yield event._replace(kind="fenced.fencing"), target, None
+
+
+def _by_device(store: Store, event: Event) -> Event:
+    """What a device returned as the result; what its agent complained of tells more of the device (FEN608)."""
+    returned = event.kind in ("fencing.device_result", "fencing.device_failed")
+    if not returned or hole(event, "action") not in ("reboot", "off", "poweroff"):
+        return event
+    if event.kind == "fencing.device_result" and hole(event, "rc") == "0":
+        return event._replace(kind="fencing.succeeded")
+    return event if store.has("fencing.agent_said", "fencing.agent_failed") else event._replace(kind="fencing.failed")
+
+
+def _row(event: Event, target: str, reason: str | None) -> Row:
+    kind, field = event.kind, event.fields.get
+    assumed = kind == "fencing.self" and "assumed complete" in event.text
+    worked = assumed or (kind == "fencing.failed" and WORKED.match(reason or ""))
+    device = None if event.daemon == "dlm_controld" else field("device")
+    operation = OPERATION.search(hole(event, "id", "more") or "") or OF_CLIENT.match(field("client") or "")
+    return record(
+        id=event.id, ts=event.ts, node=event.node, text=event.text, target=target, reason=reason, daemon=event.daemon,
+        kind="fencing.succeeded" if worked else kind,
+        action=field("action"), rc=field("rc"), result=field("result"), origin=field("origin"),
+        device=field("agent") if kind == "fenced.agent_result" else device,
+        client=hole(event, "client", "origin"),
+        operation=operation[1] if operation and kind in WITH_ID else "",
+    )  # fmt: skip

@@ -1,0 +1,72 @@
+"""What people and tools did on the nodes: commands, logins, package changes, boots, denials."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from itertools import chain
+
+from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.commands import CONFIGURE, Command, changes_cluster, read_commands
+from pcmklog.state.host.logged_activities import read_logged_activities
+from pcmklog.state.host.machine_history import read_machine_history
+from pcmklog.state.host.packages import read_package_changes
+from pcmklog.store import Store
+
+__all__ = ["Activity", "read_activities"]
+
+SAME_ACTIVITY_S = 3.0  # within which another file tells of the same one; crmsh takes seconds to start
+FOLDER = re.compile(r"^/\S*/")
+RUN_BY_AGENTS = ("crm_attribute", "crm_master", "crm_node")
+
+
+def read_activities(store: Store, since: float, until: float) -> list[Activity]:
+    """Return the activities of all nodes in a time range, in order of time; one that several files have comes once."""
+    commands = (command for command in read_commands(store) if since <= command.ts <= until)
+    found = chain(
+        map(_describe_command, filter(_is_of_a_person, commands)),
+        read_package_changes(store, since, until),
+        read_logged_activities(store, since, until),
+        read_machine_history(store),
+    )
+    return [*_drop_copies(sorted((one for one in found if since <= one.ts <= until), key=lambda one: one.ts))]
+
+
+def _is_of_a_person(command: Command) -> bool:
+    """Return whether somebody may have typed it; the cluster's tools are also run by agents and by status pages."""
+    if command.user:
+        return True
+    by_agent = command.logged_by == "tool" and FOLDER.sub("", command.text).startswith(RUN_BY_AGENTS)
+    return changes_cluster(command.text) and not by_agent
+
+
+def _describe_command(command: Command) -> Activity:
+    text = FOLDER.sub("", command.text).replace(CONFIGURE, "crm configure ")
+    user = f"user {command.user}" if command.user.isdigit() else command.user
+    who = user or ("pcsd" if command.logged_by == "pcsd" else "somebody")
+    return Activity(command.ts, command.node, "command", f"{who} ran: {text}", text, command.proof)
+
+
+def _drop_copies(activities: Iterable[Activity]) -> Iterator[Activity]:
+    """Keep one of each activity; of those that tell it differently, the one that says most."""
+    kept: list[Activity] = []
+    places: dict[tuple[str | None, str, str], int] = {}
+    for one in activities:
+        place = places.get(key := (one.node, one.kind, one.subject))
+        if place is None or one.ts - kept[place].ts > SAME_ACTIVITY_S or _is_another(one, kept[place]):
+            places[key] = len(kept)
+            kept.append(one)
+        elif _rate_detail(one) > _rate_detail(kept[place]):
+            kept[place] = one._replace(ts=kept[place].ts)
+    return iter(kept)
+
+
+def _is_another(one: Activity, earlier: Activity) -> bool:
+    if one.proof.source != earlier.proof.source or one.kind == "command":
+        return False
+    return one.text != earlier.text or (one.kind == "login" and one.ts - earlier.ts >= 1)
+
+
+def _rate_detail(activity: Activity) -> tuple[bool, int]:
+    """A user's name says more than a number or none, and the longer text more than the shorter."""
+    return not activity.text.startswith(("user ", "somebody ")), len(activity.text)

@@ -1,0 +1,110 @@
+"""Read the commands that were run on the nodes, as sudo, audit, crmsh, pcsd and Pacemaker's tools log them.
+
+sudo:    anna : TTY=pts/0 ; PWD=/root ; USER=root ; COMMAND=/usr/sbin/pcs property set stonith-enabled=false
+type=USER_CMD msg=audit(1795331561.123:88): ... cmd=7063732070726F7065727479 ...
+crm_resource: notice: Invoked: crm_resource --ban -r vip
+I, [2026-11-22T07:12:41.180235 #37871]  INFO -- : Running: /usr/sbin/crm_attribute --name stonith-enabled ...
+Nov 22 07:12:41 node1 crmsh.ui_context: INFO: crm(live/node1)configure# property stonith-enabled=false
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.ingest.files.signs import COMMANDS, Sign
+from pcmklog.ingest.time.raw_lines import find_chunks
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
+from pcmklog.store import Store, once
+
+# If sudo refuses a command, the reason stands in front of the first field.
+SUDO = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?:[A-Z]+=.*?)?COMMAND=(.+)")
+AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
+AUDIT_UID = compile_lazily(r"\buid=(\S+)")
+AUDIT_UNSET = ("4294967295", "-1", "unset")
+INVOKED = compile_lazily(r"Invoked: (.+)")
+CRMSH = compile_lazily(r"\bcrm\(live[^)]*\)([\w ]*)# *(\S.*)")
+PCSD = compile_lazily(r"^\w, \[[\dT:.-]+ #\d+\] +INFO -- : Running: (.+)")
+TOOLS = compile_lazily(
+    r"(?:^|[/\s])(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|node|failcount|master|shadow)|stonith_admin)\s"
+)
+READING = compile_lazily(
+    r"\s(?:status|show|config|list|history|verify|report|describe|help)(?![\w.-])"  # not a resource `report-ip`
+    r"|\s(?:show-property|cluster cib|get[_-]property|--query|-Q|-q|--version|-V|-l)\b"
+)
+ENTERING = compile_lazily(r"crm \w+")  # a command of crmsh that only changes its level, or leaves it
+CONFIGURE = "crm configure# "
+"""How a command begins that was typed at this level of crmsh, where it waits for a commit."""
+
+
+class Command(NamedTuple):
+    """A command, with who gave it as far as the line says; `logged_by` is sudo, audit, crmsh, pcsd or tool."""
+
+    ts: float
+    node: str | None
+    user: str
+    text: str
+    proof: Line
+    logged_by: str = ""
+
+
+@once
+def read_commands(store: Store) -> list[Command]:
+    """Return the commands of all nodes in order of time; one that several files have comes once for each."""
+    return sorted(filter(None, map(_parse_command, _search(store))), key=lambda command: (command.ts, command.proof))
+
+
+def changes_cluster(text: str) -> bool:
+    """Return whether a command may change the configuration or the state of a cluster."""
+    return TOOLS.search(f"{text} ") is not None and not READING.search(f" {text} ") and not ENTERING.fullmatch(text)
+
+
+def _search(store: Store) -> Iterator[Hit]:
+    signed = (chunk for chunk in find_chunks(store, -inf, inf) if chunk.signs & Sign.COMMAND)
+    yield from search_system_logs(store, signed, COMMANDS)
+    for source in store.table("source"):
+        chunks = get_chunks(store, source.id)
+        if "pcsd.log" in source.path:
+            yield from search_text(store, source, chunks, [b" : Running: "])
+        elif source.role == "text" and source.same_as is None:
+            yield from search_text(store, source, (chunk for chunk in chunks if chunk.signs & Sign.COMMAND), COMMANDS)
+
+
+def _parse_command(hit: Hit) -> Command | None:
+    user = ""
+    if sudo := SUDO.search(hit.text):
+        logged_by, user, text = "sudo", sudo[1], sudo[2]
+    elif audit := AUDIT.search(hit.text):
+        logged_by, user, text = "audit", _find_audit_user(hit.text, audit[1]), decode_audit_value(audit[2])
+    elif shell := CRMSH.search(hit.text):
+        logged_by, level, typed = "crmsh", shell[1].strip(), shell[2].strip()
+        text = f"{CONFIGURE}{typed}" if level == "configure" else f"crm {level} {typed}".replace("  ", " ")
+    elif running := PCSD.match(hit.text):
+        logged_by, text = "pcsd", running[1]
+    elif invoked := INVOKED.search(hit.text):
+        logged_by, text = "tool", invoked[1]
+    else:
+        return None
+    return Command(hit.ts, hit.node, user, text.strip(), hit.proof, logged_by)
+
+
+def _find_audit_user(line: str, login_user: str) -> str:
+    """Return who logged in; for a process without a login, such as one of cron or a unit, the user that it ran as."""
+    if login_user not in AUDIT_UNSET:
+        return login_user
+    return found[1] if (found := AUDIT_UID.search(line)) else ""
+
+
+def decode_audit_value(value: str) -> str:
+    """Return the text of a field: audit puts it in quotes, or writes it in hexadecimal if it has blanks.
+
+    >>> decode_audit_value('"ls"'), decode_audit_value("6C73202F")
+    ('ls', 'ls /')
+    """
+    if re.fullmatch(r"[0-9A-F]+", value):
+        return bytes.fromhex(value[: len(value) // 2 * 2]).decode(errors="replace")
+    return value.strip('"')

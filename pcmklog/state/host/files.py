@@ -1,0 +1,34 @@
+"""Tell which files of a bundle are read near incidents."""
+
+from __future__ import annotations
+
+from math import inf
+
+from pcmklog.state.host import chrony, counters, machine_history, sar
+from pcmklog.state.host.logs.search import find_outputs
+from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.host.logs.timestamps import DAY_S
+from pcmklog.store import Store
+
+OUTPUTS = (
+    machine_history.LAST,
+    machine_history.EVENT_LOG,
+    sar.REPORT,
+    chrony.TRACKING,
+    chrony.TRACKING_LOG,
+    counters.STATISTICS,
+    counters.BONDING,
+)
+
+
+def find_named_outputs(store: Store) -> set[int]:
+    """Return the ids of the sources that have the name and the content of one of the outputs that are read."""
+    return {row.id for output in OUTPUTS for row in find_outputs(store, output) if output.path.search(row.path)}
+
+
+def find_current_logs(store: Store) -> set[int]:
+    """Return the ids of the services' logs that have lines of the time of the cluster's logs, give or take a day."""
+    logs = [row for row in store.table("source") if row.role == "log" and None not in (row.first_ts, row.last_ts)]
+    since = min((row.first_ts for row in logs), default=inf) - DAY_S
+    until = max((row.last_ts for row in logs), default=-inf) + DAY_S
+    return {log.source.id for log in find_service_logs(store) if any(log.read(store, since, until))}

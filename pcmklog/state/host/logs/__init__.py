@@ -1,0 +1,1 @@
+"""Read a time range of the logs of any program on a node."""

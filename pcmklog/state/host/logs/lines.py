@@ -1,0 +1,38 @@
+"""Read the lines that any program of a node logged in a time range, split into program, level and message."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from operator import attrgetter
+
+from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.host.logs.system_logs import read_system_logs
+from pcmklog.store import Store
+
+__all__ = ["LogLine", "read_lines"]
+
+MAX_LINES = 10_000
+"""Of a file with more lines in the time range, the last ones are returned."""
+SAME_LINE_S = 2.0  # within which the same message in another file is the same line
+
+
+def read_lines(store: Store, node: str | None, since: float, until: float) -> list[LogLine]:
+    """Return the lines of a node, or of all, in order of time; a line that several files have comes once.
+
+    A service's log that cannot be attributed to a node is read for every node; its lines have no `node`.
+    """
+    lines = [*read_system_logs(store, node, since, until, MAX_LINES)]
+    for log in find_service_logs(store):
+        if node is None or log.source.node in (node, None):
+            lines += log.read_last(store, since, until, MAX_LINES)
+    return [*_drop_copies(sorted((line for line in lines if line.message), key=attrgetter("ts")))]
+
+
+def _drop_copies(lines: Iterable[LogLine]) -> Iterator[LogLine]:
+    seen: dict[tuple[str | None, str], LogLine] = {}
+    for line in lines:
+        earlier = seen.get(key := (line.node, line.message))
+        if earlier is None or earlier.file == line.file or line.ts - earlier.ts > SAME_LINE_S:
+            seen[key] = line
+            yield line

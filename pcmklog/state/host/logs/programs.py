@@ -1,0 +1,45 @@
+"""Tell from the path of a log which program wrote it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from functools import cache
+from typing import Any
+
+from pcmklog import packaged
+from pcmklog.lazy_regex import compile_lazily
+
+GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
+
+
+def name_program(path: str) -> str:
+    """Return the program that a log's path names: its folder in /var/log, else the last part that says something.
+
+    >>> [*map(name_program, ["n1/var/log/mysql/error.log", "pgsql/log/postgresql-Mon.log", "mssql/log/errorlog.1"])]
+    ['mysql', 'postgresql', 'mssql']
+    """
+    _, in_var_log, below = path.rpartition("var/log/")
+    known = (
+        name for name, entry in _load_programs().items() if "path" in entry and re.search(entry["path"], f"/{path}")
+    )
+    if not in_var_log and (name := next(known, None)):
+        return name
+    parts = [below] if in_var_log else reversed(re.split(r"[/!]", path))
+    names = (re.split(r"[/. _]|-(?![a-z]+\b)", part)[0] for part in parts if not GENERIC_NAME.fullmatch(part))
+    return next((name for name in names if not GENERIC_NAME.fullmatch(name)), "")
+
+
+def list_other_names(names: Collection[str]) -> set[str]:
+    """Return all names of the services that have one of these names.
+
+    >>> sorted(list_other_names({"apache"}))
+    ['apache', 'apache2', 'httpd']
+    """
+    groups = ({program, *entry["names"]} for program, entry in _load_programs().items())
+    return {name for group in groups if not group.isdisjoint(names) for name in group}
+
+
+@cache
+def _load_programs() -> Mapping[str, Any]:
+    return packaged.table("pcmklog.state.host.logs", "programs.toml")

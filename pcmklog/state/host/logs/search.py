@@ -1,0 +1,90 @@
+"""Find lines by the bytes that they contain, without splitting the lines around them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+from typing import NamedTuple
+
+from pcmklog.database.rawtext import unpacked
+from pcmklog.database.rows import grouped
+from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.time.raw_lines import read_parts
+from pcmklog.model import Line
+from pcmklog.state.host.logs.clocks import get_clock
+from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
+from pcmklog.store import Row, Store, once
+
+MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
+
+
+class Hit(NamedTuple):
+    """A line as it stands in its file, with its time on the cluster's clock."""
+
+    ts: float
+    node: str | None
+    text: str
+    proof: Line
+
+
+class Output(NamedTuple):
+    """How the output of a command is told: by a pattern of its path, and by a mark in its first megabyte."""
+
+    path: re.Pattern[str]
+    mark: bytes
+
+
+def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
+    """Yield the lines that have one of the marks, from chunks as `find_chunks` returns them."""
+    for lines in read_parts(store, chunks, partial(_find_lines, marks)):
+        line = lines.line(0)
+        yield Hit(line.ts, line.node, line.text[:MAX_LINE_BYTES], Line(lines.chunk.source, lines.chunk.first_line))
+
+
+def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
+    """Yield the lines that have one of the marks and a timestamp, from chunks of a file of another program."""
+    clock = get_clock(store, source.node)
+    for chunk in chunks:
+        text = _unpack(store, chunk)
+        number, counted = chunk.first_line, 0
+        for start, end in _find_lines(marks, text):
+            number, counted = number + text.count(b"\n", counted, start), start
+            line = text[start : min(end, start + MAX_LINE_BYTES)].decode(errors="replace").rstrip("\r")
+            if (ts := clock.read_time(line)) is not None:
+                yield Hit(ts, source.node, line, Line(source.id, number))
+
+
+def find_outputs(store: Store, output: Output) -> Iterator[Row]:
+    """Yield the files that hold such an output; in a small bundle they may have any name."""
+    files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
+    candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
+    return (row for row in candidates if output.mark in _unpack(store, get_chunks(store, row.id)[0]))
+
+
+def read_outputs(store: Store, output: Output) -> Iterator[tuple[Row, list[str]]]:
+    """Yield the files that hold such an output, each with its lines."""
+    return ((row, store.raw_lines(row.id, 1, row.lines)) for row in find_outputs(store, output))
+
+
+def get_chunks(store: Store, source: int) -> Sequence[Row]:
+    """Return the rows of the table `chunk` that hold a source, in the order of its text."""
+    return _group_chunks(store).get(source, ())
+
+
+@once
+def _group_chunks(store: Store) -> dict[int, list[Row]]:
+    return dict(grouped(sorted(store.table("chunk"), key=lambda chunk: chunk.first_line), "source"))
+
+
+def _unpack(store: Store, chunk: Row) -> bytes:
+    return unpacked(store.frames.read(chunk.place, chunk.size))
+
+
+def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:
+    """Yield where the lines with a mark begin and end, each line once."""
+    end = -1
+    for place in sorted(place for mark in marks for place in places(text, mark)):
+        if place > end:
+            end = found if (found := text.find(b"\n", place)) >= 0 else len(text)
+            yield text.rfind(b"\n", 0, place) + 1, end

@@ -1,0 +1,197 @@
+"""Find the logs of other programs among the text files of a bundle, and read a time range of them.
+
+The store has only their raw text.  It is divided into pages, and the pages of a time range are found by bisection.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from math import inf
+from operator import attrgetter
+
+from pcmklog.ingest.files.other_logs import LOG_PATH
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.state.host.logs.clocks import NodeClock, get_clock
+from pcmklog.state.host.logs.programs import name_program
+from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, is_open_to_doubt
+from pcmklog.state.host.logs.records import LogLine, Record, split_after_timestamp
+from pcmklog.state.host.logs.timestamps import Timestamp, remove_colours
+from pcmklog.state.status.output import FORMAT as STATUS_FORMAT
+from pcmklog.store import Row, Store, once
+
+PAGE_LINES = 128
+SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
+HEAD_LINES = 40  # that decide whether a file is a log
+MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
+# The logs of the collectors, and chrony's tables of numbers.
+NO_SERVICE_LOG = compile_lazily(r"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)")
+
+
+class ServiceLog:
+    """A text file whose records have timestamps; `source` is its row in the table of that name."""
+
+    def __init__(self, source: Row, lines: int, clock: NodeClock) -> None:
+        self.source, self.lines, self.clock = source, lines, clock
+        self.program = name_program(source.path)
+        self.pages = range((lines + PAGE_LINES - 1) // PAGE_LINES)
+        self._first_times: dict[int, float] = {}
+        self._spans: dict[int, tuple[float, float]] = {}
+
+    def read(self, store: Store, since: float, until: float) -> Iterator[LogLine]:
+        """Yield the lines of a time range in the order of the file."""
+        for page in self.find_pages(store, since, until):
+            yield from self._read_range(store, page, since, until)
+
+    def read_last(self, store: Store, since: float, until: float, count: int) -> list[LogLine]:
+        """Return the last `count` lines of a time range, without reading those before."""
+        pages = reversed(self.find_pages(store, since, until))
+        backwards = (line for page in pages for line in reversed(self._read_range(store, page, since, until)))
+        return [*islice(backwards, count)][::-1]
+
+    def _read_range(self, store: Store, page: int, since: float, until: float) -> list[LogLine]:
+        earliest, latest = self._spans.get(page, (-inf, inf))
+        if earliest > until or latest < since:
+            return []
+        lines = self.read_page(store, page)
+        times = [line.ts for line in lines]
+        self._spans[page] = min(times, default=inf), max(times, default=-inf)
+        return [line for line in lines if since <= line.ts <= until]
+
+    def find_pages(self, store: Store, since: float, until: float) -> range:
+        """Return the pages that may have lines of a time range, and one more on each side for lines out of order."""
+        first = bisect_left(self.pages, since, key=lambda page: self._read_first_time(store, page))
+        stop = bisect_right(self.pages, until, first, key=lambda page: self._read_first_time(store, page))
+        return self.pages[max(first - 2, 0) : stop + 1]
+
+    def read_text(self, store: Store, page: int) -> list[str]:
+        """Return the lines of a page as they stand in the file."""
+        return store.raw_lines(self.source.id, page * PAGE_LINES + 1, (page + 1) * PAGE_LINES)
+
+    def _read_first_time(self, store: Store, page: int) -> float:
+        """Return the first time on a page; if it has none, that of the last page before it that has one."""
+        passed = []
+        while page >= 0 and page not in self._first_times:
+            times = (ts for ts in map(self.clock.read_time, self.read_text(store, page)) if ts is not None)
+            if (first := next(times, None)) is not None:
+                self._first_times[page] = first
+            else:
+                passed.append(page)
+                page -= 1
+        found = self._first_times.get(page, -inf)
+        self._first_times.update(dict.fromkeys(passed, found))
+        return found
+
+    def read_timed_text(self, store: Store, page: int) -> list[tuple[int, float, str]]:
+        """Return index, time and text of the lines that `read_page` returns, without splitting them."""
+        lines, last = [], None
+        for index, text in enumerate(self.read_text(store, page)):
+            if (ts := self.clock.read_time(text)) is not None:
+                last = ts
+            elif last is None and text.strip() and (above := self._find_record_above(store, page)):
+                last = above[0]
+            if last is not None and text.strip():
+                lines.append((index, last, text))
+        return lines
+
+    def read_page(self, store: Store, page: int) -> list[LogLine]:
+        """Return the lines of a page, without empty ones and those above the first record."""
+        source, lines = self.source, []
+        last: tuple[float, Record] | None = None
+        for index, text in enumerate(self.read_text(store, page)):
+            if stamped := self.split(text):
+                ts, record = last = stamped
+            elif text.strip() and (last := last or self._find_record_above(store, page)):
+                ts, record = last[0], last[1].continue_with(text)
+            else:
+                continue
+            lines.append(LogLine(ts, source.node, source.path, Line(source.id, page * PAGE_LINES + index + 1), *record))
+        return lines
+
+    def _find_record_above(self, store: Store, page: int) -> tuple[float, Record] | None:
+        """Return the record that goes on at the top of a page; of a longer one than a page only its rough time."""
+        if page == 0 or (earlier := self._read_first_time(store, page - 1)) == -inf:
+            return None
+        records = (self.split(text) for text in reversed(self.read_text(store, page - 1)))
+        return next(filter(None, records), (earlier, Record(self.program, None, "", "")))
+
+    def split(self, text: str) -> tuple[float, Record] | None:
+        """Return the time and the record of a line; None if it has no timestamp."""
+        if stamp := self.clock.find_timestamp(text := remove_colours(text)):
+            return self.clock.place(stamp), split_after_timestamp(text, stamp, self.program)
+        return None
+
+    def has_lines(self, store: Store, since: float, until: float) -> bool:
+        """Return whether a record lies in a time range."""
+        first = bisect_left(self.pages, since, key=lambda page: self._read_first_time(store, page))
+        if first < len(self.pages) and self._read_first_time(store, first) <= until:
+            return True
+        return first > 0 and bool(self._read_range(store, first - 1, since, until))
+
+
+@once
+def find_service_logs(store: Store) -> list[ServiceLog]:
+    """Return the text files that are logs; of equal files of one node, the first."""
+    kept_lines = _count_kept_lines(store)
+    texts = [row for row in store.table("source") if row.role == "text" and row.id in kept_lines]
+    distinct: dict[tuple[str | None, str], ServiceLog] = {}
+    for row in texts:
+        if (row.node, row.digest) not in distinct and (len(texts) <= MAX_UNNAMED or LOG_PATH.search(row.path)):
+            log = ServiceLog(row, kept_lines[row.id], get_clock(store, row.node))
+            if stamp := _find_first_timestamp(store, log):
+                distinct[row.node, row.digest] = _settle_clock(store, log) if is_open_to_doubt(stamp) else log
+    return [*distinct.values()]
+
+
+def find_undated_logs(store: Store) -> list[Row]:
+    """Return the text files that are named like logs and have lines, but no timestamps that can be read."""
+    dated = {log.source.digest for log in find_service_logs(store)}
+    kept_lines = _count_kept_lines(store)
+    texts = (row for row in store.table("source") if row.role == "text" and row.id in kept_lines and row.bytes)
+    return [row for row in texts if row.digest not in dated and _may_be_log(row) and LOG_PATH.search(row.path)]
+
+
+def select_service_logs(store: Store, path: re.Pattern[str]) -> list[ServiceLog]:
+    """Return the logs in whose path a pattern is found."""
+    return [log for log in find_service_logs(store) if path.search(log.source.path)]
+
+
+def _count_kept_lines(store: Store) -> dict[int, int]:
+    chunks = sorted(store.table("chunk"), key=attrgetter("first_line"))
+    return {chunk.source: chunk.first_line + chunk.lines - 1 for chunk in chunks}
+
+
+def _may_be_log(source: Row) -> bool:
+    return source.format != STATUS_FORMAT and not NO_SERVICE_LOG.search(source.path)
+
+
+def _find_first_timestamp(store: Store, log: ServiceLog) -> Timestamp | None:
+    """Return the first timestamp if the file is a log.
+
+    Most of its first lines have to have one; in a file that is named like a log, any line of its first or last page.
+    """
+    if not _may_be_log(log.source):
+        return None
+    if LOG_PATH.search(log.source.path):
+        texts = (text for page in sorted({0, log.pages[-1]}) for text in log.read_text(store, page))
+        return next(filter(None, map(log.clock.find_timestamp, texts)), None)
+    head = [line for line in store.raw_lines(log.source.id, 1, HEAD_LINES) if line.strip()]
+    stamps = [*filter(None, map(log.clock.find_timestamp, head))]
+    is_document = len(head) == 1 and head[0].startswith("{")  # what a command prints as JSON
+    return stamps[0] if len(stamps) * 2 > len(head) and not is_document else None
+
+
+def _settle_clock(store: Store, log: ServiceLog) -> ServiceLog:
+    """Return the log with the clock that decides how its dates and the names of its zones are read."""
+
+    def count_lines(clock: NodeClock, times: Sequence[float]) -> int:
+        trial = ServiceLog(log.source, log.lines, clock)
+        return sum(trial.has_lines(store, at - NEAR_S, at + NEAR_S) for at in times)
+
+    pages = sorted({*log.pages[:: len(log.pages) // SAMPLED_PAGES + 1], log.pages[-1]})
+    texts = [text for page in pages for text in log.read_text(store, page)]
+    clock = choose_zones(store, log.source.node, choose_order(log.clock, texts), texts, count_lines)
+    return ServiceLog(log.source, log.lines, clock)

@@ -1,0 +1,134 @@
+"""Read a time range of the logs that the scanner knows: syslog, the journal, and the files of the cluster's daemons."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+import numpy as np
+
+from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
+from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
+from pcmklog.model import Line
+from pcmklog.parsers import tidy
+from pcmklog.state.host.logs.records import (
+    LogLine,
+    Record,
+    find_host,
+    split_after_timestamp,
+    split_cut_header,
+    split_known_header,
+)
+from pcmklog.state.host.logs.timestamps import find_timestamp
+from pcmklog.store import Row, Store, once
+
+CACHED_CHUNKS = 16  # of about a megabyte, and their lines as far as they were split
+MAX_CONTINUED = 200  # lines above the first one of a range in which its record is sought
+
+MAX_CHUNKS, MAX_DETAIL_CHUNKS = 16, 2  # that are read of a file, from the end of the time range
+BUSY_LINES = 1000  # in a chunk of a detail log, from which on its routine lines are left out
+ROUTINE = {
+    "pacemaker2": (b"\tinfo: ", b"\tdebug: ", b"\ttrace: "),
+    "pacemaker11": (b"  info: ", b" debug: ", b" trace: "),
+    "corosync2": (b" debug   [", b" trace   ["),
+}
+"""The formats of detail logs, and what marks their routine lines."""
+AGENT_OUTPUT = (b" output [", b":stdout [", b":stderr [")
+NO_RECORD = Record("", None, "", "")
+
+
+class SplitChunk:
+    """The lines of a chunk, each split when it is first asked for."""
+
+    def __init__(self, lines: Lines) -> None:
+        self._lines = lines
+        self._ends = np.flatnonzero(np.frombuffer(lines.readable, np.uint8) == ord("\n"))
+        self._split: dict[int, LogLine] = {}
+
+    def select(self, node: str | None, since: float, until: float) -> list[int]:
+        """Return the indices of the lines of a node in a time range."""
+        lines = self._lines
+        inside = (lines.ts >= since) & (lines.ts <= until) & (lines.of([node]) if node else True)
+        if lines.chunk.format in ROUTINE and np.count_nonzero(inside) > BUSY_LINES:
+            inside &= ~self._routine
+        return [*np.flatnonzero(inside).tolist()]
+
+    @cached_property
+    def _routine(self) -> np.ndarray:
+        return np.asarray(self._find_marked(ROUTINE[self._lines.chunk.format]) & ~self._find_marked(AGENT_OUTPUT))
+
+    def _find_marked(self, marks: Sequence[bytes]) -> np.ndarray:
+        """Return for each line whether it has one of the marks."""
+        marked = np.zeros(len(self._ends), bool)
+        marked[np.searchsorted(self._ends, [at for mark in marks for at in places(self._lines.readable, mark)])] = True
+        return marked
+
+    def get_line(self, index: int) -> LogLine:
+        """Return the line with this index; its message may be empty."""
+        if index not in self._split:
+            lines, chunk = self._lines, self._lines.chunk
+            owner = -1 if lines.owners is None else lines.owners[index]
+            node = chunk.node if owner < 0 else lines.nodes[owner]
+            if node in EMPTY_HOSTS:  # no line of the cluster names the host
+                node = find_host(self._get_text(index)) or node
+            proof = Line(chunk.source, chunk.first_line + index)
+            record = self._split_header(index) or self._find_record_above(index).continue_with(self._decode(index))
+            self._split[index] = LogLine(float(lines.ts[index]), node, chunk.path, proof, *record)
+        return self._split[index]
+
+    def _get_text(self, index: int) -> bytes:
+        return self._lines.readable[self._ends[index - 1] + 1 if index else 0 : self._ends[index]]
+
+    def _decode(self, index: int) -> str:
+        return self._get_text(index).decode(errors="replace")
+
+    def _split_header(self, index: int) -> Record | None:
+        text = self._get_text(index)
+        if (
+            record := split_known_header(text, self._lines.chunk.format)
+            or split_known_header(tidy(text + b"\n")[:-1])
+            or split_cut_header(text)
+        ):
+            return record
+        stamp = find_timestamp(line := self._decode(index), self._lines.chunk.until)
+        return split_after_timestamp(line, stamp, "") if stamp else None
+
+    def _find_record_above(self, index: int) -> Record:
+        for above in range(index - 1, max(index - MAX_CONTINUED, 0) - 1, -1):
+            if line := self._split.get(above):
+                return Record(line.program, line.pid, line.level, line.message)
+            if record := self._split_header(above):
+                return record
+        return NO_RECORD
+
+
+def read_system_logs(store: Store, node: str | None, since: float, until: float, limit: int) -> Iterator[LogLine]:
+    """Yield the lines of a time range, file by file; of each file the last `limit`."""
+    chunks: dict[int, list[Row]] = {}
+    for chunk in find_chunks(store, since, until, [node] if node else ()):
+        chunks.setdefault(chunk.source, []).append(chunk)
+    for source in sorted(chunks):
+        lines: list[LogLine] = []
+        newest_first = sorted(chunks[source], key=lambda chunk: -chunk.first_line)
+        if len(newest_first) > MAX_DETAIL_CHUNKS:  # the margins of a dense log would use up the limit
+            newest_first = [chunk for chunk in newest_first if (chunk.first_ts or since) <= until] or newest_first
+        for chunk in newest_first[: MAX_DETAIL_CHUNKS if newest_first[0].format in ROUTINE else MAX_CHUNKS]:
+            if len(lines) < limit:
+                split = _load_chunk(store, chunk)
+                lines[:0] = map(split.get_line, split.select(node, since, until)[len(lines) - limit :])
+        yield from lines
+
+
+def _load_chunk(store: Store, chunk: Row) -> SplitChunk:
+    cache = _get_cache(store)
+    cache[chunk.place] = cache.pop(chunk.place) if chunk.place in cache else SplitChunk(unpack_chunk(store, chunk))
+    if len(cache) > CACHED_CHUNKS:
+        del cache[next(iter(cache))]
+    return cache[chunk.place]
+
+
+@once
+def _get_cache(_store: Store) -> dict[int, SplitChunk]:
+    """Return the chunks by their place, the one that was used last at the end."""
+    return {}

@@ -1,0 +1,17 @@
+"""What a node measured about itself in a time range: its load, the error of its clock, pauses and link failures."""
+
+from __future__ import annotations
+
+from pcmklog.state.host.chrony import measure_clock
+from pcmklog.state.host.counters import measure_bonds, measure_corosync
+from pcmklog.state.host.measurement import Measurement
+from pcmklog.state.host.sar import measure_load
+from pcmklog.store import Store
+
+__all__ = ["Measurement", "read_measurements"]
+
+
+def read_measurements(store: Store, node: str | None, since: float, until: float) -> list[Measurement]:
+    """Return at most one measurement of each topic; none where the bundle does not tell of that node and time."""
+    readers = (measure_load, measure_clock, measure_corosync, measure_bonds)
+    return [found for measure in readers for found in measure(store, node, since, until)] if node else []

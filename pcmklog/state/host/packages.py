@@ -1,0 +1,48 @@
+"""Read the history of the package managers: dpkg, apt, dnf, yum and zypp."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.host.logs.service_logs import select_service_logs
+from pcmklog.store import Store
+
+HISTORY = compile_lazily(r"(?:^|[/!])(?:(?:dpkg|dnf\.rpm|yum|apt/history)\.log|zypp/history)[^/!]*$")
+CHANGES = (
+    compile_lazily(r"(?P<verb>install|upgrade|remove) (?P<name>[^\s:]+)\S* (?P<old>\S+) (?P<new>\S+)$"),  # dpkg
+    compile_lazily(r"(?P<verb>install|remove) ?\|(?P<name>[^|]+)\|(?P<new>[^|]+)\|"),  # zypp
+    # dnf and yum; dnf's "Upgraded" and "Downgraded" name the package that is replaced.
+    compile_lazily(
+        r"(?:SUBDEBUG )?(?P<verb>Installed|Updated|Upgrade|Downgrade|Erased?): (?:\d+:)?(?P<name>\S+?)"
+        r"(?:-(?P<new>(?:\d+:)?\d[^\s-]*-[^\s-]+?)(?:\.(?:x86_64|noarch|i686|aarch64|ppc64le|s390x))?)?$"
+    ),
+)
+APT_COMMAND = compile_lazily(r"Commandline: (?:\S*/)?(.+)")
+VERBS = {"install": "installed", "upgrade": "upgraded", "update": "updated", "downgrade": "downgraded"}
+
+
+def read_package_changes(store: Store, since: float, until: float) -> Iterator[Activity]:
+    """Yield the packages that were installed, changed or removed in a time range, and apt's command lines."""
+    for log in select_service_logs(store, HISTORY):
+        yield from filter(None, map(_parse_change, log.read(store, since, until)))
+
+
+def _parse_change(line: LogLine) -> Activity | None:
+    if command := APT_COMMAND.match(line.message):
+        return Activity(line.ts, line.node, "command", f"somebody ran: {command[1]}", command[1], line.proof)
+    found = next(filter(None, (pattern.match(line.message) for pattern in CHANGES)), None)
+    if found is None:
+        return None
+    verb = next((past for stem, past in VERBS.items() if found["verb"].lower().startswith(stem)), "removed")
+    old, new = found.groupdict().get("old"), found["new"]
+    if verb == "removed" or not new:
+        versions = ""
+    elif verb == "installed":
+        versions = f" in version {new}"
+    else:  # dpkg calls it an upgrade also if the version is the same or older
+        verb, versions = ("changed", f" from {old} to {new}") if old else (verb, f" to {new}")
+    text = f"package {found['name']} was {verb}{versions}"
+    return Activity(line.ts, line.node, "package", text, found["name"], line.proof)

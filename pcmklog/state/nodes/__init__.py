@@ -1,0 +1,1 @@
+"""Membership and quorum, and when nodes were lost, booted and rejoined."""

@@ -1,0 +1,354 @@
+"""When a node ceased to run its resources.
+
+The end of a node's log is only a lower bound, because a healthy node may log nothing for days, and the moment at which
+its peers drop it is late by the token and consensus timeouts.  The peers' token timer dates the loss best: it started
+when the token came by for the last time.  A node that still logged after that ran its resources until it was fenced or
+reset.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
+from pcmklog.database.stamps import stamps
+from pcmklog.state.nodes.members import names
+from pcmklog.state.onset import Onset, read_timeout
+from pcmklog.state.sequences.life import seconds, whole
+from pcmklog.store import Query, Row, Store, once
+
+SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
+HOLD = 0.2
+"""The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
+TOKEN_COEFFICIENT_MS = 650  # is added to totem.token for each node of the nodelist beyond two (totemconfig.c)
+CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
+REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the token
+TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
+QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
+FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
+MAX_SEARCHED = 20
+"""Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
+MINDERS = ("controller", "executor", "remote")
+POLLS = r"""
+select id, ts, fields->>'ms' as ms, fields->>'after' as waited,
+  try_cast(regexp_extract(fields->>'op_key', '_monitor_(\d+)$', 1) as double) / 1000 as interval
+from event
+where kind in ('resource.timed_out', 'resource.ok', 'resource.action_sent') and ts <= $2
+  and ((fields->>'rsc') = $1 or starts_with(fields->>'op_key', $1 || '_monitor_'))
+order by ts desc, id desc limit 20
+"""
+DIGITS = Query("select node, max(digits) as digits from event where role in ('messaging', 'controller') group by node")
+
+
+class NodeLoss(NamedTuple):
+    """A node that was lost, fenced or reset.
+
+    From `since` on the logs no longer show that its resources ran.  `onset` is when they ended; it is None if the
+    machine ran on and nothing manages them any more.
+    """
+
+    node: str
+    since: float
+    onset: Onset | None
+    event: int | None
+    last_line: float | None = None
+
+
+class _Signs(NamedTuple):
+    """The rows that show one loss; at least one of them is there."""
+
+    node: str
+    departure: Row | None
+    fencing: Row | None
+    boot: Row | None
+
+    @property
+    def departed(self) -> float | None:
+        return self.departure.ts if self.departure else None
+
+    @property
+    def off(self) -> float | None:
+        """When the machine had certainly been off."""
+        times = (self.fencing and self.fencing.ended, self.boot and self.boot.ts)
+        return min(filter(None, times), default=None)
+
+    @property
+    def event(self) -> int | None:
+        first = self.departure.event if self.departure else self.fencing.events[0] if self.fencing else None
+        found: int | None = coalesce(first, self.boot and self.boot.last_event)
+        return found
+
+
+class _Silence(NamedTuple):
+    """When a peer's token timer expired, and when it had started if the timeout is known."""
+
+    expired: float
+    began: float | None
+    event: int
+
+    @property
+    def by(self) -> float:
+        """When the node had certainly stopped responding."""
+        return self.expired if self.began is None else self.began + HOLD * (self.expired - self.began)
+
+
+@once
+def find_node_losses(store: Store) -> list[NodeLoss]:
+    """Return the losses in order of time."""
+    every = sorted(_collect_signs(store), key=lambda signs: -coalesce(signs.departed, signs.off))
+    if not every:
+        return []
+    dater = _Dater(store)
+    found = filter(None, (dater.date(signs, search=n < MAX_SEARCHED) for n, signs in enumerate(every)))
+    return sorted(found, key=lambda loss: (loss.since, loss.node))
+
+
+@once
+def list_departures(store: Store) -> list[Row]:
+    """Return the rows of `departure` that count, and the lost connections to remote nodes, each with `is_planned`."""
+    faults = {*unplanned(store)} if store.table("departure") else ()
+    fenced = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
+    ends = [*((row.target, row.notified) for row in fenced), *((boot.node, boot.last) for boot in store.table("boot"))]
+    resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
+    rows = [
+        (row.node, row.observer, row.ts, row.event, row.back, row not in faults)
+        for row in store.table("departure")
+        if row.heeded and not (row in faults and _is_seen_by_loser(row, resets))
+    ]
+    returns = Near(event._replace(node=hole(event, "node")) for event in store.events("remote.announced"))
+    for event in store.events("controller.remote_lost"):
+        if event.ts is not None:
+            back = returns.after(node := hole(event, "node"), event.ts)
+            rows.append((node, event.node or "", event.ts, event.id, back and back.ts, False))
+    departure = row_type(("node", "observer", "ts", "event", "back", "is_planned"))
+    return sorted((departure(*row) for row in rows), key=lambda row: (row.ts, row.observer))
+
+
+def _is_seen_by_loser(departure: Row, resets: Near) -> bool:
+    """Return whether the loser of a fence race missed the winner, which never left."""
+    until = min(coalesce(departure.back, inf), departure.ts + REBOOT_S)
+    is_reset = resets.has(
+        departure.node, departure.ts - FENCING_S, min(coalesce(departure.back, inf), departure.ts + FENCING_S)
+    )
+    return resets.has(departure.observer, departure.ts, until) and not is_reset
+
+
+def _collect_signs(store: Store) -> Iterator[_Signs]:
+    """Yield the departure, the fencing and the boot of each loss together."""
+    done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed") and row.ended)
+    fencings = {row.id: extended(row, node=row.target, ts=row.notified) for row in done}
+    boots = {row.event: extended(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
+    near_fencings, near_boots = Near(fencings.values()), Near(boots.values())
+
+    def take_boot(node: str, since: float, until: float) -> Row | None:
+        boot = near_boots.first(node, since)
+        return boots.pop(boot.id, None) if boot and boot.last <= until + SLACK_S else None
+
+    distinct: list[Row] = []
+    latest: dict[str, Row] = {}
+    for row in list_departures(store):
+        before = latest.get(row.node)
+        if not before or row.ts >= min(coalesce(before.back, inf), before.ts + CONSENSUS_S):  # else a second witness
+            distinct.append(row)
+            latest[row.node] = row
+    following = Near(extended(row, id=row.event) for row in distinct)
+    for row in distinct:
+        later = following.after(row.node, row.ts)
+        until = min(coalesce(row.back, inf), max(row.ts, later.ts - CONSENSUS_S) if later else inf)
+        fencing = near_fencings.first(row.node, row.ts - REBOOT_S, until + SLACK_S)
+        boot = take_boot(row.node, row.ts - REBOOT_S, until)
+        yield _Signs(row.node, row, fencing and fencings.pop(fencing.id, None), boot)
+    for fencing in fencings.values():
+        yield _Signs(
+            fencing.node, None, fencing, take_boot(fencing.node, coalesce(fencing.tried, fencing.ts), fencing.ts)
+        )
+    yield from (_Signs(boot.node, None, None, boot) for boot in boots.values())
+
+
+class _Dater:
+    """Dates losses; holds the rows that they are looked up in."""
+
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        self._nodes = [node.name for node in store.table("node")]
+        self._tokens = Near(store.events("totem.token_lost"))
+        self._warnings = Near(store.events("totem.token_late"))
+        self._rings = Near(store.events("totem.membership_formed", "plugin.membership_stable"))
+        self._startups = Near(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
+        self._survivals = Near(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
+        lives = [life for life in store.table("life") if life.role in MINDERS]
+        self._minders = Near(extended(life, ts=life.last) for life in lives)
+        states = store.events("node.state", "node.status")
+        lost = (e for e in states if e.fields.get("state") == "lost" and "cache_refresh" not in e.text)
+        self._reports = Near(record(id=event.id, node=hole(event, "node"), ts=event.ts) for event in lost)
+        self._errors = {row.node: row.error_s or 0.0 for row in store.table("clock")}
+        self._precise = {row.node for row in store.rows(DIGITS) if row.digits > 0}
+
+    def date(self, signs: _Signs, *, search: bool) -> NodeLoss | None:
+        """Return the loss; None if Pacemaker carried on there, so that its own log tells what ran."""
+        node, row, off = signs.node, signs.departure, signs.off
+        noticed = self._find_noticed(signs)
+        silence = self._find_silence(signs, noticed)
+        missed = silence.by if silence else noticed  # a later line shows that the node outlived its loss
+        last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
+        is_planned = bool(row and row.is_planned)
+        if missed is not None and not is_planned and not self._has_survived(node, missed, last):
+            onset = self._date_silence(signs, silence, missed, last)
+            since = max(onset.ts, coalesce(last, -inf))
+        elif off is not None and not (row and is_planned and off - row.ts > FENCING_S):
+            onset = self._date_reset(signs, off, last)
+            since = coalesce(onset.earliest, onset.ts)
+            if silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
+                # It lost its peers as they lost it: clients may have been cut off as well.
+                onset = onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
+        else:
+            return NodeLoss(node, row.ts, None, row.event, last) if row and not self._is_managed(row) else None
+        observers = {row.observer} if row else {*self._nodes}
+        noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
+        onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
+        return NodeLoss(node, min(since, onset.latest), onset, signs.event, last)
+
+    def _is_managed(self, departure: Row) -> bool:
+        """Return whether the daemons that log the results of operations outlived the departure."""
+        back = coalesce(departure.back, inf)
+        lives = self._minders.between([departure.node], departure.ts + SLACK_S, inf)
+        return any((life.began or 0.0) <= departure.ts and (life.ts < back or life.how != "lost") for life in lives)
+
+    def _has_survived(self, node: str, missed: float, last: float | None) -> bool:
+        """Return whether the machine ran on: it logged after its peers missed it, or logged the end of Corosync."""
+        if last is None:
+            return False
+        slack = SLACK_S + self._errors.get(node, 0.0)
+        return last > missed + slack or self._survivals.has(node, last - REBOOT_S, last)
+
+    def _find_noticed(self, signs: _Signs) -> float | None:
+        """Return when the cluster found that the node was gone; None if it was fenced as a member."""
+        asked = signs.fencing and coalesce(signs.fencing.wanted, signs.fencing.ended)
+        if signs.departure and (asked is None or signs.departure.ts <= asked + SLACK_S):
+            return float(signs.departure.ts)
+        if signs.departure or asked is None:
+            return None
+        reports = self._reports.between([signs.node], asked - REBOOT_S, asked + SLACK_S)
+        return next((float(row.ts) for row in reports), None)
+
+    def _find_silence(self, signs: _Signs, noticed: float | None) -> _Silence | None:
+        """Return the token timeout with which the peers began to miss the node."""
+        peers = [node for node in self._nodes if node != signs.node]
+        if noticed is not None:
+            observers = [signs.departure.observer] if signs.departure else peers
+            rings = self._rings.between(observers, noticed - CONSENSUS_S, noticed - SLACK_S)
+            tokens = self._tokens.between(observers, rings[-1].ts if rings else noticed - CONSENSUS_S, noticed + 1)
+        elif signs.boot and not signs.fencing:  # it was up again before they had formed a membership without it
+            tokens = self._tokens.between(
+                peers, max(signs.boot.last, signs.boot.ts - REBOOT_S), signs.boot.ts + REBOOT_S
+            )
+        else:
+            return None
+        if not tokens:
+            return None
+        silence = _Silence(tokens[0].ts, self._find_last_token(tokens[0]), tokens[0].id)
+        return silence if signs.off is None or coalesce(silence.began, silence.expired) <= signs.off else None
+
+    def _find_last_token(self, timeout: Row) -> float | None:
+        """Return when the token had come by for the last time before it timed out."""
+        if ms := whole(timeout.fields.get("ms")):
+            return float(timeout.ts - ms / 1000)
+        warning = self._warnings.last(timeout.node, timeout.ts)
+        waited = (whole(warning.fields.get("ms")) or 0) / 1000 if warning else 0.0
+        if warning and timeout.ts - warning.ts <= waited:
+            return float(warning.ts - waited)
+        ms = _read_token_timeout(self._store, timeout.node)
+        return timeout.ts - ms / 1000 if ms else None
+
+    def _find_last_line(self, signs: _Signs, search_from: float | None) -> float | None:
+        """Return the time of the node's last line before it was off or back; `search_from` on, of any program."""
+        until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SLACK_S)
+        since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
+        if since is not None and (startup := self._startups.after(signs.node, since)):
+            until = min(until, startup.ts - seconds(startup.fields.get("duration", "")) - SLACK_S)
+        last = stamps(self._store)[signs.node].last(before=until)
+        last = max(last or -inf, signs.boot.last) if signs.boot else last
+        if last is not None and search_from is not None and (begin := max(last, search_from - SLACK_S)) < until:
+            from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was lost
+
+            lines = read_lines(self._store, signs.node, begin, min(until, begin + CONSENSUS_S))
+            last = max([last, *(line.ts for line in lines if line.node == signs.node)])
+        return last
+
+    def _date_silence(self, signs: _Signs, silence: _Silence | None, missed: float, last: float | None) -> Onset:
+        """Date the loss of a node that showed no sign of life after its peers missed it."""
+        event = silence.event if silence else signs.event
+        if last is not None and missed - last <= SLACK_S and (silence is None or silence.began is None):
+            return Onset.seen(min(last, missed), "last line", event)
+        if polled := self._date_poll(signs.node, missed, last):
+            return polled
+        if silence is None or silence.began is None:
+            return Onset(missed, last if last and missed - last <= QUIET_S else None, missed, "noticed", event)
+        if last is not None and last >= silence.began - 1:  # its log breaks off as it stops responding
+            return Onset.seen(min(last, silence.expired), "last line", event)
+        # Only Corosync may have hung: then the resources ran until the node was switched off.
+        latest = coalesce(signs.off, signs.departed, silence.expired)
+        return Onset(silence.began, silence.began, max(latest, silence.began), "no response", event)
+
+    def _date_poll(self, node: str, missed: float, last: float | None) -> Onset | None:
+        """Date the loss of a remote node: it answered one monitor of its connection, and not the next."""
+        polls = self._store.rows(POLLS, node, missed + SLACK_S) if self._store.has("controller.remote_lost") else []
+        timeout = next(
+            (
+                read_timeout(row.ms, row.waited)
+                for row in polls[:3]
+                if row.ts >= missed - SLACK_S and (row.ms or row.waited)
+            ),
+            None,
+        )
+        interval = next((row.interval for row in polls if row.interval), None)
+        if not timeout or not interval:
+            return None
+        began = max(missed - timeout, coalesce(last, -inf))
+        return Onset.between(max(began - interval, coalesce(last, -inf)), began, "noticed", polls[0].id)
+
+    def _date_reset(self, signs: _Signs, off: float, last: float | None) -> Onset:
+        """Date the end of a machine that ran until it was fenced or reset."""
+        earliest = last
+        if signs.fencing and "sbd" not in stamps(self._store)[signs.node].roles:  # a watchdog does not wait for it
+            earliest = max(last or -inf, coalesce(signs.fencing.tried, signs.fencing.wanted, off))
+        earliest = min(coalesce(earliest, off), off)
+        if off - earliest <= SLACK_S and signs.fencing:
+            return Onset.seen(earliest, "fencing", signs.event)
+        return Onset.between(earliest, off, "fencing" if signs.fencing else "last line", signs.event)
+
+
+def _read_token_timeout(store: Store, node: str) -> int | None:
+    """Return the token timeout in milliseconds that the bundle's configuration sets."""
+    if running := store.setting("cmap", "runtime.config.totem.token", node):
+        return whole(running.value)
+    token = store.setting("corosync.conf", "totem.token", node) or store.setting("cluster.conf", "totem.token", node)
+    if token is None or not (ms := whole(token.value)):
+        return None
+    addresses = store.settings("corosync.conf", "nodelist.node[%].ring0_addr")
+    members = sum(row.source == token.source for row in addresses)
+    coefficient = store.setting("corosync.conf", "totem.token_coefficient", node)
+    return ms + max(0, members - 2) * int(coalesce(coefficient and whole(coefficient.value), TOKEN_COEFFICIENT_MS))
+
+
+def unplanned(store: Store) -> Iterator[Row]:
+    """The departures that no shutdown explains."""
+    known = names(store)
+    stops = (row for row in store.table("operation") if row.kind == "shutdown" and None not in (row.began, row.ended))
+    planned = [(row.node, row.began - 10, row.ended) for row in stops]
+    asked = (row for row in store.table("state") if row.aspect == "shutdown" and row.value == "asked")
+    planned += [(row.node, row.since, row.until) for row in asked]
+    for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
+        if event.ts is not None:
+            planned.append((coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts))
+    planned.sort(key=lambda span: -span[1])
+    until: dict[str, float] = {}
+    for row in ordered(store.table("departure"), "ts", "observer"):
+        while planned and planned[-1][1] <= row.ts:
+            node, _, end = planned.pop()
+            until[node] = max(until.get(node, -inf), end + TRAIL_S)
+        if row.heeded and row.ts > until.get(row.node, -inf):
+            yield row

@@ -1,0 +1,145 @@
+"""The CIBs in a bundle by time: the inputs of the scheduler and the copies of cib.xml.  Each is parsed on demand."""
+
+from __future__ import annotations
+
+from functools import lru_cache, partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
+from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, PcmklogError
+from pcmklog.store import Query, Row, Store, once
+from pcmklog.words import natural
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.state.placement.explain import Placement
+
+SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
+MAX_CACHED = 16
+INPUTS = Query(
+    requires="setting:cib.xml | setting:scheduler input",
+    sql="""
+select s.id, s.path, s.node, s.mtime, any_value(i.file) as kind,
+  try_cast(any_value(i.value) filter (i.path in ('execution_date', 'cib.execution-date')) as double) as executed,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.admin_epoch') as bigint), 0) as admin,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.epoch') as bigint), 0) as epoch,
+  coalesce(try_cast(any_value(i.value) filter (i.path = 'cib.num_updates') as bigint), 0) as updates,
+  bool_or(i.file = 'scheduler input' or i.path = 'node_state[0].id') as has_status,
+  (select any_value(c.offset_s) from clock c where c.node = s.node) as offset_s
+from setting i join source s on s.id = i.source
+where i.file in ('cib.xml', 'scheduler input')
+  and (starts_with(i.path, 'cib.') or i.path in ('execution_date', 'node_state[0].id', 'resources.stonith'))
+group by s.id, s.path, s.node, s.mtime order by s.id
+""",
+)
+NOTES = Query("select code, path, text from note where code in (?, ?) order by path, text", requires="note")
+
+
+class Input(NamedTuple):
+    """A CIB in the bundle; `kind` is `scheduler input` or `cib.xml`, `version` is (admin_epoch, epoch, num_updates).
+
+    `ts` is on the cluster clock: when the scheduler ran, or else the time of the file.  `is_exact` tells which.
+    """
+
+    source: int
+    path: str
+    node: str | None
+    ts: float | None
+    version: tuple[int, int, int]
+    kind: str
+    has_status: bool
+    is_exact: bool
+
+
+@once
+def list_inputs(store: Store) -> tuple[Input, ...]:
+    """Return the CIBs of a bundle, oldest first: scheduler inputs by time, then the copies of cib.xml by version."""
+    found = []
+    for row in store.rows(INPUTS):
+        ts = row.executed or row.mtime
+        ts = ts - (row.offset_s or 0) if ts else None
+        version = row.admin, row.epoch, row.updates
+        found.append(Input(row.id, row.path, row.node, ts, version, row.kind, row.has_status, bool(row.executed)))
+    inputs = sorted((each for each in found if each.kind != CIB_FILE), key=lambda e: (e.ts or 0, natural(e.path)))
+    copies = sorted((each for each in found if each.kind == CIB_FILE), key=lambda e: (e.has_status, e.version))
+    return (*inputs, *copies)
+
+
+def find_input(store: Store, ts: float | None = None) -> Input | None:
+    """Return the newest CIB with a status at or before `ts`; without `ts` the newest, if need be one without status.
+
+    One that is known to be unreadable is returned only if there is no other.
+    """
+    inputs, unread = list_inputs(store), _list_unread(store)
+    inputs = tuple(each for each in inputs if each.path not in unread) or inputs
+    with_status = [each for each in inputs if each.has_status]
+    if ts is not None:
+        return max(reversed([each for each in with_status if each.ts and each.ts <= ts]), key=_get_time, default=None)
+    # A copy from a node that had left the cluster can be older than the last input; its version shows that.
+    last = next((each for each in reversed(with_status) if each.kind == SCHEDULER_INPUT), None)
+    if last and with_status[-1].version[:2] < last.version[:2]:
+        return last
+    return next(reversed(with_status or inputs), None)
+
+
+def _get_time(each: Input) -> float:
+    return each.ts or 0
+
+
+@once
+def list_cib_notes(store: Store) -> list[Row]:
+    """Return the notes on CIBs that could not be read, or not completely."""
+    return store.rows(NOTES, UNREAD_CIB, INCOMPLETE_CIB)
+
+
+@once
+def _list_unread(store: Store) -> dict[str, str]:
+    return {note.path: note.text for note in list_cib_notes(store) if note.code == UNREAD_CIB}
+
+
+def describe_omissions(store: Store, used: Input | None) -> list[str]:
+    """Return sentences on the CIBs that could not be read, and on what was left out of the one that is used."""
+    path = used.path if used else None
+    notes = [(row.path, row.text) for row in list_cib_notes(store) if row.code == UNREAD_CIB or row.path == path]
+    if used and (problem := describe_problem(store, used.source)):
+        notes.append((used.path, problem))
+    return [f"{path}: {text}" for path, text in dict.fromkeys(notes)]
+
+
+def load_placement(store: Store, source: int) -> Placement | None:
+    """Return the placement in one of the inputs; None if its XML is broken or cut.  The last few are cached."""
+    loaded = _make_loader(store)(source)
+    return None if isinstance(loaded, str) else loaded
+
+
+def describe_problem(store: Store, source: int) -> str:
+    """Return why one of the inputs cannot be read; nothing if it can."""
+    loaded = _make_loader(store)(source)
+    return loaded if isinstance(loaded, str) else ""
+
+
+def load_cib(store: Store, source: int) -> Cib | None:
+    """Return one of the inputs, parsed; None if its XML is broken or cut."""
+    placement = load_placement(store, source)
+    return placement.cib if placement else None
+
+
+@once
+def _make_loader(store: Store) -> Callable[[int], Placement | str]:
+    return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.table("source")}))
+
+
+def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str:
+    """Return the placement in a source, or why there is none."""
+    from pcmklog.parsers.cib.document import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need them
+    from pcmklog.state.placement.explain import explain  # noqa: PLC0415
+
+    if problem := _list_unread(store).get(sources[source].path):
+        return problem
+    try:
+        text = take_tree(store, source) or read_cib_text(store, source)
+        return explain(parse_cib(text, sources[source].mtime)) if text else "It has no CIB."
+    except PcmklogError as error:
+        return str(error)

@@ -1,0 +1,47 @@
+"""Recognise the constraints and node attributes that an agent or a handler maintains.
+
+They stand for a state of the data or the machine.  Changing one by hand hides that state and does not mend it.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pcmklog import packaged
+from pcmklog.parsers.cib.model import Cib, Location, Node
+
+DRBD_PREFIX = "drbd-fence-by-handler"
+
+
+def is_drbd_fence(cib: Cib, location: Location) -> bool:
+    """Return whether DRBD's fence-peer handler made a constraint (drbd-utils 9.34.0: scripts/crm-fence-peer.9.sh).
+
+    It calls the constraint PREFIX-RESOURCE and its rule PREFIX-rule-RESOURCE, and the prefix can be chosen.
+    """
+    if location.rule is None:
+        return False
+    prefix = location.id.removesuffix(f"-{location.resource}")
+    agents = {cib.resources[name].agent for name in cib.units(location.resource) if name in cib.resources}
+    is_drbd = any(agent.endswith(":drbd") for agent in agents)
+    return location.id.startswith(DRBD_PREFIX) or (is_drbd and location.rule.id == f"{prefix}-rule-{location.resource}")
+
+
+def is_agent_attribute(cib: Cib, name: str) -> bool:
+    """Return whether an agent maintains a node attribute: it is a known one, or named after or by a resource."""
+    if any(re.fullmatch(entry["name"], name) for entry in _load_table()["attribute"]):
+        return True
+    return any(
+        name.startswith(f"{resource.id}-") or any(one.value == name for one in resource.parameters.values())
+        for resource in cib.resources.values()
+        if resource.kind == "primitive"
+    )
+
+
+def is_agent_standby(node: Node) -> bool:
+    """Return whether an agent has put a node in standby."""
+    return any(node.attributes.text(entry["attribute"]) in entry["values"] for entry in _load_table()["standby"])
+
+
+def _load_table() -> dict[str, Any]:
+    return packaged.table("pcmklog.state.placement", "owners.toml")

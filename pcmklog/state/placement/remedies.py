@@ -1,0 +1,156 @@
+"""Choose the step that lifts a reason.  Its commands are references to the table in `advice/commands`."""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog.parsers.cib.model import Cib, Location
+from pcmklog.state.placement.membership import read_node_state
+from pcmklog.state.placement.owners import is_agent_attribute, is_agent_standby, is_drbd_fence
+from pcmklog.state.placement.reasons import Reason
+
+SAFE_NAME = re.compile(r"\w[\w.:-]*", re.ASCII)
+AGENT_ATTRIBUTE = (
+    "Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
+    "this value"
+)
+OUTDATED = "DRBD set this constraint because a copy of the data is outdated, and removes it after the resync."
+LIFTING_VALUES = {
+    "target-role": "Started", "is-managed": "true", "maintenance": "false", "maintenance-mode": "false",
+    "stop-all-resources": "false",
+}  # fmt: skip
+# By kind: the sentence, and the command with the arguments that it takes.
+STEPS = {
+    "fail-count": (
+        "Remove the cause of the failure, then let the cluster try again",
+        "@clean-up-on-node resource node",
+    ),
+    "hard-error": ("Repair what the agent reports, then let the cluster try again", "@clean-up-on-node resource node"),
+    "fatal-error": ("Correct the parameters of the resource, then let the cluster try again", "@clean-up resource"),
+    "on-fail": ("Check the service and remove the cause, then let the cluster probe it again", "@clean-up resource"),
+    "unclean": ("See whether the node has been fenced", "@show-fencing-history"),
+    "quorum": ("Bring back enough nodes or votes; see which are missing", "@show-quorum"),
+    "ticket": ("See where the ticket is; it must be granted at one site only", "@show-tickets"),
+    "health": ("Remove what the health agent complains about; it then resets the attribute", "@show-attributes"),
+    "no-promotion-score": (
+        "Only the agent sets the score: read in its log why it trusts no copy, and compare its node attributes",
+        "@show-attributes",
+    ),
+    "opt-in": ("Add a location constraint that allows the resource on a node", ""),
+    "utilization": ("Raise the capacity of a node, or lower what the resource needs", ""),
+}
+
+
+def lift_step(reason: Reason, cib: Cib) -> str | None:
+    """Return a step of advice, without its number, that lifts a root reason; None if there is none to give."""
+    kind = "" if reason.after else reason.kind
+    match kind:
+        case "target-role" | "unmanaged" | "stop-all" | "clone-max":
+            return _lift_setting(reason, cib)
+        case "ban" | "rule":
+            return _lift_location(reason, cib)
+        case "standby" | "maintenance" | "offline" | "shutdown-lock":
+            return _lift_node_state(reason, cib)
+        case "fencing":
+            return _lift_fencing(reason)
+    if kind not in STEPS:
+        return None
+    sentence, reference = STEPS[kind]
+    command, *names = reference.split(" ")
+    known = {"resource": reason.subject or reason.resource, "node": reason.node or ""}
+    return _write_step(sentence, command, **{name: known[name] for name in names})
+
+
+def write_last_resort(reason: Reason, cib: Cib) -> str | None:
+    """Return a step that lifts a root reason at the cost of data, for the case that `lift_step` cannot be followed."""
+    if _find_drbd_fence(reason, cib) is None:
+        return None
+    sentence = "If the current copy cannot be brought back, go on with the outdated one"
+    return _write_step(sentence, "@remove-drbd-fence", constraint=reason.subject)
+
+
+def _write_step(sentence: str, command: str, **arguments: str) -> str:
+    """Names stay out of the sentence, and one that is not plain stays a placeholder: the step is read as a template."""
+    given = (f"{name}={value if SAFE_NAME.fullmatch(value) else ''}" for name, value in arguments.items())
+    return f"{sentence}:\n   {' '.join((command, *given))}" if command else f"{sentence}."
+
+
+def _lift_setting(reason: Reason, cib: Cib) -> str:
+    pair = cib.elements.get(reason.ids[0])
+    name = pair.get("name") if pair else ""
+    sentence, value = "If it is no longer meant to be so, change it", LIFTING_VALUES.get(name, "")
+    if not name:
+        return _write_step("Raise the number of replicas of the bundle", "")
+    if reason.subject == "crm_config":
+        return _write_step(sentence, "@set-property", property=name, value=value)
+    if reason.subject == "rsc_defaults":
+        return _write_step(sentence, "@set-resource-default", name=name, value=value)
+    return _write_step(sentence, "@set-meta-attribute", resource=reason.subject, name=name, value=value)
+
+
+def _lift_location(reason: Reason, cib: Cib) -> str:
+    node = reason.node or ""
+    resource = cib.elements[reason.subject].get("rsc") if reason.subject in cib.elements else ""
+    if reason.subject == f"cli-ban-{resource}-on-{node}":
+        return _write_step("Clear the ban that a move or a ban left behind", "@clear-ban", resource=resource, node=node)
+    if fence := _find_drbd_fence(reason, cib):
+        return _restore_current_copy(fence, node, cib)
+    tested = [name for name in reason.attributes if not name.startswith("#")]
+    values = [each.attributes[tested[0]] for each in cib.nodes.values() if tested and tested[0] in each.attributes]
+    if tested and not (values and all(value.owner != "status" for value in values)):
+        return _write_step(
+            "Find out what should set the attribute, such as a ping resource, and why", "@show-attributes"
+        )
+    if any(is_agent_attribute(cib, name) for name in reason.attributes):
+        return _write_step(AGENT_ATTRIBUTE, "@show-attributes")
+    if tested:
+        sentence = "Give the node the attribute that the rule asks for"
+        return _write_step(sentence, "@set-node-attribute", node=node, name=tested[0], value="")
+    return _write_step(
+        "If the constraint is no longer wanted, remove it", "@remove-location", constraint=reason.subject
+    )
+
+
+def _find_drbd_fence(reason: Reason, cib: Cib) -> Location | None:
+    if reason.kind != "rule" or reason.after:
+        return None
+    return next((one for one in cib.locations if one.id == reason.subject and is_drbd_fence(cib, one)), None)
+
+
+def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
+    """The nodes that the constraint spares have the current data."""
+    current = [node for node in cib.nodes.values() if node.kind == "cluster" and node.name not in fence.scores]
+    if current and not any(read_node_state(cib, node).is_online for node in current):
+        sentence = f"{OUTDATED} Bring back the node with the current data"
+        return _write_step(sentence, "@start-cluster", node=current[0].name)
+    return _write_step(f"{OUTDATED} See why the copies are not in sync", "@show-drbd", node=outdated)
+
+
+def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
+    if reason.kind == "standby" and reason.subject:
+        return lift_step(reason._replace(kind="fail-count"), cib)
+    node = cib.nodes[reason.subject or reason.node or ""]
+    if reason.kind in ("offline", "shutdown-lock"):
+        is_cluster_node = node.kind == "cluster"
+        return (
+            _write_step("Once you know why the node is down, start the cluster there", "@start-cluster", node=node.name)
+            if is_cluster_node
+            else None
+        )
+    if reason.kind == "standby" and is_agent_standby(node):
+        sentence = "Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
+        return _write_step(sentence, "@show-attributes")
+    sentence = "If the work on the node is finished, let it run resources again"
+    if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
+        return _write_step("Manage the connection to the node again", "")
+    if node.attributes[reason.kind].owner == "status":
+        return _write_step(sentence, "@delete-transient-attribute", node=node.name, name=reason.kind)
+    return _write_step(
+        sentence, "@end-standby" if reason.kind == "standby" else "@end-node-maintenance", node=node.name
+    )
+
+
+def _lift_fencing(reason: Reason) -> str:
+    if reason.subject:
+        return _write_step("Repair fencing, or power the node off and say so", "@confirm-fencing", node=reason.subject)
+    return _write_step("Configure a fence device", "@create-fence-device")

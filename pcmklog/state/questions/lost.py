@@ -1,0 +1,296 @@
+"""Upstream's six questions about a node that was lost or fenced.
+
+When did the node last log anything?  Did the other nodes notice?  Was recovery calculated?  Was fencing scheduled,
+attempted, successful?  What would be logged after the end of the logs is answered with "not in this log", not with no.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from math import inf
+
+from pcmklog.model import Line
+from pcmklog.state.config.properties import fencing_disabled
+from pcmklog.state.nodes.node_losses import unplanned  # noqa: PLC0414 - others import it from here
+from pcmklog.state.nodes.presence import describe_return, find_absence, find_absences
+from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
+from pcmklog.state.questions.answers import (
+    NO,
+    OTHER_NODES,
+    THE_DC,
+    UNKNOWN,
+    YES,
+    Answer,
+    Case,
+    CommandRequest,
+    cannot_say,
+    ends_too_soon,
+    report_of,
+)
+from pcmklog.state.resources.transitions import Transition, transitions
+from pcmklog.state.sequences.coverage import coverage
+from pcmklog.store import Row, Store
+from pcmklog.words import clock, duration, listing
+
+MOMENT = 10.0  # seconds in which the members see one loss
+REACTION = 300.0  # seconds in which the cluster reacts
+ANSWERED = 60.0  # seconds of logs after a loss that show whether it does
+FENCED = 120.0  # seconds between the loss of a node and its fencing, in either order
+SLACK = 2.0
+LIVED_ON = 15.0  # seconds after which a node that still logs was alive
+HOUR = 3600.0
+MOST = 20
+LAST = "select id, ts, daemon, text from event where node = ? and ts <= ?::double order by ts desc, id desc limit 1"
+NEXT = """
+select id, ts from event
+where node = ? and ts > ?::double and ts < ?::double and role <> 'kernel' order by ts, id limit 1
+"""
+BOOT = """
+select e.id, e.ts, e.daemon, e.text from boot b join event e on e.id = b.last_event
+where b.node = ? and b.ts > ?::double - 30 and b.last < ?::double + 30 order by b.ts, b.last_event limit 1
+"""
+SAID_GONE = """
+select id, ts, node from event
+where (kind = 'heartbeat.node_dead' or (kind = 'ha.node_state' and fields->>'to' = 'unknown')
+    or (kind in ('node.state', 'node.status', 'node.updated') and fields->>'state' in ('lost', 'offline')))
+  and fields->>'node' = ? and node <> ? and ts between ?::double and ?::double
+order by ts, id limit 8
+"""
+DC = """
+select value, count(*) as n from state
+where aspect = 'dc' and value not in ('none', 'unknown', ?) and until > ?::double and since < ?::double
+group by value order by n desc, value limit 1
+"""
+BLOCKED = """
+select id from event
+where (kind = 'fencing.blocked' or kind = 'scheduler.no_fencing') and ts between ?::double and ?::double
+  and coalesce(fields->>'target', ?) = ? order by ts, id limit 4
+"""
+
+
+@dataclass
+class Lost:
+    """A node that others missed, or that was fenced, at one time."""
+
+    node: str
+    ts: float
+    seen: list[Row] = field(default_factory=list)
+    fencing: list[Row] = field(default_factory=list)
+
+    def near(self, first: float, last: float) -> bool:
+        """Whether a request of this time is about this loss, or goes on with its fencing."""
+        ended = max((row.notified or row.wanted for row in self.fencing), default=None)
+        return first - FENCED <= self.ts <= last + FENCED or (ended is not None and first - ended <= FENCED)
+
+
+def lost_nodes(store: Store) -> tuple[list[Case], int]:
+    """The cases in order of time, and how many more there were."""
+    found = _lost(store)
+    plans = transitions(store) if found else []
+    return [_case(store, lost, plans) for lost in found[:MOST]], max(0, len(found) - MOST)
+
+
+def _lost(store: Store) -> list[Lost]:
+    found: list[Lost] = []
+    for row in unplanned(store):
+        lost = next((one for one in found if one.node == row.node and row.ts - one.ts <= MOMENT), None)
+        if lost is None:
+            lost = Lost(row.node, row.ts)
+            found.append(lost)
+        lost.seen.append(row)
+    for row in store.table("fencing"):
+        if row.wanted is None and row.ended is None:
+            continue
+        first = row.wanted if row.wanted is not None else row.ended
+        last = row.notified if row.notified is not None else first
+        lost = next((one for one in found if one.node == row.target and one.near(first, last)), None)
+        if lost is None:
+            lost = Lost(row.target, first)
+            found.append(lost)
+        lost.ts = min(lost.ts, first)
+        lost.fencing.append(row)
+    return sorted(found, key=lambda lost: (lost.ts, lost.node))
+
+
+def _case(store: Store, lost: Lost, plans: list[Transition]) -> Case:
+    fenced = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
+    did = "was fenced" if fenced and not lost.seen else "was lost and fenced" if fenced else "was lost"
+    if not fenced and not lost.seen:
+        did = "was to be fenced"
+    was_member = fenced and fenced.ended is not None and all(row.ts > fenced.ended for row in lost.seen)
+    title = f"was fenced at {clock(fenced.ended)}" if fenced and was_member else f"{did} at {clock(lost.ts)}"
+    plan = _plan(lost, plans)
+    tried = _tried(store, lost, plan)
+    scheduled = has_pacemaker(store, stack_of(store)) or bool(plans)  # other stacks calculate no transitions
+    answers = (
+        _sign(store, lost),
+        _noticed(store, lost),
+        *((_computed(store, lost, plans, plan), _planned(store, lost, plans, plan)) if scheduled else ()),
+        tried,
+        _worked(store, lost, tried),
+    )
+    return Case("node", lost.node, lost.node, lost.ts, f"{lost.node} {title}", answers)
+
+
+def _later(store: Store, lost: Lost) -> float | None:
+    """For how long the logs of the other nodes go on after the loss."""
+    return coverage(store).after(lost.ts, but=lost.node)
+
+
+def _sign(store: Store, lost: Lost) -> Answer:
+    question = "When did the node last log anything?"
+    until = min([lost.ts, *(row.ts for row in lost.seen)]) + SLACK
+    boot = store.one(BOOT, lost.node, until, until)
+    last = boot or store.one(LAST, lost.node, until)
+    if last is None:
+        return cannot_say(question, f"log of {lost.node} from before that time", report_of(lost.node, lost.ts))
+    said = f"{last.daemon}: {last.text[:100]}"
+    later = store.one(NEXT, lost.node, until + LIVED_ON, until + REACTION) if boot is None else None
+    if later is not None:
+        text = f"It kept running: it logged at {clock(last.ts)} ({said}) and again at {clock(later.ts)}."
+        return Answer(question, YES, text, (last.id, later.id))
+    return Answer(question, YES, f"At {clock(last.ts)} ({said}).", (last.id,))
+
+
+def _noticed(store: Store, lost: Lost) -> Answer:
+    question = "Did the other nodes notice the loss?"
+    if lost.seen:
+        who = listing(sorted({row.observer for row in lost.seen}))
+        text = f"{who} formed a membership without it at {clock(lost.seen[0].ts)}."
+        return Answer(question, YES, text, tuple(row.event for row in lost.seen[:4]))
+    if any(row.is_startup for row in lost.fencing):
+        return Answer(question, NO, "There was no loss to notice: it had not joined since the DC started.")
+    returns = (one.rejoined or inf for one in find_absences(store) if one.node == lost.node)
+    rejoined = max((ts for ts in returns if ts < lost.ts), default=0.0)
+    said = store.rows(SAID_GONE, lost.node, lost.node, max(lost.ts - FENCED, rejoined), lost.ts + FENCED)
+    if said:
+        who = listing(sorted({row.node for row in said}))
+        return Answer(
+            question, YES, f"{who} reported it as lost at {clock(said[0].ts)}.", tuple(row.id for row in said[:4])
+        )
+    others = store.one("select count(distinct node) as n from state where aspect = 'members' and node <> ?", lost.node)
+    if others is None or others.n == 0:
+        return cannot_say(question, "list of members of any other node", report_of(OTHER_NODES, lost.ts))
+    if not coverage(store).shows(lost.ts, MOMENT, but=lost.node):
+        return ends_too_soon(question, _later(store, lost), report_of(OTHER_NODES, lost.ts))
+    return Answer(question, NO, "No other node logged a membership without it around that time.")
+
+
+def _plan(lost: Lost, plans: list[Transition]) -> Transition | None:
+    """The first transition that fences the node; else the first after its loss, of a peer or because of the node."""
+    near = [plan for plan in plans if lost.ts - SLACK <= plan.ts <= lost.ts + REACTION]
+    # A fencing after its return is that of a later loss, unless it was carried out for this one.
+    back = inf if lost.fencing else max((row.back or inf for row in lost.seen), default=inf)
+    fencing = next((plan for plan in near if lost.node in plan.fences and plan.ts <= back + MOMENT), None)
+    after = (plan for plan in near if plan.scheduler != lost.node or plan.concerns(lost.node))
+    return fencing or next(after, None)
+
+
+def _computed(store: Store, lost: Lost, plans: list[Transition], plan: Transition | None) -> Answer:
+    question = "Was recovery calculated?"
+    if plan is not None:
+        did = listing(f"{move.action} {move.resource}" for move in plan.moves[:4])
+        proofs = tuple(event for event in (plan.event, *plan.events[:3]) if event is not None)
+        text = f"{plan.scheduler} calculated transition {plan.number} at {clock(plan.ts)}{f': {did}' if did else ''}."
+        return Answer(question, YES, text, proofs)
+    later = _later(store, lost)
+    if later is not None and later < ANSWERED:
+        return ends_too_soon(question, later, report_of(THE_DC, lost.ts))
+    if any(other.ts >= lost.ts - HOUR and other.scheduler != lost.node for other in plans):
+        return Answer(question, NO, f"No scheduler calculated a transition within {duration(REACTION)}.")
+    dc = store.one(DC, lost.node, lost.ts, lost.ts + REACTION)
+    who = f"the DC {dc.value}" if dc is not None else "the DC"
+    collect = report_of(dc.value if dc is not None else THE_DC, lost.ts)
+    return cannot_say(question, f"scheduler's line of {who} for that time", collect)
+
+
+def _planned(store: Store, lost: Lost, plans: list[Transition], plan: Transition | None) -> Answer:
+    question = "Was fencing scheduled?"
+    reason = next((row.reason for row in lost.fencing if row.reason), None)
+    if any(row.is_startup for row in lost.fencing):
+        reason = "it had not joined since the DC started (startup fencing)"
+    planned = plan is not None and lost.node in plan.fences
+    if planned or any(row.reason for row in lost.fencing):
+        proofs = tuple(plan.events[:4]) if planned and plan is not None else tuple(lost.fencing[0].events[-2:])
+        return Answer(question, YES, f"Yes{f', because {_plain(reason)}' if reason else ''}.", proofs)
+    blocked = store.rows(BLOCKED, lost.ts - SLACK, lost.ts + REACTION, lost.node, lost.node)  # fmt: skip
+    off = fencing_disabled(store, lost.ts)[:2]
+    if lost.fencing and plans:
+        text = f"{lost.fencing[0].client or 'A client'} requested it, not a transition in this bundle."
+        return Answer(question, NO, text, tuple(lost.fencing[0].events[-2:]))
+    if plan is None:
+        return cannot_say(
+            question,
+            "transition of a scheduler after the loss",
+            report_of(THE_DC, lost.ts),
+        )
+    why = " The scheduler logged that it cannot fence." if blocked else ""
+    why += " Fencing is disabled." if off else ""
+    return Answer(
+        question, NO, f"No.{why}", (*(row.id for row in blocked), *off, *([plan.event] if plan.event else []))
+    )
+
+
+def _plain(reason: str) -> str:
+    return reason.removeprefix("because ").rstrip(".")
+
+
+def _tried(store: Store, lost: Lost, plan: Transition | None) -> Answer:
+    question = "Was fencing attempted?"
+    tried = [row for row in lost.fencing if row.tried is not None or row.outcome != "not tried"]
+    if tried:
+        first = tried[0]
+        who = f"{first.client or 'a client'}{f' on {first.origin}' if first.origin else ''}"
+        with_ = f" with {first.device}" if first.device else ""
+        times = f", {len(tried)} requests in all" if len(tried) > 1 else ""
+        at = clock(first.tried if first.tried is not None else first.ended)
+        return Answer(question, YES, f"{who} requested it at {at}{with_}{times}.", tuple(first.events[-3:]))
+    if off := fencing_disabled(store, lost.ts)[:2]:
+        return Answer(question, NO, "No. Fencing is disabled.", tuple(off))
+    fencers = store.one("select count(distinct node) as n from event where role in ('fencer', 'fenced') and node <> ?",
+                        lost.node)  # fmt: skip
+    if (fencers is None or not fencers.n) and plan is None:
+        return cannot_say(question, "log line of the fencer of any other node", report_of(OTHER_NODES, lost.ts))
+    later = _later(store, lost)
+    if later is not None and later < ANSWERED:
+        return ends_too_soon(question, later, report_of(OTHER_NODES, lost.ts))
+    return Answer(question, NO, "No fencer was requested to fence it.")
+
+
+def _worked(store: Store, lost: Lost, tried: Answer) -> Answer:
+    question = "Did fencing succeed?"
+    done = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
+    if done is not None:
+        took = f" {duration(done.ended - done.tried)} after the request" if done.ended and done.tried else ""
+        by = f" by {done.executor}" if done.executor else ""
+        absence = find_absence(store, lost.node, done.ended)
+        returned = describe_return(absence) if absence else ""
+        back = f"; {lost.node} {returned}" if returned else f"; no later line in this log shows {lost.node} again"
+        if done.returned and not returned:
+            back = f"; Corosync started on {lost.node} at {clock(done.returned)}"
+        how = "It was confirmed by hand" if done.outcome == "confirmed" else "Yes"
+        proofs = tuple(done.events[:2]) + ((done.returned_event,) if done.returned_event else ())
+        return Answer(question, YES, f"{how}, at {clock(done.ended)}{by}{took}{back}.", proofs)
+    failed = [row for row in lost.fencing if row.outcome == "failed"]
+    if failed:
+        said = next((f": {row.said}" for row in failed if row.said), "")
+        return Answer(
+            question,
+            NO,
+            f"No, {len(failed)} of {len(lost.fencing)} requests failed{said}.",
+            tuple(failed[0].events[:3]),
+        )
+    if any(row.outcome == "no result" for row in lost.fencing):
+        history = CommandRequest("show-fencing-history", {"node": lost.node})
+        return Answer(question, UNKNOWN, "Not in this log: no result is logged.", (), history)
+    if tried.verdict == UNKNOWN:
+        return Answer(question, UNKNOWN, tried.text, (), tried.collect)
+    return Answer(question, NO, "It was not attempted.")
+
+
+def proofs_of(cases: list[Case]) -> Iterator[int | Line]:
+    """All proofs, to be looked up at once."""
+    for case in cases:
+        for answer in case.answers:
+            yield from answer.proofs

@@ -1,0 +1,1 @@
+"""Operations of resources, their failures and outages, and where each resource runs."""

@@ -1,0 +1,335 @@
+"""Services that were down because no node was left for them, and whether somebody wanted that.
+
+The logs say when a service was down (the table `outage`); the CIB in force at that time says why.  Only the newest CIB
+and the one in which the cluster waited longest during each outage are parsed.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+from pcmklog.parsers.cib.values import PROMOTED, STARTED
+from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
+from pcmklog.state.questions.lost import unplanned
+from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.transitions import Results
+from pcmklog.state.status.status_facts import by_snapshot, has_dated_logs
+from pcmklog.store import Row, Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement, Reason
+
+Intent = Literal["planned", "absence", "dragged", "failure", "fault"]
+"""Stopped on purpose; its only nodes were taken away on purpose; it needs what was stopped on purpose; a failure of
+that time, which has a finding of its own, took its last node; or nobody can have wanted it."""
+
+MIN_WAIT_S = 30.0  # that the cluster was idle with the service down, unless that lasts to the end of the logs
+SETTLING_S = 600.0  # ... if it waited for an agent to set an attribute, as it does after every start
+SAME_TIME_S = 120.0  # from a failure to the outage that it begins
+SLACK_S = 2.0  # an input has whole seconds
+MAX_INPUTS = 20  # that are parsed for outages that ended, the latest first
+
+SWITCHED_OFF = frozenset({"target-role", "clone-max"})
+SWITCHED_OFF_WITH_DEPENDENTS = frozenset({"stop-all", "ticket", "shutdown-lock"})
+NODE_AWAY = frozenset({"standby", "shutdown", "maintenance", "pending", "offline"})
+NODE_GONE = frozenset({"offline", "unclean", "shutdown", "pending"})
+BY_DESIGN = frozenset({"ban", "rule", "opt-in", "node-kind", "anti-colocation", "utilization"})
+FAILED = frozenset({"fail-count", "hard-error", "fatal-error", "on-fail"})
+CLUSTER_WIDE = frozenset({"quorum", "fencing"})
+UNSCORED = frozenset({"no-promotion-score", "not-running"})
+NO_SERVICES = ("fencing", "connection")
+
+
+class Blockage(NamedTuple):
+    """Resources that the same root reasons kept from a role; `until` is None if no end is known.
+
+    `role` and `chain` are those of the first resource.  `is_present` says that the newest CIB shows it.  `unpromoted`
+    are the resources that only lacked the promoted role, `later` the roots that were not yet there at `at`.
+    """
+
+    resources: tuple[str, ...]
+    role: str
+    intent: Intent
+    chain: tuple[Reason, ...]
+    input: Input
+    at: float | None
+    until: float | None
+    is_present: bool = False
+    unpromoted: tuple[str, ...] = ()
+    later: tuple[Reason, ...] = ()
+
+    @property
+    def roots(self) -> list[Reason]:
+        return [reason for reason in self.chain if not reason.after]
+
+
+class _Period(NamedTuple):
+    """From when to when an input of the scheduler was the newest one."""
+
+    input: Input
+    since: float
+    until: float
+
+
+@once
+def find_blockages(store: Store) -> list[Blockage]:
+    """Return the blockages at the end of the bundle, then the earlier ones."""
+    newest = find_input(store)
+    if newest is None or not (newest.has_status or (by_snapshot(store) and not has_dated_logs(store))):
+        return []
+    finder = _Finder(store)
+    present = list(finder.find_present(newest) if newest.has_status else finder.find_shown(newest))
+    known = {(one.resources[0], one.role) for one in present}
+    groups: dict[tuple[object, ...], list[Blockage]] = {}
+    for one in (*present, *finder.find_past(known)):
+        roots = frozenset(reason.identity for reason in one.roots)
+        groups.setdefault((one.input.source, one.intent, roots), []).append(one)
+    joined = map(_join, groups.values())
+    return [one if one.intent == "planned" else finder.trace_back(one) for one in joined]
+
+
+def _join(group: Sequence[Blockage]) -> Blockage:
+    """Return one blockage for resources with the same roots; the one nearest to the roots leads."""
+    ordered = sorted(group, key=lambda one: len(one.chain))
+    ends = [one.until for one in group if one.until is not None]
+    return ordered[0]._replace(
+        resources=tuple(dict.fromkeys(one.resources[0] for one in ordered)),
+        unpromoted=tuple(one.resources[0] for one in ordered if one.role == PROMOTED),
+        at=min((one.at for one in group if one.at is not None), default=None),
+        until=max(ends) if len(ends) == len(group) else None,
+    )
+
+
+def list_blocked(placement: Placement) -> Iterator[tuple[str, str]]:
+    """Yield the services without a place, each with the lowest role that it cannot have."""
+    for name, state in placement.resources.items():
+        resource = placement.cib.resources[name]
+        if resource.is_fence_device or resource.is_connection:
+            continue
+        if placement.is_blocked(name):
+            yield name, STARTED
+        elif state.is_promotable and placement.is_blocked(name, PROMOTED):
+            yield name, PROMOTED
+
+
+class _Finder:
+    def __init__(self, store: Store) -> None:
+        self.store, self.has_logs = store, has_dated_logs(store)
+        self.periods = _list_periods(store)
+        self.starts = [period.since for period in self.periods]
+        self.services = {row.resource: row for row in store.table("service")}
+        self.outages = [row for row in store.table("outage") if row.form not in NO_SERVICES and row.began is not None]
+
+    def find_present(self, newest: Input) -> Iterator[Blockage]:
+        """Yield what the newest CIB blocks, unless the logs show that it runs or that the CIB is out of date."""
+        is_outdated = any(period.input == newest and period.until < inf for period in self.periods[-1:])
+        placement = None if is_outdated else load_placement(self.store, newest.source)
+        if placement is None:
+            return
+        is_up = any(node.is_online and not node.is_shutting_down for node in placement.nodes.values())
+        is_leaving = not is_up and any(node.is_shutting_down for node in placement.nodes.values())
+        still_down = {(row.resource, row.role): row for row in self.outages if row.ended is None}
+        for name, role in list_blocked(placement):
+            if self._is_down(placement, newest, name, role):
+                outage, chain = still_down.get((name, role)), placement.chain(name, role)
+                at = outage.began if outage else None
+                intent = "planned" if is_leaving else self._judge(placement, name, role, outage, None)
+                yield Blockage((name,), role, intent, chain, newest, at, None, is_present=True)
+
+    def find_shown(self, configuration: Input) -> Iterator[Blockage]:
+        """Yield what the last status output shows as down and a CIB without status bars from all nodes left."""
+        placement = load_placement(self.store, configuration.source)
+        facts = next((one for one in reversed(by_snapshot(self.store)) if any(f.subject == "node" for f in one)), [])
+        nodes = {fact.name: fact.state for fact in facts if fact.subject == "node"}
+        if placement is None or nodes.keys() != placement.nodes.keys():
+            return
+        placement = placement.without([name for name, state in nodes.items() if state == "offline"])
+        for name, role in list_blocked(placement):
+            states = {(fact.subject, fact.state) for fact in facts if fact.name.partition(":")[0] == name}
+            is_down = ("promotion", "missing") in states if role == PROMOTED else states == {("resource", "stopped")}
+            chain = placement.chain(name, role)
+            if is_down and any(reason.kind in BY_DESIGN for reason in chain):
+                intent = self._judge(placement, name, role, None, None)
+                yield Blockage((name,), role, intent, chain, configuration, facts[0].taken, None, is_present=True)
+
+    def _is_down(self, placement: Placement, newest: Input, name: str, role: str) -> bool:
+        """Return whether a service lacks a role in the end.  An input is the state before its transition."""
+        state, service = placement.resources[name], self.services.get(name)
+        hosts = state.promoted_on if role == PROMOTED else state.running_on
+        runs = any(placement.status.nodes[node].is_online for node in hosts)
+        logged = None if service is None else service.promoted if role == PROMOTED else service.nodes
+        if service is None or logged is None:
+            return not runs
+        is_log_newer = newest.ts is None or (service.since or 0) >= newest.ts - SLACK_S
+        if is_log_newer or not state.is_managed:  # an unmanaged service outlives the Pacemaker of its node
+            return not logged
+        return not runs
+
+    def find_past(self, known: set[tuple[str, str]]) -> Iterator[Blockage]:
+        """Yield the other outages in which the cluster had nothing left to do, because there was no place."""
+        rows = [row for row in self.outages if row.ended is not None or (row.resource, row.role) not in known]
+        rows = [row for row in rows if (row.ended or inf) - row.began >= MIN_WAIT_S and self.periods]
+        results = sorted(row.ts for runs in Results(self.store).by_place.values() for row in runs) if rows else []
+        parsed: set[int] = set()
+        for row in sorted(rows, key=lambda row: -row.began):
+            waits = (
+                (_measure_wait(period, row, results), period)
+                for period in self._list_between(row.began, row.ended or inf)
+            )
+            waited, period = max(waits, key=lambda pair: pair[0], default=(0.0, None))
+            if period is None or waited < MIN_WAIT_S or len(parsed | {period.input.source}) > MAX_INPUTS:
+                continue
+            parsed.add(period.input.source)
+            placement = load_placement(self.store, period.input.source)
+            if placement is None or row.resource not in placement.resources:
+                continue
+            chain = placement.chain(row.resource, row.role)
+            if chain and (waited >= SETTLING_S or not any(_is_settling(placement, reason) for reason in chain)):
+                intent = self._judge(placement, row.resource, row.role, row, period.since)
+                yield Blockage((row.resource,), row.role, intent, chain, period.input, row.began, row.ended)
+
+    def _list_between(self, since: float, until: float) -> list[_Period]:
+        return self.periods[max(0, bisect_right(self.starts, since) - 1) : bisect_right(self.starts, until)]
+
+    def trace_back(self, blockage: Blockage) -> Blockage:
+        """Return a blockage with the time since which the scheduler had one of its roots, and those that came later.
+
+        The inputs are tried at doubling distances, and then bisected.
+        """
+        seen, name, role = blockage.input, blockage.resources[0], blockage.role
+        periods = self._list_between(blockage.at or -inf, seen.ts or inf if seen.is_exact else inf)
+        wanted = {*map(_identify, blockage.roots)}
+
+        def share_roots(period: _Period) -> set[object]:
+            placement = load_placement(self.store, period.input.source)
+            if placement is None or name not in placement.resources or _is_switched_off(placement, name, role):
+                return set()
+            return wanted.intersection(map(_identify, placement.chain(name, role)))
+
+        first, step = len(periods), 1
+        while first and share_roots(periods[max(0, first - step)]):
+            first, step = max(0, first - step), 2 * step
+        first = bisect_left(periods, 1, max(0, first - step + 1), first, key=lambda period: bool(share_roots(period)))
+        if first == len(periods):
+            return blockage._replace(at=seen.ts if seen.is_exact else blockage.at)
+        shared = share_roots(periods[first])
+        later = tuple(reason for reason in blockage.roots if _identify(reason) not in shared)
+        return blockage._replace(at=max(blockage.at or -inf, periods[first].since), later=later)
+
+    def _judge(self, placement: Placement, name: str, role: str, outage: Row | None, at: float | None) -> Intent:
+        """Return what the root reasons say about intent."""
+        roots = [reason for reason in placement.chain(name, role) if not reason.after]
+        kinds = {reason.kind for reason in roots}
+        is_past = outage is not None and outage.ended is not None
+        if (
+            _is_switched_off(placement, name, role)
+            or kinds & SWITCHED_OFF_WITH_DEPENDENTS
+            or any(_is_timetable(placement, reason) for reason in roots)
+            or ("unmanaged" in kinds and is_past and outage is not None and outage.cause == "stopped")
+        ):
+            return "planned"
+        if kinds & SWITCHED_OFF:
+            return "dragged"
+        if (self.has_logs and kinds & CLUSTER_WIDE) or any(self._is_new_failure(placement, r, outage) for r in roots):
+            return "failure"
+        away = [reason for reason in roots if self._was_taken_away(reason, at)]
+        if away and all(reason in away or _is_by_design(placement, reason) for reason in roots):
+            return "absence"
+        return "fault"
+
+    def _is_new_failure(self, placement: Placement, reason: Reason, outage: Row | None) -> bool:
+        """Return whether a reason is a failed operation of that time, and not one that was never cleaned up."""
+        if reason.kind not in FAILED and not (reason.kind == "standby" and reason.subject):
+            return False
+        name = reason.subject or reason.resource
+        if outage is None:
+            return name in placement.resources and bool(placement.resources[name].failures)
+        since, until = outage.began - SAME_TIME_S, outage.ended or inf
+        return any(
+            one.rsc.partition(":")[0] == name and since <= (one.ts or 0) <= until for one in failures(self.store)
+        )
+
+    def _was_taken_away(self, reason: Reason, at: float | None) -> bool:
+        """Return whether a reason is a node that somebody took out of service.  Only logs tell why one is offline."""
+        if reason.kind not in NODE_AWAY or reason.node is None or (reason.kind == "standby" and reason.subject):
+            return False
+        return reason.kind != "offline" or (self.has_logs and not was_lost(self.store, reason.node, at))
+
+
+def was_lost(store: Store, node: str, at: float | None) -> bool:
+    """Return whether a node was lost or fenced before a time, and its Pacemaker had not started since."""
+    until = inf if at is None else at + SAME_TIME_S
+    losses = [row.ts for row in unplanned(store) if row.node == node]
+    losses += (row.ended for row in store.table("fencing") if row.target == node and row.ended is not None)
+    last = max((ts for ts in losses if ts <= until), default=None)
+    lives = (life for life in store.table("life") if life.node == node and life.role == "controller")
+    return last is not None and not any(last < (life.began or 0) < (at or inf) for life in lives)
+
+
+def _identify(reason: Reason) -> object:
+    """Return what stays the same in a reason over time: a lost node is unclean first, and offline then."""
+    return reason.node if reason.kind in NODE_GONE else (reason.kind, reason.node, reason.ids[:1])
+
+
+def _list_periods(store: Store) -> list[_Period]:
+    """Return how long each input was in force: until the next transition, or the end of the DC that calculated it."""
+    inputs = [one for one in list_inputs(store) if one.has_status and one.is_exact and one.kind != CIB_FILE]
+    if not inputs:
+        return []
+    plans = [event for event in store.events("transition.calculated") if event.ts is not None]
+    times = [event.ts or 0.0 for event in plans]
+    ends: dict[str | None, list[float]] = {}
+    for life in store.table("life"):
+        if life.role == "controller" and life.ended is not None:
+            ends.setdefault(life.node, []).append(life.ended)
+    periods = []
+    for one, following in zip(inputs, [*(one.ts for one in inputs[1:]), None], strict=True):
+        since, until = one.ts or 0.0, following or inf
+        later = plans[bisect_right(times, since + SLACK_S) : bisect_left(times, until)]
+        name = one.path.rpartition("/")[2].partition(".")[0]
+        # An unchanged input is not saved again: its file is named a second time, or none.
+        others = (event.ts or inf for event in later if f"{name}." not in event.fields.get("path", f"{name}."))
+        stops = (ended for ended in ends.get(one.node, ()) if ended >= since)
+        periods.append(_Period(one, since, min(until, next(others, inf), *stops)))
+    return periods
+
+
+def _measure_wait(period: _Period, outage: Row, results: Sequence[float]) -> float:
+    """Return for how long in a period the service was down after the last start or stop of anything."""
+    since, until = max(period.since, outage.began), min(period.until, outage.ended or inf)
+    last = bisect_left(results, until - SLACK_S)
+    return float(until - max([since, *results[max(0, last - 1) : last]]))
+
+
+def _is_switched_off(placement: Placement, name: str, role: str) -> bool:
+    """Return whether the resource itself, or its group or clone, was disabled."""
+    return any(one.kind in SWITCHED_OFF and one.role in (STARTED, role) for one in placement.reasons(name))
+
+
+def _is_timetable(placement: Placement, reason: Reason) -> bool:
+    """Return whether a reason is a rule on dates or hours that no move or ban has left."""
+    if reason.kind != "rule" or reason.subject.startswith("cli-"):
+        return False
+    tags = {part.tag for part in placement.cib.elements[reason.subject].walk()}
+    return "date_expression" in tags and "expression" not in tags
+
+
+def _is_by_design(placement: Placement, reason: Reason) -> bool:
+    """Return whether a reason is part of how the cluster was set up, and does not come and go."""
+    if reason.kind not in BY_DESIGN or reason.subject.startswith("cli-"):
+        return False
+    nodes = placement.cib.nodes
+    owners = {
+        node.attributes[name].owner for node in nodes.values() for name in reason.attributes if name in node.attributes
+    }
+    return "status" not in owners
+
+
+def _is_settling(placement: Placement, reason: Reason) -> bool:
+    """Return whether a reason is that no agent has set an attribute yet."""
+    if reason.kind == "rule" and reason.node is not None:
+        return any(name not in placement.cib.nodes[reason.node].attributes for name in reason.attributes)
+    return reason.kind in UNSCORED

@@ -1,0 +1,29 @@
+"""When resources were deleted from the configuration."""
+
+from __future__ import annotations
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import hole, record
+from pcmklog.state.config.updates import list_updates
+from pcmklog.state.config.updates.edit import SEGMENT, list_ids
+from pcmklog.store import Row, Store, once
+
+
+def find_removal(store: Store, resource: str, since: float, until: float) -> Row | None:
+    """Return the first sign in a time range that a resource was deleted: `ts`, and the `event` if it is one."""
+    return _index_removals(store).first(resource, since, until)
+
+
+@once
+def _index_removals(store: Store) -> Near:
+    """Index by resource the updates that delete it, and the scheduler's lines about one that runs on."""
+    signs: list[tuple[str | None, float | None, int | None]]
+    signs = [(hole(event, "rsc"), event.ts, event.id) for event in store.events("resource.removed_active")]
+    for update in list_updates(store):
+        kept = {name for edit in update.edits for name in list_ids(edit)}  # moved into or out of a group
+        for edit in (edit for edit in update.edits if edit.how == "removed"):
+            gone = [*SEGMENT.findall(edit.path)[-1:], *((tag, values.get("id")) for tag, values in edit.inside)]
+            signs += [
+                (name, update.ts, None) for tag, name in gone if tag in ("primitive", "bundle") and name not in kept
+            ]
+    return Near(record(id=place, node=name, ts=ts, event=event) for place, (name, ts, event) in enumerate(signs))

@@ -1,0 +1,116 @@
+"""The systemd units behind the cluster's resources, and those that died while the cluster left them alone."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator, Mapping
+from math import inf
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.database.near import Near
+from pcmklog.model import Line
+from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.store import Query, Row, Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Reason
+
+MAX_DEATHS = 20  # the latest are looked at; each may need a CIB of its own
+UNITS_OF_AGENTS = {
+    "apache": ("apache2", "httpd"),
+    "mysql": ("mysql", "mysqld", "mariadb"),
+    "nginx": ("nginx",),
+    "pgsql": ("postgresql",),
+    "pgsqlms": ("postgresql",),
+    "redis": ("redis", "redis-server"),
+}
+"""OCF agents that start a program themselves, and the units that start the same one."""
+AGENTS = """
+select i.value as resource, c.value as class, t.value as agent from setting i
+  join setting c on c.source = i.source and c.path = replace(i.path, '.id', '.class')
+  join setting t on t.source = i.source and t.path = replace(i.path, '.id', '.type')
+where i.file in ('cib.xml', 'scheduler input') and i.path like 'primitive[%].id'
+union select name, split_part(action, ':', 1), split_part(action, ':', -1) from snapshot_fact
+where subject = 'resource' and contains(action, ':')
+"""
+UNIT_STEPS = Query(
+    requires="unit.starting | unit.started | unit.stopping | unit.failed",
+    sql="""
+select id, node, ts, kind, text, fields->>'unit' as unit, coalesce(fields->>'description', '') as description from event
+where kind in ('unit.starting', 'unit.started', 'unit.stopping', 'unit.stopped', 'unit.deactivated', 'unit.failed')
+  and list_contains(?, fields->>'unit') and ts is not null and node is not null
+""",
+)
+
+
+class Death(NamedTuple):
+    """The failure of a resource's running unit while the resource was unmanaged.
+
+    `failed` is systemd's line and `restart` that of the unit's next start on any node.  `holds` are the settings that
+    made it unmanaged, each with its line in the CIB.
+    """
+
+    resource: str
+    failed: Row
+    restart: Row | None
+    holds: tuple[tuple[Reason, Line], ...] = ()
+
+
+@once
+def map_units(store: Store) -> Mapping[str, tuple[str, ...]]:
+    """Return the units that run each resource's program."""
+    units: dict[str, tuple[str, ...]] = {}
+    for resource, kind, agent in sorted(store.rows(AGENTS)):
+        names = (agent,) if kind in ("systemd", "service", "lsb") else UNITS_OF_AGENTS.get(agent, ())
+        units[resource] = tuple(f"{name.removesuffix('.service')}.service" for name in names)
+    return units
+
+
+@once
+def load_steps(store: Store) -> Near:
+    """Return the starts, stops and failures that systemd logged of these units."""
+    units = sorted({unit for names in map_units(store).values() for unit in names})
+    return Near(store.rows(UNIT_STEPS, units) if units else ())
+
+
+@once
+def find_unmanaged_deaths(store: Store) -> list[Death]:
+    """Return, by time, the deaths of units whose resource was unmanaged in the CIB of that time."""
+    if not store.has("unit.failed") or find_input(store) is None:
+        return []
+    deaths = []
+    for death in sorted(_list_failures(store), key=lambda one: one.failed.ts)[-MAX_DEATHS:]:
+        used, node = find_input(store, death.failed.ts), death.failed.node
+        placement = load_placement(store, used.source) if used else None
+        state = placement.resources.get(death.resource) if placement else None
+        if (
+            used
+            and placement
+            and state
+            and node in state.running_on
+            and (not state.is_managed or node in state.held_on)
+        ):
+            reasons = (one for one in placement.reasons(death.resource) if one.ids)
+            holds = (
+                one for one in reasons if one.kind == "unmanaged" or (one.kind, one.subject) == ("maintenance", node)
+            )
+            lines = {Line(used.source, placement.cib.line_of(one.ids[0]) or 1): one for one in holds}
+            deaths.append(death._replace(holds=tuple((reason, line) for line, reason in lines.items())))
+    return deaths
+
+
+def _list_failures(store: Store) -> Iterator[Death]:
+    """Yield the failures of units that were neither being started nor being stopped."""
+    nodes = [node.name for node in store.table("node")]
+    by_unit: dict[str, list[Row]] = {}
+    for row in sorted(load_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id)):
+        by_unit.setdefault(row.unit, []).append(row)
+    for resource, units in map_units(store).items():
+        for steps in (by_unit[unit] for unit in units if unit in by_unit):
+            starts = [row for row in steps if row.kind == "unit.started"]
+            last: dict[str, str] = {}
+            for row in steps:
+                if row.kind == "unit.failed" and last.get(row.node, "unit.started") == "unit.started":
+                    place = bisect_left(starts, (row.ts, row.id), key=lambda start: (start.ts, start.id))
+                    yield Death(resource, row, starts[place] if place < len(starts) else None)
+                last[row.node] = row.kind

@@ -1,0 +1,508 @@
+"""Which service was down from when to when, where it ran before and after, and where it runs at the end of the logs.
+
+Results of operations say where a copy of a resource runs; the loss of a node ends all copies on it.  A service is down
+while no copy runs anywhere, from the first sign that it was gone rather than from the moment the cluster noticed.
+Before its first result and after the end of the logs nothing is known.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from heapq import merge
+from math import inf
+from operator import attrgetter
+from typing import Any, NamedTuple
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, extended, record
+from pcmklog.state.nodes.intervals import during, spells
+from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses, list_departures
+from pcmklog.state.onset import Onset
+from pcmklog.state.resources.monitors import Monitors
+from pcmklog.state.resources.removals import find_removal
+from pcmklog.state.resources.transitions import move
+from pcmklog.state.status.status_facts import stated
+from pcmklog.store import Query, Row, Store
+
+# Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
+RESULTS = r"""
+with told as (
+  select id, ts, digits, kind, node as observer, coalesce(fields->>'node', node) as node, fields->>'op_key' as op_key,
+    fields->>'rsc' as rsc, fields->>'task' as task, coalesce(fields->>'rc', '') as rc,
+    lower(coalesce(fields->>'result', '')) as result, fields->>'ms' as ms, fields->>'after' as waited, text
+  from event
+  where kind in (
+    'resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result',
+    'transition.action_confirmed', 'resource.unexpected_result', 'resource.execution_requested', 'resource.action_sent',
+    'resource.cancelled'
+  ) and ts is not null
+), own as (
+  select distinct node from told
+  where kind in ('resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result')
+)
+select id, ts, digits <= 0 as is_coarse, kind, node, rc, result, ms, waited,
+  try_cast(regexp_extract(coalesce(op_key, text), '_monitor_(\d+)(\s|$)', 1) as double) / 1000 as interval,
+  coalesce(rsc, regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as rsc,
+  case when op_key like '%!_monitor!_0' escape '!' then 'probe'
+    else coalesce(task, regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) end as task
+from told
+where node is not null
+  and not (kind in ('transition.action_confirmed', 'resource.unexpected_result') and node in (select node from own))
+order by ts, id
+"""
+FORMS = """
+select fields->>'device' as name, 'fencing' as form, 1 as rank from event where kind = 'fencing.device_added'
+union select name, 'fencing', 1 from snapshot_fact where subject = 'resource' and starts_with(action, 'stonith:')
+union select fields->>'node', 'connection', 1 from event where kind in ('controller.remote_lost', 'remote.announced')
+union select split_part(fields->>'rsc', ':', 1), 'clone', 0 from event
+  where kind like 'resource.%!_planned' escape '!' and contains(fields->>'rsc', ':')
+order by rank
+"""
+PRIMITIVES = Query(
+    requires="setting:cib.xml",
+    sql="""
+select i.value as name, regexp_extract(w.path, '[a-z]+$') as key, w.value
+from setting i join setting w on w.source = i.source and split_part(w.path, '.', 1) = split_part(i.path, '.', 1)
+where i.file = 'cib.xml' and regexp_full_match(i.path, 'primitive\\[\\d+\\]\\.id')
+  and regexp_matches(w.path, '\\]\\.(group|clone|master|bundle|class|type)$')
+order by i.source, w.path
+""",
+)
+PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
+REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
+IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
+WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
+PROMOTED = {"promoted", "master"}
+NEITHER = {"cancelled", "pending", "done", "not installed"}
+WRAPPERS = ("master", "clone", "bundle")
+MOVE_SECONDS = 120  # a start that follows a stop so soon belongs to the same move or restart
+REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
+PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
+MAX_SEARCHED = 20
+"""For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
+MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
+MAX_SEARCH_S = 600.0
+
+
+Config = dict[str, dict[str, str]]
+"""Class, type and the wrappers of each primitive in the CIB."""
+
+
+class Moment(NamedTuple):
+    """When something happened, and the event that says so."""
+
+    ts: float
+    event: int | None
+    is_coarse: bool = False
+
+    def to_onset(self) -> Onset:
+        return Onset.seen(self.ts, "operation", self.event, is_coarse=self.is_coarse)
+
+
+@dataclass
+class Outage:
+    """A time in which no copy had a role; `stopped` is when the stop of the last copy had ended or failed."""
+
+    role: str
+    onset: Onset
+    source: str
+    cause: str
+    stopped: float | None = None
+    requested: float | None = None  # the first request to start or promote it again
+    ended: Moment | None = None
+    target: str | None = None
+    is_end_seen: bool = True
+    is_removed: bool = False
+
+
+@dataclass
+class Role:
+    """Where copies of a service have one role, and since when none has."""
+
+    name: str
+    nodes: dict[str, Moment] = field(default_factory=dict)
+    known: bool = False
+    down: Outage | None = None
+    changed: Moment | None = None
+    found: set[str] = field(default_factory=set)  # the nodes where it began to have the role at an unknown time
+
+
+@dataclass
+class Service:
+    """One resource, all its copies together."""
+
+    name: str
+    running: Role = field(default_factory=lambda: Role("started"))
+    promoted: Role = field(default_factory=lambda: Role("promoted"))
+    stopping: dict[str, tuple[Moment, str]] = field(default_factory=dict)  # when its stop on a node began, and why
+    failed: dict[str, Onset] = field(default_factory=dict)  # by the node where a monitor failed
+    monitors: dict[str, Monitors] = field(default_factory=lambda: defaultdict(Monitors))  # by node
+    outages: list[Outage] = field(default_factory=list)
+    runs: list[Row] = field(default_factory=list)
+    configured: float = -inf  # its last start or probe, which a deleted resource does not get
+
+    def up(self, role: Role, node: str, at: Moment, *, is_found: bool = False) -> None:
+        """Note that a copy got the role there, or `is_found` to have it since an unknown time."""
+        if down := role.down:
+            down.ended, down.target, down.is_end_seen = at, node, not is_found
+            if is_found and down.cause == "stopped":  # a move to a node whose log is missing
+                self.outages.remove(down)
+            role.down = None
+        if node not in role.nodes:
+            role.nodes[node] = role.changed = at
+            (role.found.add if is_found else role.found.discard)(node)
+        role.known = True
+
+    def off(self, role: Role, node: str, onset: Onset, cause: str) -> None:
+        """Note that no copy has the role there any more, or that it should and could not get it."""
+        had = role.nodes.get(node)
+        if had is not None or not role.known:
+            at = Moment(max(onset.ts, had.ts if had else -inf), onset.event)
+            others = [run.until for run in self.runs[-MAX_COPIES:] if run.role == role.name and run.node != node]
+            self.end_run(role, node, at, cause)
+            if not role.nodes and role.down is None:
+                onset = onset.no_earlier_than(max(others)) if others and had else onset  # it was the last copy
+                role.down = Outage(role.name, onset, node, cause)
+                self.outages.append(role.down)
+        role.known = True
+
+    def end_run(self, role: Role, node: str, at: Moment | None, ending: str | None) -> None:
+        """Close the run of a copy on a node, if there is one; without `at` it lasts to the end of the logs."""
+        role.changed = at or role.changed
+        if began := role.nodes.pop(node, None):
+            since = None if node in role.found else began.ts
+            self.runs.append(
+                record(
+                    resource=self.name, role=role.name, node=node, since=since, until=at and at.ts, ending=ending,
+                    since_event=began.event, until_event=at and at.event,
+                )
+            )  # fmt: skip
+
+
+class _Tracker:
+    """Follows all services through the results of operations and the losses of nodes, in order of time."""
+
+    def __init__(self, store: Store) -> None:
+        self.services: dict[str, Service] = {}
+        self._store = store
+        self._quorum = spells(store, "quorum")
+        self._recovering_until = -inf
+        self._departures = Near(
+            record(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
+            for row in list_departures(store)
+        )
+        lives = (life for life in store.table("life") if life.role == "mcp")
+        self._shutdowns = Near(
+            record(id=life.id, node=life.node, ts=life.stopping, until=coalesce(life.ended, inf)) for life in lives
+        )
+        plans = (record(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
+                 for e in (store.events(*PLANS) if find_node_losses(store) else ()))  # fmt: skip
+        self._plans = Near(extended(row, node=move(row).source) for row in plans if row.resource)
+
+    def follow(self) -> None:
+        losses = find_node_losses(self._store)
+        reactions = [row.notified for row in self._store.table("fencing") if row.notified]
+        reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
+        at = 0
+        rows = merge(self._store.rows(RESULTS), _list_unit_steps(self._store), key=attrgetter("ts"))
+        for row in rows:
+            while at < len(losses) and _precedes(losses[at], row):
+                self._lose(losses[at])
+                at += 1
+            if place := bisect_left(reactions, row.ts):
+                self._recover_from(reactions[place - 1])
+            if row.kind.startswith("unit."):
+                self._apply_unit(self._get_service(row.rsc), row)
+            elif row.rsc and row.task:
+                self._apply(self._get_service(row.rsc), row)
+        for loss in losses[at:]:
+            self._lose(loss)
+        for service in self.services.values():
+            self._end_if_removed(service, inf)
+
+    def _end_if_removed(self, service: Service, now: float) -> None:
+        """End the outage of a resource that was deleted and not replaced at once; one that ran until then had none."""
+        for role in (service.promoted, service.running):
+            if (down := role.down) is None or now - down.onset.ts < MOVE_SECONDS:
+                continue
+            since = max(down.onset.ts - MOVE_SECONDS, service.configured)
+            if removal := find_removal(self._store, service.name, since, now - MOVE_SECONDS):
+                grace = {"stopped": MOVE_SECONDS, "recovery": REACTION_S}.get(down.cause, -inf)
+                down.is_removed, down.cause = True, "removed" if removal.ts <= down.onset.ts + grace else down.cause
+                if now < inf:
+                    down.ended = Moment(max(removal.ts, down.onset.ts), removal.event)
+                    role.down, role.known = None, False
+
+    def _get_service(self, rsc: str) -> Service:
+        """Return the service of a resource: the copies of a clone are one, and so are the containers of a bundle."""
+        replica = REPLICA.fullmatch(rsc)
+        name = replica["bundle"] if replica else rsc.split(":", maxsplit=1)[0]
+        return self.services.get(name) or self.services.setdefault(name, Service(name))
+
+    def _recover_from(self, ts: float) -> None:
+        self._recovering_until = max(self._recovering_until, ts + REACTION_S)
+
+    def _lose(self, loss: NodeLoss) -> None:
+        if loss.onset:
+            self._place_as_planned(loss, coalesce(loss.onset.noticed, loss.onset.latest))
+        for service in self.services.values():
+            stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
+            for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
+                if loss.onset is None:
+                    service.end_run(role, loss.node, Moment(loss.since, loss.event), "unknown")
+                else:  # a stop that never ended, or a monitor that hung, came first
+                    service.off(
+                        role, loss.node, failed or (stopping[0].to_onset() if stopping else loss.onset), "node lost"
+                    )
+
+    def _place_as_planned(self, loss: NodeLoss, noticed: float) -> None:
+        """Learn from the scheduler what ran on a lost node whose log does not show it."""
+        for plan in self._plans.between([loss.node], noticed - REACTION_S, noticed + PLANNING_S):
+            service = self._get_service(plan.resource)
+            is_copy = plan.resource != service.name  # the other copies may be missing in the logs as well
+            roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
+            for role in roles:
+                is_known_down = role.down is not None and role.down.source == loss.node
+                if not role.nodes and not is_known_down:
+                    service.up(role, loss.node, Moment(loss.since, plan.id), is_found=True)
+
+    def _apply_unit(self, service: Service, row: Row) -> None:
+        """Apply the death of an unmanaged resource's unit, or its next start."""
+        at = Moment(row.ts, row.id, is_coarse=row.ts % 1 == 0)
+        if row.kind == "unit.failed":
+            service.off(service.running, row.node, at.to_onset()._replace(sign="last words"), "failed")
+        elif service.running.down:
+            service.up(service.running, row.node, at)
+
+    def _apply(self, service: Service, row: Row) -> None:
+        """Apply one result, or the request for an operation."""
+        at = Moment(row.ts, row.id, row.is_coarse)
+        service.monitors[row.node].see(row)
+        if row.task in ("start", "migrate_from", "probe"):
+            self._end_if_removed(service, row.ts)
+            service.configured = row.ts
+        if row.kind in ("resource.execution_requested", "resource.action_sent"):
+            run = service.running.nodes.get(row.node)
+            # With whole seconds, the DC's request may be sorted behind the restart that it led to.
+            is_running = run.ts < row.ts or not row.is_coarse if run else not service.running.known
+            if row.task in ("stop", "demote") and is_running and row.node not in service.stopping:
+                service.stopping[row.node] = at, self._explain_stop(row)
+            down = {"start": service.running.down, "promote": service.promoted.down}.get(row.task)
+            if down and down.requested is None:
+                down.requested = row.ts
+            return
+        result = _result(row)
+        if result == "neither" or row.kind == "resource.cancelled":
+            return
+        match row.task:
+            case "start" | "migrate_from" | "promote":
+                self._started(service, row, at, ok=result == "ok")
+            case "stop" | "demote":
+                self._stopped(service, row, at, ok=result in ("ok", "off"))
+            case "monitor" | "probe":
+                self._watched(service, row, at, result)
+        service.monitors[row.node].paused.clear()
+
+    def _explain_stop(self, row: Row) -> str:
+        """Return the cause of an outage that begins with a stop."""
+        shutdown = self._shutdowns.last(row.node, row.ts)
+        if shutdown and row.ts <= shutdown.until:
+            return "stopped"
+        quorum = during(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
+        if quorum and quorum[0].value == "no":
+            departure = self._departures.first(row.node, quorum[0].since - REACTION_S, quorum[0].since + REACTION_S)
+            return "stopped" if departure and departure.is_planned else "no quorum"
+        return "recovery" if row.ts <= self._recovering_until else "stopped"
+
+    def _started(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+        role = service.promoted if row.task == "promote" else service.running
+        if ok:
+            service.failed.pop(row.node, None)
+            service.stopping.pop(row.node, None)
+            service.up(role, row.node, at)
+            return
+        self._recover_from(row.ts)
+        if not role.nodes and not (role is service.promoted and not role.known):
+            service.off(role, row.node, at.to_onset(), "failed")
+            if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_SECONDS:
+                role.down.cause = "failed"  # a planned move that became an outage
+
+    def _stopped(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+        """The service is down since its stop began, or since it failed."""
+        asked, cause = service.stopping.get(row.node) or (at, self._explain_stop(row))
+        failed = service.failed.get(row.node)
+        cause = cause if ok and failed is None else "failed"
+        onset = failed.no_later_than(asked.ts) if failed else asked.to_onset()
+        if cause != "stopped":
+            self._recover_from(row.ts)
+        roles = [service.promoted] * service.promoted.known + [service.running] * (row.task == "stop")
+        for role in roles:
+            service.off(role, row.node, onset, cause)
+            if role.down and role.down.source == row.node and role.down.stopped is None:
+                role.down.stopped = row.ts
+        if row.task == "stop":
+            service.failed.pop(row.node, None)
+        if row.task == "stop" or failed is None:  # after a demotion it runs on
+            service.stopping.pop(row.node, None)
+
+    def _watched(self, service: Service, row: Row, at: Moment, result: str) -> None:
+        """A probe that finds nothing is no failure; after a monitor that timed out the service may still run."""
+        if result in ("ok", "promoted"):
+            service.failed.pop(row.node, None)
+            service.stopping.pop(row.node, None)
+            is_found = row.task == "probe" or not service.running.known
+            service.up(service.running, row.node, at, is_found=is_found)
+            if result == "promoted":
+                service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
+        elif row.task == "monitor" or row.node in service.running.nodes:
+            since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
+            onset = service.monitors[row.node].bound_failure(self._store, row, since, is_late=result == "late")
+            onset = service.failed.setdefault(row.node, onset)
+            self._recover_from(row.ts)
+            if row.task == "probe" or result != "late":
+                for role in [service.promoted] * service.promoted.known + [service.running]:
+                    service.off(role, row.node, onset, "failed")
+
+
+def note_services(store: Store) -> None:
+    """Fill `service`, `outage` and `resource_run`."""
+    tracker = _Tracker(store)
+    tracker.follow()
+    if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
+        _write(store, services)
+
+
+def _list_unit_steps(store: Store) -> list[Row]:
+    """Return systemd's lines about the units that died while no monitor watched them, in order of time."""
+    if not store.has("unit.failed"):
+        return []
+    from pcmklog.state.resources.resource_units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
+
+    steps = ((death.resource, row) for death in find_unmanaged_deaths(store) for row in (death.failed, death.restart))
+    return sorted((extended(row, rsc=name) for name, row in steps if row), key=attrgetter("ts"))
+
+
+def _precedes(loss: NodeLoss, result: Row) -> bool:
+    """Return whether a loss came before a result; of one second, the node's own results are first."""
+    return bool(loss.since < result.ts or (loss.since == result.ts and loss.node != result.node))
+
+
+def _result(row: Row) -> str:
+    """Sorts a result into ok, promoted, off, failed, late and neither."""
+    word = row.result.split(" (")[0]
+    if row.kind == "resource.ok" or word == "ok" or row.rc == "0":
+        return "ok"
+    if row.kind == "resource.not_running" or word == "not running" or row.rc == "7":
+        return "off"
+    if word in PROMOTED or row.rc == "8":
+        return "promoted"
+    if row.kind == "resource.timed_out" or word.startswith("timed out"):
+        return "late"
+    return "neither" if word in NEITHER else "failed"
+
+
+def _write(store: Store, services: list[Service]) -> None:
+    config: Config = {}
+    for row in store.rows(PRIMITIVES):
+        config.setdefault(row.name, {})[row.key] = row.value
+    forms = {row.name: row.form for row in store.rows(FORMS)}
+    forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
+    _date_by_last_words(store, services, config)
+    done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
+    fencings = Near(record(id=row.id, node=row.target, ts=row.ended) for row in done)
+    unlogged = {node.name for node in store.table("node") if not node.has_logs}
+    rows: list[Row] = []
+    outages: list[Row] = []
+    for service in services:
+        keys = config.get(service.name, {})
+        has_copies = any(key in keys for key in WRAPPERS) if keys else len(service.running.nodes) > 1
+        form = (
+            "promotable" if service.promoted.known else forms.get(service.name, "clone" if has_copies else "primitive")
+        )
+        is_partial = form in ("clone", "promotable") and bool(
+            unlogged - {run.node for run in service.runs} - {*service.running.nodes}
+        )
+        own = [
+            {"resource": service.name, "form": form, "parent": keys.get("group"), **_describe_outage(one, fencings),
+             "is_partial": is_partial and one.role == "started",
+             "is_removed": one.is_removed
+             or (one.ended is None and _is_removed(store, service.name, one.onset.latest, config))}
+            for one in _list_outages(service)
+        ]  # fmt: skip
+        parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
+        downtime = sum(one["seconds"] or 0.0 for one in own if one["role"] == "started" and one["is_end_seen"])
+        rows.append(
+            record(resource=service.name, form=form, parent=parent, downtime=downtime, **_describe_end(service))
+        )
+        outages += (record(**one) for one in own)
+        for role in (service.running, service.promoted):
+            for node in sorted(role.nodes):
+                service.end_run(role, node, None, None)
+    store.add("service", rows)
+    store.add("outage", sorted(outages, key=lambda row: (row.began, row.resource)))
+    store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
+    """Return whether a resource is neither in the bundle's CIB nor in its status output, unless that is older."""
+    if not config or name in config or IMPLICIT.search(name):
+        return False
+    later = {fact.name for fact in stated(store) if fact.subject == "resource" and coalesce(fact.taken, inf) > since}
+    return bool(later) and not any(other.startswith(name) for other in later)
+
+
+def _date_by_last_words(store: Store, services: list[Service], config: Config) -> None:
+    """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
+    found = [(one, service) for service in services for one in service.outages if one.onset.sign == "monitor"]
+    for outage, service in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
+        onset = outage.onset
+        noticed = coalesce(onset.noticed, onset.latest)
+        from pcmklog.state.resources.last_words import find_last_words  # noqa: PLC0415 - only where a monitor failed
+
+        # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
+        since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
+        starts = (run.since for run in service.runs if run.node == outage.source and run.since is not None)
+        since = max([since, *(start for start in starts if start <= onset.latest - 1)])
+        names = service.name, config.get(service.name, {}).get("type", "")
+        if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
+            seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
+            outage.onset = seen._replace(noticed=noticed)
+
+
+def _list_outages(service: Service) -> Iterator[Outage]:
+    """Yield the outages; that no copy is promoted at the end of the logs counts only where a copy may run."""
+    for outage in service.outages:
+        if outage.ended or outage.role == "started" or service.running.down is None:
+            yield outage
+
+
+def _describe_outage(outage: Outage, fencings: Near) -> dict[str, Any]:
+    ended = outage.ended
+    onset = outage.onset.no_later_than(ended.ts) if ended else outage.onset
+    is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)
+    fencing = fencings.first(outage.source, onset.ts, ended.ts + is_coarse if ended else inf)
+    seconds = None if ended is None else float(round(ended.ts - onset.ts)) if is_coarse else ended.ts - onset.ts
+    return {
+        "role": outage.role, "cause": outage.cause, "began": onset.ts, "ended": ended and ended.ts, "seconds": seconds,
+        "source": outage.source, "target": outage.target, "began_event": onset.event,
+        "ended_event": ended and ended.event, "earliest": onset.earliest, "latest": onset.latest, "basis": onset.basis,
+        "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "requested": outage.requested,
+        "fenced": fencing and fencing.ts,
+        "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen,
+    }  # fmt: skip
+
+
+def _describe_end(service: Service) -> dict[str, Any]:
+    """Return where a service runs at the end of the logs, and since when."""
+    running, promoted = service.running, service.promoted
+    changed = max(filter(None, (running.changed, promoted.changed)), key=lambda moment: moment.ts, default=None)
+    return {
+        "nodes": sorted(running.nodes) if running.nodes or running.down else None,
+        "promoted": sorted(promoted.nodes) if promoted.nodes or promoted.down else None,
+        "since": changed and changed.ts,
+        "event": changed and changed.event,
+    }

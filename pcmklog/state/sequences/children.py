@@ -1,0 +1,64 @@
+"""What follows for Pacemaker's daemons from the run of pacemakerd, where their forks and exits are not logged.
+
+`Forked child` and `exited with status 0` have the level info, which syslog and the journal do not get by default.  But
+pacemakerd forks what it does not adopt, and logs `Shutdown complete` only when all have ended (pcmkd_subdaemons.c).
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterable, Sequence
+from math import inf
+
+from pcmklog.database.near import within
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.life import Life
+
+STAMP_S = 1.0
+
+
+class UnloggedChildren:
+    """Completes the runs of the daemons of one node."""
+
+    def __init__(self, events: Sequence[Event] = ()) -> None:
+        self._forks = sorted(event.ts or 0.0 for event in events if event.kind == "child.forked")
+        self._starts = sorted(event.ts or 0.0 for event in events if event.kind == "pacemakerd.started")
+        self._asked: dict[str, float | None] = {}  # when each role was told to stop
+
+    def is_new(self, event: Event, before: Life | None, parent: Life | None) -> bool:
+        """Return whether a line is the first of a daemon whose fork is not logged; `before` had its role so far."""
+        if parent is None or not parent.open or before is None:
+            return False
+        is_older = parent.began is not None and before.parent != parent.id
+        if before.open:
+            is_other = is_older and event.pid != before.pid
+        else:
+            is_other = parent.stopping is None and (is_older or event.pid != before.pid)
+        return is_other and not self._has_forks(parent)
+
+    def date_fork(self, life: Life, event: Event, before: Life | None, parent: Life | None) -> None:
+        """Let a daemon begin with its parent, or with the end of its predecessor, if its fork is not logged."""
+        if parent is None or not parent.open or self._has_forks(parent):
+            return
+        life.parent = parent.id
+        if known := [ts for ts in (parent.began, before.ended if before else None) if ts is not None]:
+            life.began, life.events["began"] = max(known), event.id
+
+    def note_stop_request(self, event: Event) -> None:
+        """Remember when a daemon was told to stop."""
+        self._asked[daemons.role(event.fields.get("child", ""))] = event.ts
+
+    def end_all(self, lives: Iterable[Life], parent: Life, complete: Event) -> None:
+        """End the daemons that are left at `Shutdown complete`: with their last line after they were told to stop."""
+        for life in lives:
+            if life.open and life.role in daemons.PACEMAKER_CHILDREN and life.parent in (None, parent.id):
+                asked = self._asked.get(life.role)
+                life.end(complete, "stopped", asked and max(asked, life.last or asked))
+        self._asked.clear()
+
+    def _has_forks(self, parent: Life) -> bool:
+        """Return whether forks are logged in the run of a pacemakerd."""
+        since = -inf if parent.began is None else parent.began - STAMP_S
+        following = bisect_right(self._starts, parent.last or -inf)
+        return within(self._forks, since, self._starts[following] if following < len(self._starts) else inf)

@@ -1,0 +1,124 @@
+"""Give other kinds to lines that have the wording of a boot, a shutdown or quorum, and mean something else.
+
+A syslog daemon logs its start and its end at a boot and a shutdown, but also when it is restarted, and older ones at
+each log rotation.  The systemd instance of a user logs `Startup finished` and `Reached target Shutdown` at each login
+and logout.  The subsystem SYNC of openais and Corosync 1.x logs `within the primary component` for every membership,
+with quorum or without (exec/sync.c).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import grouped
+from pcmklog.database.stamps import stamps
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.lives import turns
+from pcmklog.store import Store
+
+STARTED, STOPPED = "syslog.started", "syslog.stopped"
+ROTATION_WORDS = ("restart", "(re)start", "imklog")  # logged on SIGHUP too, by sysklogd and by rsyslog before 6
+SAME_START_S = 5.0  # rsyslog and its module imklog each log a line
+MIN_REBOOT_S = 10.0  # a syslog daemon that is back sooner was restarted
+BOOT_S = 120.0  # between the kernel's first line and that of the syslog daemon
+SERVICES_S = 600.0  # from a boot to the start of the cluster
+MAX_DOWN_S = 1800.0  # from the loss of a node to its boot
+STAMP_S = 1.0
+CLUSTER_FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "proxmox", "sbd")
+PEER_LOST = ("totem.token_lost", "totem.left_without_leave", "fencing.succeeded", "heartbeat.node_dead")
+# The first line of a cluster daemon after each event, if the same process had logged before it.
+SURVIVORS = """
+with said as (select node, daemon, pid, ts from event where role in (select unnest($1::varchar[])) and pid is not null),
+asked as (select id, node, ts from event where id in (select unnest($2::bigint[]))),
+following as (
+  select a.id, a.node, a.ts as asked, s.daemon, s.pid, s.ts
+  from asked a asof join said s on s.node = a.node and s.ts > a.ts
+)
+select f.id, f.ts, f.pid from following f
+asof join said s on s.node = f.node and s.daemon = f.daemon and s.pid = f.pid and s.ts <= f.asked
+"""
+
+
+def mark_lookalikes(store: Store) -> None:
+    """Change the kinds of those events, so that no later stage is misled."""
+    machine = store.events("system.booted", "system.shutting_down")
+    sessions = [event.id for event in machine if event.daemon == "systemd" and event.pid not in (None, 1)]
+    kinds = {
+        "systemd.target_reached": sessions,
+        "syslog.reopened": [*_find_syslog_restarts(store)],
+        "corosync.sync_begun": [event.id for event in store.events("quorum.gained") if event.subsystem == "SYNC"],
+    }
+    for kind, ids in kinds.items():
+        if ids:
+            store.execute("update event set kind = ? where id in (select unnest(?::bigint[]))", kind, ids)
+
+
+def _find_syslog_restarts(store: Store) -> Iterator[int]:
+    """Yield the starts and stops of syslog daemons across which the machine kept running."""
+    dated = [event for event in store.events(STARTED, STOPPED) if event.node and event.ts is not None]
+    restarts = [pair for events in grouped(dated, "node").values() for pair in _pair_with_stops(events)]
+    roles = _list_cluster_roles()
+    # Before the first line of a cluster daemon it makes no difference.
+    restarts = [pair for pair in restarts if stamps(store)[pair[1].node or ""].last(roles, _time(pair[1])) is not None]
+    if not restarts:
+        return
+    signs = _Signs(store, roles, [start.id for _, start in restarts])
+    for stop, start in restarts:
+        if not signs.is_boot(stop, start):
+            yield from (event.id for event in (stop, start) if event is not None)
+
+
+def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Event]]:
+    """Yield each start with the stop directly before it, if there is one."""
+    stop, last_start = None, None
+    for event in events:
+        if event.kind == STOPPED:
+            stop, last_start = event, None
+            continue
+        if last_start is not None and _time(event) - _time(last_start) > SAME_START_S:
+            stop = None
+        last_start = event
+        yield stop, event
+
+
+class _Signs:
+    """What the other lines of the bundle say about the starts of syslog daemons."""
+
+    def __init__(self, store: Store, roles: Sequence[str], starts: Sequence[int]) -> None:
+        started = (kind for turn in ("messaging_started", "mcp_started", "other_started") for kind in turns()[turn])
+        self._daemon_starts = Near(store.events(*started))
+        self._kernel_boots = Near(store.events("kernel.booted"))
+        self._losses = Near(store.events(*PEER_LOST))
+        self._nodes = {*stamps(store)}
+        self._survivors = {row.id: row for row in store.rows(SURVIVORS, roles, starts)}
+
+    def is_boot(self, stop: Event | None, start: Event) -> bool:
+        """Return whether the machine came up with this start."""
+        node, at = start.node or "", _time(start)
+        if self._kernel_boots.has(node, max(at - BOOT_S, _time(stop) if stop else 0.0), at + SAME_START_S):
+            return True
+        if (stop is not None and at - _time(stop) <= MIN_REBOOT_S) or self._has_survivor(start):
+            return False
+        if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
+            return True
+        lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
+        return bool(lost) or self._daemon_starts.has(node, at - STAMP_S, at + SERVICES_S)
+
+    def _has_survivor(self, start: Event) -> bool:
+        """Return whether a cluster daemon went on logging; after a boot a new one may get the same pid."""
+        survivor = self._survivors.get(start.id)
+        if survivor is None:
+            return False
+        fresh = self._daemon_starts.between([start.node or ""], _time(start) - SAME_START_S, survivor.ts + STAMP_S)
+        return not any(event.ts <= survivor.ts or event.pid == survivor.pid for event in fresh)
+
+
+def _list_cluster_roles() -> list[str]:
+    names = (name for name in daemons.names() if daemons.family(name) in CLUSTER_FAMILIES)
+    return sorted({daemons.role(name) for name in names} - {"", "init_script"})
+
+
+def _time(event: Event) -> float:
+    return event.ts or 0.0

@@ -1,0 +1,1 @@
+"""What status commands printed, as snapshots with a time."""

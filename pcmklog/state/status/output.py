@@ -1,0 +1,160 @@
+"""Status output in the texts of a bundle -> the tables `snapshot` and `snapshot_fact`.
+
+A file of its own was recognised when it was read.  In a log it stands between the lines, as people paste it.
+Where no command has shown the resources, the status section of the CIB takes its place.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import groupby, islice
+from typing import TYPE_CHECKING
+
+from pcmklog.bundle.limits import format_size
+from pcmklog.database.rawtext import unpacked
+from pcmklog.ingest.files.blocks import plain
+from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.recovery.skipped import describe_skipped
+from pcmklog.model import UNREAD_CIB
+from pcmklog.parsers.sorting import STAMPED
+from pcmklog.store import Row, Store
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.status import Moment, Snapshot
+
+FORMAT = "status output"
+"""How a source is called that has such output and no log lines."""
+SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
+MAX_SNAPSHOTS = 400
+TOO_MANY = (
+    f"Only the first {MAX_SNAPSHOTS} outputs of commands in the bundle were read, the limit; the next is in line {{}}."
+)
+Values = tuple[object, ...]
+# A log in which every line has a header has no room for anything else.
+SOURCES = """
+select s.id, s.path, s.role = 'log' and s.bytes > ? as large from source s
+where s.same_as is null and (s.format = ? or (s.role = 'log' and s.continued + s.unknown > 0))
+order by s.id
+"""
+CHUNKS = "select first_line, place, size, signs from chunk where source = ? order by first_line"
+LIVE_CIBS = """
+select id, path from source where same_as is null and (
+  id in (select source from setting where file = 'cib.xml' and path = 'node_state[0].id')
+  or format = 'cib.xml' and (select count(*) from source) = 1
+) order by id
+"""
+LAST_INPUT = """
+select s.id, s.path from source s left join setting i on i.source = s.id and i.path = 'execution_date'
+where s.format = 'scheduler input' and not exists (select 1 from source where role = 'log')
+order by try_cast(i.value as bigint) desc nulls last, s.mtime desc, length(s.path) desc, s.path desc limit 1
+"""
+# A database that is analysed again has the note already.
+NOTE = "insert into note select ?, ?, ? except select * from note"
+
+
+def read(store: Store) -> None:
+    """Fill both tables; times and nodes follow when they are known."""
+    store.script("snapshot")
+    sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, FORMAT)
+    found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]
+    for source, left_out in found[MAX_SNAPSHOTS:]:
+        store.execute(NOTE, "", source.path, TOO_MANY.format(left_out.line))
+    snapshots = [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]]
+    has_status = any(fact.subject == "resource" for _, one in snapshots for fact in one.facts)
+    _write(store, snapshots if has_status else [*snapshots, *_read_cibs(store)])
+
+
+def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
+    """Yield the status of each live CIB; without any, and without logs, that of the newest scheduler input."""
+    if not store.has("setting:cib.xml", "setting:scheduler input"):
+        return
+    sources = store.rows(LIVE_CIBS) or store.rows(LAST_INPUT)
+    for source in sources:
+        from pcmklog.state.placement.history import describe_problem, load_placement  # noqa: PLC0415 - most have no CIB
+        from pcmklog.state.placement.snapshot import build_snapshot  # noqa: PLC0415
+
+        placement = load_placement(store, source.id)
+        if placement is None:
+            store.execute(NOTE, UNREAD_CIB, source.path, describe_problem(store, source.id))
+        elif placement.cib.has_status:
+            yield source.id, build_snapshot(placement)
+
+
+def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
+    """Yield the status outputs of one source."""
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+    chunks = store.rows(CHUNKS, source.id)
+    for run in _select_marked_runs(chunks) if source.large else [chunks]:
+        text = plain(b"".join(unpacked(store.frames.read(chunk.place, chunk.size)) for chunk in run))
+        if status.is_status(text):
+            yield from status.find(status.bare(text).decode("utf-8", "replace").split("\n"), run[0].first_line)
+        if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
+            what = "seems to have status output that was wrapped or quoted"
+            store.execute(NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
+
+
+def _find_unrepaired_status(text: bytes) -> int:
+    """Return the first line between the records of a log that says more once it is repaired; 0 if there is none."""
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+    between = {n: line for n, line in enumerate(text.split(b"\n"), 1) if line and not STAMPED.match(line)}
+    short = b"\n".join(between.values())[: status.SMALL]
+    forms = status.bare(short), status.bare(short, by_hand=False)
+    if forms[0] == forms[1]:
+        return 0
+    repaired, as_is = (
+        {fact.line for one in status.find(form.decode("utf-8", "replace").split("\n")) for fact in one.facts}
+        for form in forms
+    )
+    gained = repaired - as_is
+    return next((n for place, n in enumerate(between, 1) if place in gained), 0)
+
+
+def _select_marked_runs(chunks: Sequence[Row]) -> Iterator[Sequence[Row]]:
+    """Yield each run of marked chunks with its neighbours, which may hold the prompt or the end of an output."""
+    near = {number + step for number, chunk in enumerate(chunks) if chunk.signs & Sign.STATUS for step in (-1, 0, 1)}
+    for wanted, run in groupby(enumerate(chunks), lambda pair: pair[0] in near):
+        if wanted:
+            yield [chunk for _, chunk in run]
+
+
+def _write(store: Store, found: list[tuple[int, Snapshot]]) -> None:
+    snapshots: list[Values] = [
+        (
+            n,
+            source,
+            one.line,
+            one.tool,
+            *(text or None for text in (one.host, one.cluster, one.version, one.dc)),
+            *_clock(one.at),
+        )
+        for n, (source, one) in enumerate(found, 1)
+    ]
+    store.insert("snapshot", _columns("id source line tool host cluster version dc local zone", snapshots))
+    facts: list[Values] = [
+        (
+            n,
+            fact.line,
+            fact.subject,
+            fact.name,
+            fact.state,
+            fact.said,
+            fact.node or None,
+            fact.action,
+            fact.reason,
+            *_clock(fact.at),
+        )
+        for n, (_, one) in enumerate(found, 1)
+        for fact in one.facts
+    ]
+    names = "snapshot line subject name state said node action reason local zone"
+    store.insert("snapshot_fact", _columns(names, facts))
+
+
+def _clock(at: Moment | None) -> tuple[float | None, int | None]:
+    return (None, None) if at is None else (at.local, at.zone)
+
+
+def _columns(names: str, rows: list[Values]) -> dict[str, list[object]]:
+    return {name: [row[n] for row in rows] for n, name in enumerate(names.split())}
