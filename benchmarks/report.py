@@ -28,10 +28,10 @@ from benchmarks.rules import raw, repeat
 from pcmklog import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
-from pcmklog.findings import causes
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.report import html
 from pcmklog.report.content import assemble
+from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 
 MILLION = 480 << 20  # bytes of a made bundle with about a million events

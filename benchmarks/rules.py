@@ -19,12 +19,12 @@ from typing import TypeVar
 from benchmarks.make_bundle import make
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
-from pcmklog.findings import causes
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.read import read
 from pcmklog.model import Finding, Given
 from pcmklog.pipeline import derive
 from pcmklog.rule import rules
+from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 
 SIZE = 1 << 30

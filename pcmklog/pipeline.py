@@ -15,9 +15,8 @@ from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.examined import Examined
-from pcmklog.findings import baseline, causes
+from pcmklog.findings import baseline
 from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
-from pcmklog.findings.engine import RULE, detect_findings
 from pcmklog.findings.incidents import known_incidents, renumbered
 from pcmklog.findings.kept import kept
 from pcmklog.ingest.catalog import Catalog
@@ -33,6 +32,8 @@ from pcmklog.report.content import assemble
 from pcmklog.report.content.application_lines import leave_out_of_context
 from pcmklog.report_types import Report
 from pcmklog.rule import Rule, chosen, rules
+from pcmklog.rules.engine import causes
+from pcmklog.rules.engine.detect import RULE, detect_findings
 from pcmklog.state import derive as state
 from pcmklog.state import sequences
 from pcmklog.state.status import output

@@ -5,7 +5,7 @@
 
 The docstring of the module says what the rule finds, why it matters and what to do, under the headings
 `## What it finds`, `## Why it matters` and `## What to do`; reports take explanation and advice from it.
-Commands in the advice are references to one table, see `advice/render.py`.
+Commands in the advice are references to one table, see `rules/advice/render.py`.
 A TOML file beside the module has the rest: line and status entries, the impact, and advice for other stacks.
 With a `[rule]` section it is a rule by itself.
 `docs/writing-rules.md` describes both.
@@ -23,15 +23,16 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from pathlib import Path
 
-from pcmklog.advice.arguments import Arguments, Proofs
-from pcmklog.advice.environment import Environment, stack_environment
-from pcmklog.advice.render import lay_out_template, render_advice, render_for_finding
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.describe import describe_detectors
-from pcmklog.detectors.limit import limit_findings
-from pcmklog.detectors.status import detect_entry
-from pcmklog.detectors.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
+from pcmklog.rules import NO_FAMILIES
+from pcmklog.rules.advice.arguments import Arguments, Proofs
+from pcmklog.rules.advice.environment import Environment, stack_environment
+from pcmklog.rules.advice.render import lay_out_template, render_advice, render_for_finding
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.describe import describe_detectors
+from pcmklog.rules.engine.limit import limit_findings
+from pcmklog.rules.engine.status import detect_entry
+from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
 from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, dated, hosted
@@ -199,9 +200,11 @@ def _build_table_rule(code: str, declared: Declaration) -> Rule:
 
 @cache
 def _import_packaged_rules() -> None:
-    package = importlib.import_module("pcmklog.rules")
-    for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-        importlib.import_module(module.name)
+    for family in pkgutil.iter_modules(importlib.import_module("pcmklog.rules").__path__):
+        if family.name not in NO_FAMILIES:
+            package = importlib.import_module(f"pcmklog.rules.{family.name}")
+            for module in pkgutil.walk_packages(getattr(package, "__path__", ()), f"{package.__name__}."):
+                importlib.import_module(module.name)
 
 
 def chosen(known: Sequence[Rule], select: Sequence[str] = (), ignore: Sequence[str] = ()) -> list[Rule]:

@@ -237,3 +237,11 @@ def ranges(versions: str) -> list[tuple[Version, Version]]:
     """
     ends = (part.partition("-") for part in versions.split(", ") if part)
     return [(version_key(low), version_key(high or low) if high or not dash else OPEN) for low, dash, high in ends]
+
+
+@lru_cache(4096)
+def format_iso(ts: float | None) -> str | None:
+    """Format seconds since 1970 as ISO 8601 in UTC with milliseconds."""
+    if ts is None:
+        return None
+    return datetime.fromtimestamp(round(ts, 3), UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")

@@ -17,9 +17,6 @@ MARKS = ("schema", "reading", "deriving")
 # The rules and their engine.
 JUDGING = frozenset(
     [
-        "advice",
-        "checks",
-        "detectors",
         "diagnosis",
         "findings",
         "rule.py",
@@ -39,6 +36,7 @@ AFTERWARDS = JUDGING | frozenset(
         "database/saved.py",
         "database/upgrade.py",
         "database/views",
+        "detectors",
         "examined.py",
         "export",
         "fleet",

@@ -1,1 +1,1 @@
-"""What rules are made of besides their function: tables, event patterns, and the candidates that they detect."""
+"""The path under which users' rules import `status`; the code is in `rules/engine/`."""

@@ -17,11 +17,11 @@ from pcmklog.diagnosis.stated import list_stated
 from pcmklog.diagnosis.statement import Basis, Role, Statement
 from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
-from pcmklog.findings import causes
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import urgent
 from pcmklog.model import Finding
+from pcmklog.rules.engine import causes
 from pcmklog.state.questions.lost import unplanned
 from pcmklog.store import Store
 

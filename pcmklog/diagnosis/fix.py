@@ -7,15 +7,15 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pcmklog.advice.arguments import Arguments, Proofs
-from pcmklog.advice.environment import detect_environment
-from pcmklog.advice.next_step import first_safe_step
-from pcmklog.advice.render import PLACEHOLDER, render_advice
-from pcmklog.advice.table import load_commands
 from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.diagnosis.subjects import Subject, load_results
 from pcmklog.model import Finding
+from pcmklog.rules.advice.arguments import Arguments, Proofs
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.advice.render import PLACEHOLDER, render_advice
+from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.host.machine_history import read_machine_history
@@ -90,7 +90,7 @@ def _load_newest_cib(store: Store) -> Cib | None:
 
 def _find_leftover(store: Store, cib: Cib, resource: Resource, subject: Subject) -> Location | None:
     """Return the constraint of a move or ban that came shortly before a failure and is still there."""
-    from pcmklog.checks.resources import list_leftovers  # noqa: PLC0415 - only a bundle with a CIB needs it
+    from pcmklog.rules.checks.resources import list_leftovers  # noqa: PLC0415 - only a bundle with a CIB needs it
 
     for left in (one for one in list_leftovers(cib) if resource.id in cib.units(one.resource)):
         change = find_origin(store, [left.id], subject.until)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.advice.render import PLACEHOLDER
-from pcmklog.detectors.tables import find_table
 from pcmklog.diagnosis.statement import Role, Statement
 from pcmklog.model import Finding
+from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.engine.tables import find_table
 from pcmklog.store import Store
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.near import Near
-from pcmklog.findings.causes import graph
 from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import graph
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding

@@ -9,9 +9,9 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pcmklog.findings.causes import is_about_bundle
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
+from pcmklog.rules.engine.causes import is_about_bundle
 from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing

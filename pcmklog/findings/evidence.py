@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import UTC, datetime
-from functools import lru_cache
 from hashlib import sha256
 
 from pcmklog.findings.caveats import Caveats, confidence
@@ -12,19 +10,12 @@ from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
 
 MOST_EVIDENCE = 40  # lines of one finding; the strongest stand first
 CONTEXT = 5  # lines before and after a proof
 IN_CONTEXT = 12  # lines of proof that are shown in their surroundings
 LONGEST = 2000  # letters of a line
-
-
-@lru_cache(4096)
-def time(ts: float | None) -> str | None:
-    """Seconds since 1970 as ISO 8601 in UTC with milliseconds."""
-    if ts is None:
-        return None
-    return datetime.fromtimestamp(round(ts, 3), UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 def shown(evidence: Evidence) -> Section:
@@ -67,8 +58,8 @@ def _finding(finding: Finding, evidence: list[Section], face: str | None) -> Sec
         "severity": finding.severity,
         "node": finding.node,
         "nodes": list(dict.fromkeys(n for n in (finding.node, *finding.nodes) if n)),
-        "at": time(finding.at),
-        "until": time(finding.until),
+        "at": format_iso(finding.at),
+        "until": format_iso(finding.until),
         "title": finding.title,
         "explanation": finding.explanation,
         "advice": finding.advice,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.detectors.tables import Impact, find_table
 from pcmklog.model import Finding
+from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, listing
 
 

@@ -11,10 +11,10 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.findings import causes
 from pcmklog.findings.downtime import OUTAGES, assign_outages
 from pcmklog.findings.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
+from pcmklog.rules.engine import causes
 from pcmklog.state.nodes.presence import Absence, list_absences
 from pcmklog.store import Row, Store
 

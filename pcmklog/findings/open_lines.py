@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.findings.aftermath import find_aftermath
-from pcmklog.findings.suppress import usual_errors, why_harmless
 from pcmklog.findings.window import Window
 from pcmklog.model import Finding
+from pcmklog.rules.engine.suppress import usual_errors, why_harmless
 from pcmklog.store import Store
 
 MAX_LISTED_TEXTS = 20

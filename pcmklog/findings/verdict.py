@@ -7,13 +7,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from pcmklog.advice.next_step import first_safe_step
-from pcmklog.findings import causes
 from pcmklog.findings.downtime import describe_outages, describe_returns
 from pcmklog.findings.impact import happened, impact_of, phrase
 from pcmklog.findings.incidents import Incident, incidents
 from pcmklog.findings.open_lines import OpenLine
 from pcmklog.model import UNREAD_CIB, Finding
+from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.engine import causes
 from pcmklog.words import NOBODY, clock, day, full_stop, listing
 
 Section = Mapping[str, Any]

@@ -7,16 +7,16 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from pcmklog.advice.arguments import is_valid
-from pcmklog.advice.environment import detect_environment
-from pcmklog.advice.next_step import first_safe_step
-from pcmklog.advice.render import render_advice
-from pcmklog.checks.failover import Failover, simulate_losses
-from pcmklog.checks.run import Result, run_checks
-from pcmklog.checks.setup import Setup, Trap
 from pcmklog.examined import Examined
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.report import wording
+from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.checks.failover import Failover, simulate_losses
+from pcmklog.rules.checks.run import Result, run_checks
+from pcmklog.rules.checks.setup import Setup, Trap
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.placement.history import describe_omissions
 from pcmklog.state.placement.reasons import drop_made_up

@@ -7,11 +7,10 @@ from collections.abc import Sequence
 from textwrap import wrap
 from typing import Any
 
-from pcmklog.findings.evidence import time
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.whois import Moment, Profile
 from pcmklog.report.wording import one_line, tame_json
-from pcmklog.words import COMMAND, Zone, local
+from pcmklog.words import COMMAND, Zone, format_iso, local
 
 MOST = 40  # moments of a chapter on a terminal
 ROOM = 17
@@ -64,7 +63,7 @@ def _document(profile: Profile) -> dict[str, Any]:
         "what": profile.what,
         "facts": profile.facts,
         "chapters": {
-            head: [{"at": time(moment.ts), "text": moment.text} for moment in moments]
+            head: [{"at": format_iso(moment.ts), "text": moment.text} for moment in moments]
             for head, moments in profile.chapters.items()
         },
         "first_line": _line(profile.first),
@@ -73,4 +72,10 @@ def _document(profile: Profile) -> dict[str, Any]:
 
 
 def _line(line: RawLine | None) -> dict[str, Any] | None:
-    return line and {"at": time(line.ts), "node": line.node, "file": line.file, "line": line.line, "text": line.text}
+    return line and {
+        "at": format_iso(line.ts),
+        "node": line.node,
+        "file": line.file,
+        "line": line.line,
+        "text": line.text,
+    }

@@ -8,13 +8,12 @@ from math import ceil, floor
 from textwrap import wrap
 from typing import Any
 
-from pcmklog.findings.evidence import time
 from pcmklog.query.differences import is_name
 from pcmklog.query.transitions import NOTHING, Plan, Step
 from pcmklog.report.cells import cut
 from pcmklog.report.commands import pasted
 from pcmklog.report.wording import count, one_line, tame_json
-from pcmklog.words import Zone, local
+from pcmklog.words import Zone, format_iso, local
 
 MOST = 60  # steps of a list on a terminal
 
@@ -103,14 +102,14 @@ def _stamp(ts: float, zone: Zone) -> str:
 
 
 def _steps(steps: Sequence[Step]) -> list[dict[str, Any]]:
-    return [{"at": time(step.ts), "text": step.text} for step in steps]
+    return [{"at": format_iso(step.ts), "text": step.text} for step in steps]
 
 
 def _document(plan: Plan) -> dict[str, Any]:
     return {
         "number": plan.number,
         "node": plan.node,
-        "at": time(plan.ts),
+        "at": format_iso(plan.ts),
         "result": plan.result,
         "why": _steps(plan.why),
         "planned": _steps(plan.actions),

@@ -1,1 +1,9 @@
-"""The rules, in a folder for each family and a module for each code; found by walking this package."""
+"""From the state to findings: a folder for each family of rules, with a module or a table for each code.
+
+engine/   loads the tables of the rules, applies the rules, and links causes
+checks/   traps in the configuration, for `pcmklog check`
+advice/   the commands that rules and checks advise
+"""
+
+NO_FAMILIES = frozenset({"advice", "checks", "engine"})
+"""Every other folder of this package is searched for rules."""

@@ -7,11 +7,10 @@ import io
 import json
 from typing import Any
 
-from pcmklog.findings.evidence import time
 from pcmklog.model import Finding
 from pcmklog.report.wording import csv_cell, one_line, tame_json
 from pcmklog.timeline.entries import Entry, Timeline
-from pcmklog.words import Zone, local
+from pcmklog.words import Zone, format_iso, local
 
 HEADS = (
     "at", "until", "logged_at", "node", "daemon", "subsystem", "pid", "level", "kind", "count", "findings", "file",
@@ -36,13 +35,13 @@ def as_json(timeline: Timeline) -> str:
         "schema": "pcmklog.timeline/1",
         "bundle": timeline.bundle,
         "nodes": list(timeline.nodes),
-        "since": time(timeline.since),
-        "until": time(timeline.until),
+        "since": format_iso(timeline.since),
+        "until": format_iso(timeline.until),
         "clocks": [row._asdict() for row in timeline.clocks],
         "entries": [_row(entry) for entry in timeline.entries],
         "findings": [_finding(finding) for finding in timeline.findings],
         "states": {
-            node: [{"since": time(spell.since), "condition": spell.condition, "dc": spell.dc} for spell in spells]
+            node: [{"since": format_iso(spell.since), "condition": spell.condition, "dc": spell.dc} for spell in spells]
             for node, spells in timeline.spells.items()
         },
         "left_out": {"of_less_severity": timeline.left_out, "without_time": timeline.timeless},
@@ -69,9 +68,9 @@ def _at(row: Entry | Finding) -> float:
 
 def _row(entry: Entry) -> dict[str, Any]:
     return {
-        "at": time(entry.ts),
-        "until": time(entry.until) if entry.times > 1 else None,
-        "logged_at": time(entry.logged),
+        "at": format_iso(entry.ts),
+        "until": format_iso(entry.until) if entry.times > 1 else None,
+        "logged_at": format_iso(entry.logged),
         "node": entry.node,
         "daemon": entry.daemon,
         "subsystem": entry.subsystem or None,
@@ -89,8 +88,8 @@ def _row(entry: Entry) -> dict[str, Any]:
 def _finding(finding: Finding) -> dict[str, Any]:
     return {
         "id": finding.id,
-        "at": time(finding.at),
-        "until": time(finding.until),
+        "at": format_iso(finding.at),
+        "until": format_iso(finding.until),
         "code": finding.code,
         "severity": finding.severity,
         "node": finding.node,

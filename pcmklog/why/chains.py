@@ -14,7 +14,7 @@ from pcmklog.state.placement.roots import describe_failure
 from pcmklog.words import IN_UTC, Zone, local, version_key
 
 if TYPE_CHECKING:
-    from pcmklog.advice.environment import Environment
+    from pcmklog.rules.advice.environment import Environment
     from pcmklog.store import Store
 
 Json = dict[str, Any]
@@ -88,14 +88,14 @@ class Chains:
         step = "\n   ".join(filter(None, (lift_step(reason, cib), write_last_resort(reason, cib))))
         if not step:
             return None
-        from pcmklog.advice.render import render_advice  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice.render import render_advice  # noqa: PLC0415 - a healthy cluster needs no advice
 
         return render_advice(f"1. {step}", self._environment, lambda _: None).removeprefix("1. ") or None
 
     @cached_property
     def _environment(self) -> Environment:
         """What the bundle says about stack, shell and releases; the CIB fills the gaps and names the release."""
-        from pcmklog.advice.environment import detect_environment, stack_environment  # noqa: PLC0415
+        from pcmklog.rules.advice.environment import detect_environment, stack_environment  # noqa: PLC0415
 
         properties = self.placement.cib.properties
         own = stack_environment(STACKS.get(properties.text("cluster-infrastructure").lower()))

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from tests.checks.cibs import ban, cib, online, pairs, primitive
+from tests.rules.checks.cibs import ban, cib, online, pairs, primitive
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
 

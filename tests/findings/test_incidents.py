@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.findings import causes
 from pcmklog.findings.incidents import incidents, renumbered
+from pcmklog.rules.engine import causes
 from pcmklog.words import first_step, laid_out, listing
 from tests.support.findings import NOON, finding
 

@@ -3,9 +3,9 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.findings.causes import graph
 from pcmklog.report import text
 from pcmklog.rule import rules
+from pcmklog.rules.engine.causes import graph
 from tests.support.catalog import CATALOG
 
 HEALTHY = (

@@ -1,8 +1,8 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
-from pcmklog.detectors.tables import packaged_tables
-from pcmklog.findings import causes
 from pcmklog.findings.verdict import verdict
+from pcmklog.rules.engine import causes
+from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.findings import NOON, SEVERITY, finding
 
 

@@ -1,8 +1,8 @@
 """Findings of a rule that are too many to be told one by one: none is lost, the rest is counted and dated."""
 
-from pcmklog.detectors.limit import MAX_LISTED
 from pcmklog.model import Finding
 from pcmklog.rule import bounded
+from pcmklog.rules.engine.limit import MAX_LISTED
 
 HOUR = 3600.0
 

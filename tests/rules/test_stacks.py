@@ -6,8 +6,8 @@ from functools import cache
 import pytest
 
 from pcmklog import analyze
-from pcmklog.findings import causes
 from pcmklog.rule import rules
+from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 from tests.support.logs import loaded
 from tests.support.paths import ROOT

@@ -8,16 +8,12 @@ from pathlib import PurePosixPath
 from typing import cast
 
 from pcmklog import __version__
-from pcmklog.advice.environment import detect_environment
-from pcmklog.advice.next_step import first_safe_step
-from pcmklog.advice.render import render_advice
 from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.diagnosis.diagnose import diagnose_incidents
 from pcmklog.findings import evidence
 from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.dropped import report_dropped
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
 from pcmklog.findings.verdict import verdict
@@ -49,8 +45,12 @@ from pcmklog.report.content.transitions import collect_transitions
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.report_types import Report, Section
 from pcmklog.rule import Rule
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.store import Row, Store
-from pcmklog.words import IN_UTC, display_zone, in_utc, listing, natural
+from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
@@ -191,8 +191,8 @@ def _has_logs(store: Store) -> bool:
 def _window(window: Window) -> Section:
     """The key `window`: the time range of the report, and how much lies outside of it."""
     return {
-        "since": time(window.since),
-        "until": time(window.until),
+        "since": format_iso(window.since),
+        "until": format_iso(window.until),
         "causes": sorted(window.causes),
         "outside": {"incidents": window.incidents_outside, "findings": len(window.outside)},
     }
@@ -207,7 +207,7 @@ def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Section]:
             "level": line.level,
             "count": line.often,
             "nodes": list(line.nodes),
-            "at": time(line.at),
+            "at": format_iso(line.at),
             "text": line.text,
             "evidence": next((shown(proof) for proof in proof), None),
         }
@@ -230,7 +230,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "lines": total.lines or 0,
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
-        "span": [time(total.first), time(total.last)],
+        "span": [format_iso(total.first), format_iso(total.last)],
     }
 
 
@@ -284,7 +284,7 @@ def _nodes(store: Store) -> list[Section]:
                     "timezone_proof": _zone_proof(store, node.name, clock),
                     "year_proof": dates.year_proof(store, node.name),
                 },
-                "span": [time(span.first), time(span.last)] if span else [None, None],
+                "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
                 "files": files[node.name].paths if node.name in files else [],
             }
         )
@@ -321,8 +321,8 @@ def _sequences(store: Store) -> list[Section]:
                 "step": row.step,
                 "daemon": row.daemon,
                 "pid": row.pid,
-                "at": time(row.ts),
-                "logged_at": time(row.logged),
+                "at": format_iso(row.ts),
+                "logged_at": format_iso(row.logged),
                 "evidence": next((shown(proof) for proof in proofs.get(row.event, ())), None),
             }
         )
@@ -337,8 +337,8 @@ def _sequences(store: Store) -> list[Section]:
             "node": row.node,
             "kind": row.kind,
             "stack": row.stack,
-            "began": time(row.began),
-            "ended": time(row.ended),
+            "began": format_iso(row.began),
+            "ended": format_iso(row.ended),
             "outcome": row.outcome,
             "steps": steps.get(row.id, []),
             "deviations": deviations.get(row.id, []),

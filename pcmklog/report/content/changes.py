@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.state.config.changes import changes
 from pcmklog.store import Store
+from pcmklog.words import format_iso
 
 MOST = 500
 
@@ -17,7 +18,7 @@ def told_changes(store: Store) -> list[dict[str, Any]]:
     proofs = store.evidences([change.proof for change in found], most=1)
     return [
         {
-            "at": time(change.ts),
+            "at": format_iso(change.ts),
             "node": change.node,
             "user": change.user or None,
             "tool": change.tool or None,

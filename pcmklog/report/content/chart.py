@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import ordered
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.model import Finding
 from pcmklog.report.content.sections import MARKED_KINDS
 from pcmklog.report_types import Section
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import natural
+from pcmklog.words import format_iso, natural
 
 MOST_MARKS = 1500  # more events than this are counted together, see `_coarseness`
 BUCKETS = 200  # of each strip of density
@@ -67,8 +67,8 @@ def _lives(store: Store) -> list[Section]:
         {
             "node": row.node,
             "lane": row.daemon,
-            "began": time(row.began),
-            "ended": time(row.ended),
+            "began": format_iso(row.began),
+            "ended": format_iso(row.ended),
             "how": row.how,
             "title": f"{row.daemon}{f' [{row.pid}]' if row.pid else ''}",
         }
@@ -86,8 +86,8 @@ def _events(store: Store) -> list[Section]:
         {
             "node": row.node,
             "lane": row.daemon,
-            "at": time(row.first),
-            "until": time(row.last) if row.count > 1 else None,
+            "at": format_iso(row.first),
+            "until": format_iso(row.last) if row.count > 1 else None,
             "count": row.count,
             "kind": row.kind,
             "text": row.text,
@@ -118,7 +118,7 @@ def _mark(finding: Finding) -> Section:
     return {
         "node": finding.node or (finding.nodes[0] if finding.nodes else None),
         "lane": "findings",
-        "at": time(finding.at),
+        "at": format_iso(finding.at),
         "until": None,
         "count": 1,
         "kind": finding.code,
@@ -138,8 +138,8 @@ def memberships(store: Store) -> list[Section]:
     return [
         {
             "ring": row.ring,
-            "at": time(row.ts),
-            "logged_at": time(row.logged),
+            "at": format_iso(row.ts),
+            "logged_at": format_iso(row.logged),
             "members": sorted(row.members or (), key=natural),
             "joined": sorted(row.joined or (), key=natural),
             "left": sorted(row.gone or (), key=natural),
@@ -155,15 +155,20 @@ def _logs(store: Store) -> list[Section]:
     for row in store.rows(HOLES):
         holes.setdefault(row.node, []).append(
             {
-                "began": time(row.began),
-                "until": time(row.until),
+                "began": format_iso(row.began),
+                "until": format_iso(row.until),
                 "files": row.missing,
                 "older": row.older,
                 "newer": row.newer,
             }
         )
     return [
-        {"node": row.node, "began": time(row.first), "ended": time(row.last), "holes": holes.get(row.node, [])}
+        {
+            "node": row.node,
+            "began": format_iso(row.first),
+            "ended": format_iso(row.last),
+            "holes": holes.get(row.node, []),
+        }
         for row in store.rows(LOGS)
     ]
 
@@ -190,7 +195,7 @@ def _density(store: Store, first: float, last: float) -> Section:
     for row in store.rows(DENSITY, first, step, first, last):
         nodes.setdefault(row.node, []).append([row.bucket, row.lines, row.severe])
     return {
-        "began": time(first),
+        "began": format_iso(first),
         "step": round(step, 6),
         "nodes": [{"node": node, "lines": found} for node, found in nodes.items()],
     }

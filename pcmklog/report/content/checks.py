@@ -17,8 +17,8 @@ def summarize_checks(stores: Iterable[Store]) -> Section:
     labels = []
     for store in stores:
         if store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf"):
-            from pcmklog.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
-            from pcmklog.checks.setup import Setup  # noqa: PLC0415
+            from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
+            from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
 
             for result in (result for result in run_checks(Setup(store)) if result.traps):
                 failed += ({"name": result.name, "text": trap.text} for trap in result.traps[:MAX_TRAPS])

@@ -9,13 +9,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
-from pcmklog.advice.arguments import is_valid
-from pcmklog.advice.environment import Environment, detect_environment
-from pcmklog.advice.render import describe_place, fill_command
-from pcmklog.advice.table import load_commands
 from pcmklog.ingest.time.assumed import are_zones_known, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.report.content.missing_files import find_other_names
+from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.advice.environment import Environment, detect_environment
+from pcmklog.rules.advice.render import describe_place, fill_command
+from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.questions.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import natural

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from pcmklog.database.rows import grouped
 from pcmklog.findings.clusters import Cluster
 from pcmklog.findings.downtime import describe_outage, describe_parts, merge_outages
-from pcmklog.findings.evidence import time
 from pcmklog.findings.incidents import Incident
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
@@ -15,7 +14,7 @@ from pcmklog.report_types import Section
 from pcmklog.state.nodes.presence import NodeState, describe_return, find_node_states
 from pcmklog.state.resources.places import Place, find_end_of_logs, find_places, find_requested_stops
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, natural
+from pcmklog.words import clock, format_iso, listing, natural
 
 MAX_ROWS = 500
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
@@ -38,7 +37,7 @@ def describe_impact(
     return {
         "impact": _list_impact(incidents),
         "present": {
-            "at": time(find_end_of_logs(store)),
+            "at": format_iso(find_end_of_logs(store)),
             "services": services[:MAX_ROWS],
             "nodes": nodes,
             "sentences": [*_summarize(services, "service"), *_summarize(nodes, "node")],
@@ -118,8 +117,8 @@ def _list_nodes(store: Store, incidents: Sequence[Incident]) -> Iterator[Section
             yield {
                 "node": node,
                 "state": state.state,
-                "booted": time(absence and absence.booted),
-                "rejoined": time(absence and absence.rejoined),
+                "booted": format_iso(absence and absence.booted),
+                "rejoined": format_iso(absence and absence.rejoined),
                 "well": state.state == "member" or bool(absence and absence.is_planned and absence.rejoined is None),
                 "incidents": own,
                 "text": f"{node} {_describe_node(state)}.",

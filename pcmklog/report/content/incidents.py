@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from pcmklog.diagnosis.diagnose import Diagnosis
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.findings.incidents import Incident
 from pcmklog.findings.verdict import account
 from pcmklog.model import Finding
 from pcmklog.report.content.services import list_outages
 from pcmklog.report_types import IncidentRow, Section
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, full_stop, natural
+from pcmklog.words import NOBODY, clock, format_iso, full_stop, natural
 
 
 def incidents(
@@ -31,8 +31,8 @@ def _incident(
     return {
         "id": incident.id,
         "severity": incident.severity,
-        "began": time(incident.began),
-        "ended": time(incident.ended),
+        "began": format_iso(incident.began),
+        "ended": format_iso(incident.ended),
         "nodes": sorted(incident.nodes, key=natural),
         "title": title,
         "sentences": sentences,
@@ -41,7 +41,7 @@ def _incident(
         "root": incident.root,
         "findings": list(incident.findings),
         "services": list_outages(incident.outages),
-        "returned": [{"node": name, "at": time(at)} for name, at in sorted(incident.returned.items())],
+        "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": _describe_diagnosis(store, diagnosis) if diagnosis else None,
     }
 
@@ -64,7 +64,7 @@ def _describe_diagnosis(store: Store, diagnosis: Diagnosis) -> Section:
             {
                 "role": one.role,
                 "basis": one.basis,
-                "at": time(one.at),
+                "at": format_iso(one.at),
                 "node": one.node,
                 "text": one.text,
                 "evidence": [shown(line) for line in lines[one.proof]] if one.proof is not None else [],

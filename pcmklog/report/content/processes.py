@@ -8,9 +8,9 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import coalesce, extended
-from pcmklog.findings.evidence import time
 from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
 
 MOST = 600  # lives; of more, those that did not end well
 
@@ -36,10 +36,10 @@ def _process(row: Row, file: str | None, line: int | None) -> Section:
         "run": row.run,
         "runs": row.runs,
         "adopted": bool(row.adopted),
-        "began": time(row.began),
-        "ready": time(row.ready),
-        "stopping": time(row.stopping),
-        "ended": time(row.ended),
+        "began": format_iso(row.began),
+        "ready": format_iso(row.ready),
+        "stopping": format_iso(row.stopping),
+        "ended": format_iso(row.ended),
         "how": row.how,
         "status": row.status,
         "signal": row.signal,

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import ordered
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.model import Finding, Line
 from pcmklog.report_types import Section
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import failed_resources
 from pcmklog.state.questions.lost import lost_nodes, proofs_of
 from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
 
 Prove = Callable[[Iterable[int | Line | None], int], list[Section]]
 MOST_STATES = 2000  # spells; the report says how many more there were
@@ -86,8 +87,8 @@ def _state(row: Row, file: str, line: int) -> Section:
         "node": row.node,
         "aspect": row.aspect,
         "value": row.value,
-        "since": time(row.since),
-        "until": time(row.until),
+        "since": format_iso(row.since),
+        "until": format_iso(row.until),
         "file": file,
         "line": line,
     }
@@ -99,8 +100,8 @@ def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list
         breaches.setdefault(row.invariant, []).append(
             {
                 "nodes": list(row.nodes),
-                "at": time(row.ts),
-                "until": time(row.until),
+                "at": format_iso(row.ts),
+                "until": format_iso(row.until),
                 "text": row.text,
                 "evidence": prove(row.events, MOST_PROOFS),
             }
@@ -132,14 +133,14 @@ def _fencing(store: Store, prove: Prove) -> list[Section]:
             "reason": row.reason,
             "device": row.device,
             "executor": row.executor,
-            "wanted": time(row.wanted),
-            "tried": time(row.tried),
-            "ended": time(row.ended),
-            "notified": time(row.notified),
+            "wanted": format_iso(row.wanted),
+            "tried": format_iso(row.tried),
+            "ended": format_iso(row.ended),
+            "notified": format_iso(row.notified),
             "seconds": round(row.ended - row.tried, 3) if row.ended is not None and row.tried is not None else None,
             "outcome": row.outcome,
             "said": row.said,
-            "returned": time(row.returned),
+            "returned": format_iso(row.returned),
             "evidence": prove(row.events, MOST_PROOFS),
         }
         for row in store.table("fencing")
@@ -155,8 +156,8 @@ def _operations(store: Store, prove: Prove) -> list[Section]:
                 "action": row.action,
                 "from": row.source,
                 "to": row.target,
-                "planned": time(row.planned),
-                "done": time(row.done),
+                "planned": format_iso(row.planned),
+                "done": format_iso(row.done),
                 "outcome": row.outcome,
                 "evidence": prove((row.planned_event, row.done_event), 2),
             }
@@ -167,8 +168,8 @@ def _operations(store: Store, prove: Prove) -> list[Section]:
             "kind": row.kind,
             "node": row.node,
             "asked_by": row.asked_by,
-            "began": time(row.began),
-            "ended": time(row.ended),
+            "began": format_iso(row.began),
+            "ended": format_iso(row.ended),
             "outcome": row.outcome,
             "scheduler": row.scheduler,
             "transitions": list(row.transitions or []),
@@ -185,7 +186,7 @@ def _case(case: Case, prove: Prove) -> Section:
         "kind": case.kind,
         "subject": case.subject,
         "node": case.node,
-        "at": time(case.ts),
+        "at": format_iso(case.ts),
         "title": case.title,
         "answers": [
             {

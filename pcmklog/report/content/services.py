@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from pcmklog.database.rows import grouped
 from pcmklog.findings.downtime import describe_length, merge_outages, split_into_parts
-from pcmklog.findings.evidence import shown, time
+from pcmklog.findings.evidence import shown
 from pcmklog.report_types import Section
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Row, Store
-from pcmklog.words import natural
+from pcmklog.words import format_iso, natural
 
 MOST = 500  # services; those that were down longest stand first
 SERVICES = """
@@ -36,7 +36,7 @@ def services(store: Store) -> list[Section]:
             "may_run": find_places(store)[row.resource].may_run,
             "nodes": _names(row.nodes),
             "promoted": _names(row.promoted),
-            "since": time(row.since),
+            "since": format_iso(row.since),
             "downtime_s": None if row.downtime is None else round(row.downtime, 3),
             "outages": outages.get(row.resource, []),
             "runs": [_describe_run(run) for run in runs[row.resource]],
@@ -50,8 +50,8 @@ def _describe_run(run: Row) -> Section:
     return {
         "node": run.node,
         "role": run.role,
-        "since": time(run.since),
-        "until": time(run.until),
+        "since": format_iso(run.since),
+        "until": format_iso(run.until),
         "ending": run.ending,
     }
 
@@ -68,12 +68,12 @@ def outage(row: Row) -> Section:
         "resource": row.resource,
         "role": row.role,
         "cause": row.cause,
-        "down": time(row.began),
-        "down_earliest": time(row.earliest),
-        "down_latest": time(row.latest),
+        "down": format_iso(row.began),
+        "down_earliest": format_iso(row.earliest),
+        "down_latest": format_iso(row.latest),
         "down_basis": row.basis,
         "down_sign": row.sign,
-        "up": time(row.ended),
+        "up": format_iso(row.ended),
         "seconds": None if row.seconds is None else round(row.seconds, 3),
         "from": row.source,
         "to": row.target,

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from pcmklog.findings.evidence import time
 from pcmklog.report_types import Section
 from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
 
 MOST_FACTS = 400  # of one snapshot
 SNAPSHOTS = """
@@ -27,7 +27,7 @@ def _snapshot(row: Row, facts: list[Row]) -> Section:
     return {
         "tool": row.tool,
         "node": row.node,
-        "at": time(row.ts),
+        "at": format_iso(row.ts),
         "cluster": row.cluster,
         "dc": row.dc,
         "version": row.version,
@@ -43,7 +43,7 @@ def _snapshot(row: Row, facts: list[Row]) -> Section:
                 "node": fact.node,
                 "action": fact.action or None,
                 "reason": fact.reason or None,
-                "at": time(fact.ts),
+                "at": format_iso(fact.ts),
                 "line": fact.line + row.first_line - 1,
             }
             for fact in facts[:MOST_FACTS]

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 
 from pcmklog.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.evidence import time
 from pcmklog.findings.incidents import Incident
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
 from pcmklog.store import Store
+from pcmklog.words import format_iso
 
 MAX_INCIDENTS, MAX_PLANS, MAX_STEPS = 10, 20, 12
 MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
@@ -80,7 +80,7 @@ def _describe(plan: Plan) -> Section:
         "number": plan.number,
         "input": plan.saved,
         "node": plan.node,
-        "at": time(plan.ts),
+        "at": format_iso(plan.ts),
         "result": plan.result,
         "why": _describe_steps(why[:MAX_STEPS]),
         "why_left_out": len(why[MAX_STEPS:]),

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-from pcmklog.advice.next_step import first_safe_step
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.lessons import find_lesson, find_reason_lesson
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
+from pcmklog.rules.advice.next_step import first_safe_step
 from pcmklog.words import NOBODY, full_stop
 
 SpellStart = Callable[[Row], str]

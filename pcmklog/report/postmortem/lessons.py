@@ -6,8 +6,8 @@ from functools import cache
 from typing import Any
 
 from pcmklog import packaged
-from pcmklog.detectors.tables import find_table
 from pcmklog.report.facts import Row
+from pcmklog.rules.engine.tables import find_table
 
 
 @cache

@@ -25,10 +25,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
 from pcmklog.state.fencing.operations import ASKED, READS, Operation, operations

@@ -27,11 +27,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import facts_about, status_candidate, status_finding
-from pcmklog.detectors.unread_actions import detect_unread_actions
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
+from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
 from pcmklog.state.fencing.agents import Complaint, between, reason
 from pcmklog.state.fencing.operations import READS, Operation, operations

@@ -28,11 +28,11 @@ from collections.abc import Iterator
 from itertools import compress
 from typing import NamedTuple
 
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down
 from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_disabled

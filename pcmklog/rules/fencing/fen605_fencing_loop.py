@@ -100,7 +100,7 @@ def _finding(
 
 def _find_own_device(store: Store, node: str, peer: str) -> str | None:
     """Return the only device that fences a node, if the newest CIB shows that it does not fence the peer too."""
-    from pcmklog.checks.fence_devices import map_fence_targets  # noqa: PLC0415 - only a bundle with a CIB needs it
+    from pcmklog.rules.checks.fence_devices import map_fence_targets  # noqa: PLC0415 - only a bundle with a CIB needs it
 
     newest = find_input(store)
     cib = load_cib(store, newest.source) if newest else None

@@ -29,10 +29,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from pcmklog.database.near import near
-from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import endings
 from pcmklog.rules.forks._failed_units import failed_units

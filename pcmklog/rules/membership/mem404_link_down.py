@@ -33,10 +33,10 @@ from contextlib import suppress
 
 from pcmklog.database.near import Near, near, within
 from pcmklog.database.rows import record
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
 from pcmklog.state.fencing.operations import operations
 from pcmklog.state.nodes.member_losses import Stops, member_names

@@ -30,12 +30,12 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.state.nodes.departures import VICTIMS
 from pcmklog.state.nodes.heartbeat import never_heard, took_over
 from pcmklog.state.nodes.member_losses import FOREVER, Loss, Stops, all_losses, member_names, partitions

@@ -37,10 +37,10 @@ from typing import NamedTuple
 from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, grouped, hole, ordered, record
 from pcmklog.database.stamps import stamps
-from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.nodes.units import failures
 from pcmklog.store import Row, Store

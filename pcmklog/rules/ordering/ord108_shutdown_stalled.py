@@ -30,9 +30,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
-from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store

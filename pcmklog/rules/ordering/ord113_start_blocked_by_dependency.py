@@ -26,9 +26,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.near import near
-from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.episodes import episodes
 from pcmklog.state.nodes.units import unit

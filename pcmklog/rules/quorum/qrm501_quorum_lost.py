@@ -25,11 +25,11 @@ from math import inf
 
 from pcmklog.database.near import near
 from pcmklog.database.rows import coalesce, record
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.daemons import family
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.state.nodes.member_losses import Stops, losses
 from pcmklog.state.nodes.members import names
 from pcmklog.state.nodes.process_index import Lives

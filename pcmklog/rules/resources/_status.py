@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.status import (
+from pcmklog.model import Finding
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import (
     CONFIDENCE,
     FIRST,
     capitalize,
@@ -15,7 +16,6 @@ from pcmklog.detectors.status import (
     status_candidate,
     status_finding,
 )
-from pcmklog.model import Finding
 from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, mark_declared, often, remedy
 from pcmklog.state.fencing.agents import is_device
 from pcmklog.state.resources.failures import DECLARED, SIMULATED

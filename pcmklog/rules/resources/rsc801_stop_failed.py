@@ -26,9 +26,9 @@ from dataclasses import replace
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
-from pcmklog.detectors.candidates import Candidate
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.resources._operations import READS, episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations
 from pcmklog.state.fencing.operations import operations

@@ -26,10 +26,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.detectors.candidates import Candidate
-from pcmklog.detectors.unread_actions import detect_unread_actions
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.resources._operations import READS, episodes, mark_declared, often
 from pcmklog.rules.resources._outside import find_outside_stop
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out

@@ -1,4 +1,4 @@
-"""Choose the step that lifts a reason.  Its commands are references to the table in `advice/commands`."""
+"""Choose the step that lifts a reason.  Its commands are references to the table in `rules/advice/commands`."""
 
 from __future__ import annotations
 

@@ -7,14 +7,14 @@ import textwrap
 
 import pytest
 
-from pcmklog.advice.environment import detect_environment
-from pcmklog.advice.render import render_advice
 from pcmklog.analyze import analyze, check, examine, make_redactor, why
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.tree import parse_tree
 from pcmklog.parsers.config import cib_xml
 from pcmklog.parsers.pasted import cib as cib_text
 from pcmklog.report.facts import headline
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.render import render_advice
 from tests.state.placement.cibs import DOWN, QUORATE, ban, cib, history, node, pairs, primitive
 from tests.support.paths import ROOT as PROJECT
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.advice.environment import stack_environment
-from pcmklog.advice.render import render_advice
+from pcmklog.rules.advice.environment import stack_environment
+from pcmklog.rules.advice.render import render_advice
 from pcmklog.state.placement.remedies import lift_step
 from tests.state.placement.cibs import DOWN, LOST, ban, history, kinds, node, pairs, place, primitive, wrap
 

@@ -1,0 +1,243 @@
+"""Turn the steps that a rule wrote into the advice of a finding.
+
+A step is a sentence, followed by commands on lines of their own:
+
+    1. Check the free space:
+       @show-free-space-of files=/var/lib/pacemaker on=each
+
+`@name` refers to the table of commands; `key=value` gives an argument (with `_` for a blank in its name), and `on` the
+place.  The result has the spelling for the node in backticks, the place above it, and a warning where the table
+has one.  A step whose commands all do not exist on the node is left out.
+
+A command that is written out in backticks stays as it is, but for its placeholders, unless the table has the same
+spelling and another one for the node.  Below it, a line `With CMAN:`, `With Corosync 1.x:` or `On SysV:` introduces the
+command that takes its place there.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.arguments import Arguments, is_valid
+from pcmklog.rules.advice.environment import Environment, detect_environment
+from pcmklog.rules.advice.next_step import DANGER
+from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
+from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
+from pcmklog.words import COMMAND, STEP, laid_out
+
+Lookup = Callable[[str], str | None]
+"""Gives the value of a placeholder, or None."""
+
+REFERENCE = re.compile(r"(?m)^[ \t]*(@[a-z][a-z0-9-]*(?: .*)?)$")
+PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
+CODE = re.compile(r"(`[^`\n]*`)")
+ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
+STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
+PLACES = {"any": "any node", "each": "each node"}
+INDENT = "   "
+
+
+class Reference(NamedTuple):
+    """A line that names an entry of the table."""
+
+    name: str
+    arguments: Mapping[str, str]
+
+
+@dataclass
+class _Step:
+    """The lines of a step while it is rendered."""
+
+    lines: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    place: str | None = None  # of the command in the last line; None below a sentence
+    references: int = 0
+    available: int = 0
+
+
+def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
+    """Return the advice for a node.  Without `lookup` all placeholders stay, as on the page of a rule."""
+    text = lay_out_template(template) if REFERENCE.search(template) else template
+    renderer = _Renderer(environment, lookup)
+    preamble, *steps = re.split(rf"(?m)^{STEP.pattern}", text)
+    if environment.facts.get("manager", "pacemaker") != "pacemaker":
+        steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@.*", "", step))] or steps
+    rendered = [lines for step in steps if (lines := renderer.render_step(step))]
+    numbered = (f"{number}. " + "\n".join(lines) for number, lines in enumerate(rendered, 1))
+    return "\n".join([*(renderer.render_step(preamble) if preamble else ()), *numbered])
+
+
+def render_for_finding(template: str, arguments: Arguments) -> str:
+    """Return the advice for the nodes of a finding, with the names and times that are known."""
+    finding = arguments.finding
+    guest = arguments.get("guest")
+    agent = arguments.get("fence agent") if "@query-fence-agent" in template else None  # costs a query
+    environment = detect_environment(arguments.store, finding).with_facts(
+        time="unknown" if finding.at is None else "known",
+        guest=guest and ("container" if guest.startswith("ct:") else "vm"),
+        fence_agent=agent and ("fence-agents" if agent.startswith("fence_") else "glue"),
+    )
+    return render_advice(template, environment, arguments.get)
+
+
+def lay_out_template(template: str) -> str:
+    """Join the lines of each sentence, and keep each command and each reference on a line of its own."""
+    return laid_out(REFERENCE.sub(r"`\1`", template))
+
+
+def parse_reference(line: str) -> Reference:
+    """Parse `@name key=value ...`; raises PcmklogError if the table has no such command."""
+    try:
+        name, *pairs = shlex.split(line.removeprefix("@"))
+    except ValueError as error:
+        raise PcmklogError(f"The advice `{line}` has a quote that is not closed.") from error
+    if name not in load_commands():
+        raise PcmklogError(f"The advice refers to @{name}, which is not in the table of commands.")
+    return Reference(name, {key.replace("_", " "): value for key, _, value in (pair.partition("=") for pair in pairs)})
+
+
+def fill_command(command: str, lookup: Lookup) -> str:
+    """Put the values that are known and of the right type in place of the placeholders."""
+
+    def fill(found: re.Match[str]) -> str:
+        value = lookup(found[1])
+        return value if value and is_valid(found[1], value) else found[0]
+
+    return PLACEHOLDER.sub(fill, command)
+
+
+def describe_place(on: str, node: str | None) -> str:
+    """Say where a command runs, to follow the word "on"."""
+    if on == "node":
+        return node or "the affected node"
+    if on == "other":
+        return f"a node other than {node}" if node else "another node"
+    return PLACES.get(on, on)
+
+
+def _introduce(step: _Step, warning: str, place: str, releases: str) -> None:
+    """Write what comes between a sentence and its command: the warning, the place, and the releases that have it."""
+    where = f"On {place}{f' ({releases})' if releases else ''}:"
+    follows_sentence = step.place is None and bool(step.lines)
+    if (
+        follows_sentence
+        and not (warning or releases)
+        and re.search(rf"\b[Oo]n {re.escape(place)}(?![\w-])", step.lines[-1])
+    ):
+        return
+    if follows_sentence and step.lines[-1].endswith(":"):
+        step.lines[-1] = f"{step.lines[-1][:-1]}."
+    if warning:
+        step.lines.append(f"{INDENT}{warning} {where}")
+    elif follows_sentence:
+        step.lines[-1] += f" {where}"
+    elif place != step.place or releases:
+        step.lines.append(f"{INDENT}{where}")
+
+
+def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
+    for spelling in (choice.spelling, *choice.alternatives):
+        if spelling is not choice.spelling:
+            yield f"{spelling.label}:"
+        yield from (f"`{fill_command(command, lookup)}`" for command in spelling.run)
+
+
+class _Renderer:
+    """Renders the steps of one advice."""
+
+    def __init__(self, environment: Environment, lookup: Lookup | None) -> None:
+        self.environment = environment
+        self.lookup: Lookup = lookup or (lambda _: None)
+        self.unnamed_node = "the node" if lookup else "<node>"
+        self.notes: set[str] = set()
+
+    def render_step(self, text: str) -> list[str]:
+        """Return the lines of a step; none if all its commands are missing on the node."""
+        step = _Step()
+        for line in self._choose_by_stack(text.removesuffix("\n").split("\n")):
+            code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
+            if code.startswith("@"):
+                self._add_reference(step, parse_reference(code))
+            elif code:
+                step.lines += self._render_literal(code, line[: line.index("`")])
+            else:
+                step.place = None
+                step.lines.append(self._fill_text(line, self.lookup))
+        return [*step.lines, *step.notes] if step.available or not step.references else []
+
+    def _add_reference(self, step: _Step, reference: Reference) -> None:
+        step.references += 1
+        choice = load_commands()[reference.name].choose(self.environment)
+        if choice is None:
+            return
+        step.available += 1
+        spelling, lookup = choice.spelling, self._bind(reference.arguments)
+        commands = [f"{INDENT}{line}" for line in _render_commands(choice, lookup)]
+        place = describe_place(reference.arguments.get("on", spelling.on), lookup("node"))
+        if place == step.place and set(commands) <= set(step.lines):
+            return
+        warning = self._render_warning(spelling, lookup)
+        _introduce(step, warning, place, self.environment.describe_undecided(spelling.when))
+        step.lines += commands
+        step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
+        if spelling.note and spelling.note not in self.notes:
+            self.notes.add(spelling.note)
+            step.notes.append(f"{INDENT}{spelling.note}")
+
+    def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
+        if not spelling.precondition:
+            return ""
+        word = DANGER if spelling.is_drastic else "Caution:"
+        return self._fill_text(f"{word} this {spelling.consequence}. Only if {spelling.precondition}.", lookup)
+
+    def _render_literal(self, code: str, indent: str) -> list[str]:
+        command = find_by_spelling(code)
+        choice = command.choose(self.environment) if command else None
+        if command is None or choice is None:
+            return [f"{indent}`{fill_command(code, self.lookup)}`"]
+        run = (code,) if choice.spelling is command.default else choice.spelling.run
+        warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []
+        return [f"{indent}{line}" for line in (*warning, *(f"`{fill_command(one, self._bind({}))}`" for one in run))]
+
+    def _bind(self, arguments: Mapping[str, str]) -> Lookup:
+        """Return a lookup in which the arguments of a reference come first; `key=<name>` passes another one on."""
+
+        def lookup(name: str) -> str | None:
+            if name == "companions":
+                return " ".join(self.environment.companions)
+            if name not in arguments:
+                return self.lookup(name)
+            other = PLACEHOLDER.fullmatch(arguments[name])
+            return self.lookup(other[1]) if other else arguments[name]
+
+        return lookup
+
+    def _fill_text(self, text: str, lookup: Lookup) -> str:
+        """Fill the placeholders of a sentence; in backticks only with what is safe in a shell."""
+
+        def fill(found: re.Match[str]) -> str:
+            value = lookup(found[1]) or (self.unnamed_node if found[1] == "node" else "")
+            return value if value and "`" not in value and "\n" not in value else found[0]
+
+        parts = CODE.split(text)
+        return "".join(fill_command(part, lookup) if part[:1] == "`" else PLACEHOLDER.sub(fill, part) for part in parts)
+
+    def _choose_by_stack(self, lines: Sequence[str]) -> list[str]:
+        """Return the lines without the written-out commands of other stacks."""
+        stack = self.environment.facts.get("stack")
+        kept: list[str] = []
+        skipping = False
+        for line in lines:
+            if stack and (stacks := STACK_LABELS.get(line.strip())):
+                skipping = stack not in stacks
+                while not skipping and kept and COMMAND.fullmatch(kept[-1].strip()):
+                    kept.pop()
+            elif not (skipping and COMMAND.fullmatch(line.strip())):
+                kept.append(line)
+                skipping = False
+        return kept

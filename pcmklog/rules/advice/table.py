@@ -1,0 +1,118 @@
+"""The table of commands that advice may name.
+
+An entry of `commands/*.toml` has these keys:
+
+    purpose        what the command is for
+    effect         reads, changes (configuration or state), interrupts (a service), or loses-data
+    drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
+    precondition   completes "Only if ..."; required unless the effect is reads or changes
+    consequence    completes "This ..."; required with a precondition
+    note           a sentence to show below the command
+    on             where it runs: node (that of the finding), any, each, other, or a place in words
+    run            the command, or a list of commands; `<name>` is an argument, see arguments.py
+    needs          conditions under which `run` exists
+    source         where the spelling and the effect were read
+    checked        run (on a live cluster), read (in its source), or no
+    variant        other spellings, of which the first whose conditions `when` hold is used.  A variant may override any
+                   key above.  One with a `label` is also shown where the bundle does not decide its conditions.
+
+A condition names a fact of the environment with one or more values (`stack = ["cman", "rgmanager"]`), or a product
+with ranges of releases (`pacemaker = "1.1.23-1.1.24, 2.0.4-"`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cache
+from importlib.resources import files
+from typing import Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.rules.advice.environment import Conditions, Environment
+
+PACKAGE = "pcmklog.rules.advice.commands"
+EFFECTS = ("reads", "changes", "interrupts", "loses-data")
+
+
+@dataclass(frozen=True)
+class Spelling:
+    """One way to type a command, with what it does there."""
+
+    run: tuple[str, ...]
+    purpose: str
+    effect: str
+    on: str
+    source: str
+    checked: str
+    when: Conditions = field(default_factory=dict)
+    label: str = ""
+    drastic: bool = False
+    precondition: str = ""
+    consequence: str = ""
+    note: str = ""
+
+    @property
+    def is_drastic(self) -> bool:
+        """Whether it must be kept out of summaries."""
+        return self.drastic or self.effect == "loses-data"
+
+
+class Choice(NamedTuple):
+    """The spelling for an environment, and the labelled ones that the environment does not rule out."""
+
+    spelling: Spelling
+    alternatives: tuple[Spelling, ...]
+
+
+@dataclass(frozen=True)
+class Command:
+    """An entry of the table."""
+
+    name: str
+    default: Spelling
+    variants: tuple[Spelling, ...]
+
+    def choose(self, environment: Environment) -> Choice | None:
+        """Return how to type the command in an environment; None if it does not exist there."""
+        undecided: dict[str, Spelling] = {}
+        for variant in self.variants:
+            holds = environment.satisfies(variant.when)
+            if holds:
+                return Choice(variant, ())
+            if holds is None and variant.label:
+                undecided.setdefault(variant.label, variant)
+        if environment.satisfies(self.default.when) is False:
+            return None
+        return Choice(self.default, tuple(undecided.values()))
+
+
+@cache
+def load_commands() -> Mapping[str, Command]:
+    """Return all entries by name."""
+    names = sorted(file.name for file in files(PACKAGE).iterdir() if file.name.endswith(".toml"))
+    return {name: _parse_entry(name, entry) for file in names for name, entry in packaged.table(PACKAGE, file).items()}
+
+
+def find_by_spelling(text: str) -> Command | None:
+    """Return the entry that has this one-line spelling, placeholders included."""
+    return _index_spellings().get(text)
+
+
+@cache
+def _index_spellings() -> Mapping[str, Command]:
+    commands = load_commands().values()
+    variants = {one.run[0]: command for command in commands for one in command.variants if len(one.run) == 1}
+    return variants | {one.default.run[0]: one for one in reversed([*commands]) if len(one.default.run) == 1}
+
+
+def _parse_entry(name: str, entry: Mapping[str, Any]) -> Command:
+    shared = {key: value for key, value in entry.items() if key not in ("variant", "needs")}
+    inherited = shared | {"checked": "no"}  # each spelling is checked on its own
+    variants = tuple(_parse_spelling(inherited | variant) for variant in entry.get("variant", ()))
+    return Command(name, _parse_spelling(shared | {"when": entry.get("needs", {})}), variants)
+
+
+def _parse_spelling(keys: Mapping[str, Any]) -> Spelling:
+    run = keys["run"]
+    return Spelling(**{**keys, "run": (run,) if isinstance(run, str) else tuple(run)})

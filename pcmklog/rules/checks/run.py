@@ -1,0 +1,65 @@
+"""Run the checks of `checks.toml` on a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from importlib import import_module
+from typing import Any, Literal, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import Finding, Line
+from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
+from pcmklog.store import Store
+
+Status = Literal["failed", "passed", "not checked", "not applicable"]
+FILE_NAMES = {"packages": "a list of packages"}
+
+
+class Result(NamedTuple):
+    """The outcome of one check; `entry` is its table in checks.toml, `undecided` says why it was not checked."""
+
+    name: str
+    entry: Mapping[str, Any]
+    status: Status
+    traps: Sequence[Trap] = ()
+    undecided: str = ""
+    remarks: Sequence[Trap] = ()
+
+
+def run_checks(setup: Setup) -> list[Result]:
+    """Return the results in the order of the table; those that rules decide only if the setup has findings."""
+    results, findings = [], setup.findings
+    for name, entry in packaged.table("pcmklog.rules.checks", "checks.toml").items():
+        if "codes" in entry and findings is None:
+            continue
+        try:
+            traps = _ask_rules(setup.store, entry, findings or ()) if "codes" in entry else _call(entry, setup)
+        except UndecidedError as error:
+            results.append(Result(name, entry, "not checked", undecided=str(error)))
+        else:
+            failed = [trap for trap in traps or () if not trap.is_remark]
+            status: Status = "not applicable" if traps is None else "failed" if failed else "passed"
+            results.append(Result(name, entry, status, failed, remarks=[one for one in traps or () if one.is_remark]))
+    return results
+
+
+def _call(entry: Mapping[str, Any], setup: Setup) -> Traps:
+    module, _, function = entry["function"].partition(".")
+    traps: Traps = getattr(import_module(f"pcmklog.rules.checks.{module}"), function)(setup)
+    return traps
+
+
+def _ask_rules(store: Store, entry: Mapping[str, Any], findings: Sequence[Finding]) -> Traps:
+    """Return the findings of the entry's rules as traps.  That there are none counts only if the files were there."""
+    own = [one for one in findings if one.code in entry["codes"] and one.severity != "info"]
+    for need in () if own else entry["needs"]:
+        owners = {row.node or row.source for file in need["files"] for row in store.settings(file)}
+        if len(owners) < need.get("nodes", 1):
+            name = FILE_NAMES.get(need["files"][0], need["files"][0])
+            raise UndecidedError(
+                f"{name} is in the bundle for one node only" if owners else f"{name} is not in the bundle"
+            )
+    return [
+        Trap(one.title, tuple(proof for proof in one.evidence if isinstance(proof, Line)), advice=one.advice)
+        for one in own
+    ]

@@ -1,0 +1,246 @@
+"""The configuration of a cluster as the checks read it, and what a check returns."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from types import MappingProxyType
+from typing import NamedTuple
+
+from pcmklog.model import Finding, Line
+from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
+from pcmklog.parsers.cib.values import parse_duration_ms
+from pcmklog.rules.checks.faults import Fault, find_faults
+from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fencing, read_devices
+from pcmklog.state.placement.explain import explain
+from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.store import Row, Store
+from pcmklog.words import version_key
+
+SBD_OUTPUT = re.compile(r"sbd[^/]*(?:/[^/]*)?$|(?:^|[/!])ha\.txt")
+"""Files in which collectors keep what `sbd dump` prints, and the unit of sbd with its drop-ins."""
+FEW_FILES = 10  # in such an input somebody chose each file, whatever its name
+MAX_LINES = 50_000
+TOKEN_MS, TOKEN_MS_SINCE_3_1, TOKEN_COEFFICIENT_MS = 1000, 3000, 650  # corosync: exec/totemconfig.c
+SPAN = re.compile(r"\d+\s*[a-z]*", re.IGNORECASE)
+
+
+class UndecidedError(Exception):
+    """A check cannot be decided; the message completes "Not checked: ..."."""
+
+
+class Trap(NamedTuple):
+    """One violation of a check.  `ids` are of the CIB, `values` fill the placeholders of the advice."""
+
+    text: str
+    proofs: tuple[int | Line, ...] = ()
+    ids: tuple[str, ...] = ()
+    values: Mapping[str, str] = MappingProxyType({})
+    advice: str = ""  # of a finding, in place of that of the table
+    is_change: bool = False  # whoever last set one of `ids` made the trap
+    cause: str = ""  # chooses the advice among `advice_for` of the table
+    is_remark: bool = False  # it is shown, and does not fail the check
+
+
+Traps = list[Trap] | None
+"""What a check finds; None if the cluster does not use what it is about."""
+
+
+class Number(NamedTuple):
+    """A setting as a number, with its line unless it is the default."""
+
+    value: float
+    proofs: tuple[Line, ...] = ()
+
+    def __str__(self) -> str:
+        return f"{self.value:g}"
+
+
+class Setup:
+    """The newest configuration in a bundle.  Asking for a part whose file is missing raises UndecidedError.
+
+    Without `findings` only the configuration is judged, and not what the logs show of it.
+    """
+
+    def __init__(self, store: Store, findings: Sequence[Finding] | None = None) -> None:
+        self.store, self.findings = store, findings
+        self.input = find_input(store)
+        self.placement = load_placement(store, self.input.source) if self.input else None
+        if self.input and self.placement and self.placement.cib.has_status and not self.input.has_status:
+            # An empty status is what cib.xml has on disk; to the scheduler it would mean that no node is there.
+            self.placement = explain(replace(self.placement.cib, has_status=False, has_quorum=True))
+        if self.placement and has_watchdog_fencing(self.cib) and "have-watchdog" not in self.cib.properties:
+            # The DC writes this property, so the CIB has not been in use yet; sbd is taken to run then.
+            properties = Values(self.cib.properties | {"have-watchdog": Value("true")})
+            self.placement = explain(replace(self.cib, properties=properties))
+
+    # ------------------------------------------------------------------ CIB
+
+    @property
+    def cib(self) -> Cib:
+        if self.placement is None:
+            raise UndecidedError("the CIB (cib.xml) " + ("cannot be read" if self.input else "is not in the bundle"))
+        return self.placement.cib
+
+    def locate(self, *ids: str) -> tuple[Line, ...]:
+        """Return the lines of elements of the CIB."""
+        lines = filter(None, map(self.cib.line_of, ids))
+        return tuple(Line(self.input.source, line) for line in lines) if self.input else ()
+
+    def read_seconds(self, value: Value | None, default: float) -> Number:
+        """Return a duration of the CIB; Pacemaker takes the default for one that it cannot parse."""
+        if value is None or (ms := parse_duration_ms(value.value, -1)) < 0:
+            return Number(default)
+        return Number(ms / 1000, self.locate(value.id))
+
+    @cached_property
+    def primitives(self) -> list[Resource]:
+        return [one for one in self.cib.resources.values() if one.kind == "primitive"]
+
+    @cached_property
+    def devices(self) -> dict[str, Device]:
+        return read_devices(self.cib)
+
+    @cached_property
+    def topology(self) -> Topology:
+        return Topology(self.cib)
+
+    @cached_property
+    def cluster_nodes(self) -> list[str]:
+        """The nodes that run Corosync."""
+        if self.placement and (names := [n.name for n in self.cib.nodes.values() if n.kind == "cluster"]):
+            return names
+        return [row.value for path, row in self.corosync.items() if re.fullmatch(r"nodelist\..*\.ring0_addr", path)]
+
+    @property
+    def watchdog_fencing(self) -> Number:
+        """After how many seconds a lost node counts as reset by its watchdog; 0 is never, less is automatic."""
+        default = -1 if has_watchdog_fencing(self.cib) else 0
+        return self.read_seconds(self.cib.properties.get("stonith-watchdog-timeout"), default)
+
+    # ------------------------------------------------------------------ logs
+
+    @cached_property
+    def _all_faults(self) -> list[Fault]:
+        if self.findings is None:
+            return []
+        return find_faults(self.store, self.findings, self.placement, self.input)
+
+    @cached_property
+    def faults(self) -> list[Fault]:
+        """The standing faults that keep a device, sbd or the quorum device from working."""
+        return [one for one in self._all_faults if not one.is_minor]
+
+    @property
+    def minor_faults(self) -> list[Fault]:
+        return [one for one in self._all_faults if one.is_minor]
+
+    # ------------------------------------------------------------------ corosync.conf
+
+    @cached_property
+    def corosync(self) -> Mapping[str, Row]:
+        """The settings of one node's corosync.conf; another check is about differences between the nodes."""
+        rows = self.store.settings("corosync.conf")
+        if not rows:
+            raise UndecidedError("corosync.conf is not in the bundle")
+        return {row.path: row for row in rows if row.source == rows[0].source}
+
+    def read_corosync(self, path: str, default: float) -> Number:
+        """Return a number of corosync.conf."""
+        row = self.corosync.get(path)
+        return (
+            Number(int(row.value), locate_row(row)) if row and re.fullmatch(r"\d{1,12}", row.value) else Number(default)
+        )
+
+    @property
+    def has_qdevice(self) -> bool:
+        return "quorum.device.model" in self.corosync
+
+    @cached_property
+    def token_ms(self) -> Number:
+        """The token timeout in effect; where the release is not known, the shorter default is assumed."""
+        releases = [version_key(node.corosync) for node in self.store.table("node") if node.corosync]
+        token = self.read_corosync(
+            "totem.token", TOKEN_MS_SINCE_3_1 if min(releases, default=()) >= (3, 1) else TOKEN_MS
+        )
+        listed = len({path.split(".")[1] for path in self.corosync if path.startswith("nodelist.node[")})
+        coefficient = self.read_corosync("totem.token_coefficient", TOKEN_COEFFICIENT_MS)
+        return token._replace(value=token.value + max(0, listed - 2) * coefficient.value)
+
+    # ------------------------------------------------------------------ sbd
+
+    def list_sbd_settings(self, name: str) -> list[Row]:
+        """Return a variable of sysconfig/sbd, once for each value that a node gives it."""
+        rows = self.store.settings("pacemaker.env", "SBD%")
+        if not rows:
+            raise UndecidedError("sysconfig/sbd is not in the bundle")
+        last = {row.source: row for row in rows if row.path == name}
+        return list({row.value: row for row in last.values() if row.value}.values())
+
+    @cached_property
+    def sbd_devices(self) -> list[Device]:
+        return [one for one in self.devices.values() if one.kind == "sbd" and not one.unused_because]
+
+    @cached_property
+    def has_sbd_disk(self) -> bool:
+        """Whether the sbd daemon has a disk.  A fence device shows that unless a whole sysconfig/sbd names none."""
+        values = [(row.path, row.value) for row in self.store.settings("pacemaker.env", "SBD%") if row.value]
+        if any(name == "SBD_DEVICE" or (name == "SBD_OPTS" and "-d" in value) for name, value in values):
+            return True
+        is_whole = {"SBD_PACEMAKER", "SBD_WATCHDOG_DEV"} <= {name for name, _ in values}
+        return bool(not self.placement and self._search_header("msgwait")) or bool(self.sbd_devices and not is_whole)
+
+    @cached_property
+    def has_diskless_sbd(self) -> bool:
+        """Whether sbd runs without a disk; `have-watchdog` alone shows that only together with sysconfig/sbd."""
+        is_shown = has_watchdog_fencing(self.cib) or bool(self.store.settings("pacemaker.env", "SBD%"))
+        return is_shown and self.cib.properties.flag("have-watchdog") and not self.has_sbd_disk
+
+    def read_sbd_header(self, timeout: str) -> list[Number]:
+        """Return a timeout from the header of each disk."""
+        if not (found := self._search_header(timeout)):
+            raise UndecidedError("the output of `sbd dump` is not in the bundle")
+        return found
+
+    def _search_header(self, timeout: str) -> list[Number]:
+        found = self.search_sbd_output(rf"\s*Timeout \({timeout}\)\s*:\s*(\d{{1,9}})")
+        return [Number(int(value), (line,)) for value, line in found]
+
+    def search_sbd_output(self, pattern: str) -> list[tuple[str, Line]]:
+        """Return the first group of a pattern in each line about sbd that begins with it."""
+        wanted = re.compile(pattern)
+        return [(found[1], line) for line, text in self._sbd_lines if (found := wanted.match(text))]
+
+    @cached_property
+    def _sbd_lines(self) -> list[tuple[Line, str]]:
+        sources = self.store.rows("select id, path, role from source order by id")
+        texts = (
+            row for row in sources if row.role == "text" and (len(sources) <= FEW_FILES or SBD_OUTPUT.search(row.path))
+        )
+        return [
+            (Line(row.id, number), text)
+            for row in texts
+            for number, text in enumerate(self.store.raw_lines(row.id, 1, MAX_LINES), 1)
+            if "Timeout" in text
+        ]
+
+
+def locate_row(row: Row) -> tuple[Line, ...]:
+    """Return the line of a setting."""
+    return (Line(row.source, row.line),)
+
+
+def join_proofs(numbers: Iterable[Number]) -> tuple[Line, ...]:
+    """Return the lines of several settings."""
+    return tuple(line for number in numbers for line in number.proofs)
+
+
+def parse_span(text: str) -> float:
+    """Return the seconds in a time of sbd or systemd, which can have several parts; 0 if it is none.
+
+    >>> [parse_span(text) for text in ("90", "2m", "1min 30s", "yes")]
+    [90.0, 120.0, 90.0, 0.0]
+    """
+    return sum(map(parse_duration_ms, SPAN.findall(text))) / 1000

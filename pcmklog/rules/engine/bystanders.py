@@ -1,0 +1,73 @@
+"""Lower faults of the machine to information where the cluster's logs show that they did not touch it.
+
+A server that has run for years has killed and crashed many programs.  `causes.toml` lists the codes under `bystander`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import Finding, Line
+from pcmklog.parsers import daemons
+from pcmklog.rules.engine.causes import Bystander, graph, is_fault
+from pcmklog.state.nodes.process_index import Lives, started
+from pcmklog.state.sequences.coverage import coverage
+from pcmklog.store import Store
+
+BEFORE_S = 120.0  # memory is short for a while before the kernel kills a process
+DUMP_S = 900.0  # from a crash until its dump is saved
+PARENTS = ("messaging", "mcp", "controller", "heartbeat", "remote", "cluster_fs")
+UNNOTICED = "No fault of the cluster is logged around that time."
+
+
+def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield the findings; those that did not touch the cluster have the severity `info` and say so."""
+    kinds = graph().bystanders
+    if not any(finding.code in kinds for finding in findings) or is_excerpt(store):
+        yield from findings  # in an excerpt somebody chose the lines
+        return
+    lives = Lives(started(store, *PARENTS))
+    faults = [finding for finding in findings if is_fault(finding) and finding.code not in kinds]
+    for finding in findings:
+        kind = kinds.get(finding.code)
+        if kind is not None and is_fault(finding) and _is_aside(store, finding, kind, lives, faults):
+            yield replace(finding, severity="info", title=f"{finding.title} {UNNOTICED}")
+        else:
+            yield finding
+
+
+def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: Lives, faults: Sequence[Finding]) -> bool:
+    """Return whether the node has logs of the cluster, and nothing ties the finding to it."""
+    if finding.at is None or finding.node not in lives.nodes or _names_cluster_daemon(store, finding):
+        return False
+    since = finding.at - (DUMP_S if finding.variant in graph().of_any_age else BEFORE_S)
+    end = finding.until or finding.at
+    was_running = any(lives.running(finding.node, since, end))
+    if was_running and kind.quiet_s and not coverage(store).shows(end, kind.quiet_s, finding.node):
+        return False
+    return not any(_may_follow(fault, finding, kind, since, end) for fault in faults)
+
+
+def _may_follow(fault: Finding, cause: Finding, kind: Bystander, since: float, end: float) -> bool:
+    if fault.at is None or (fault.node not in (None, cause.node) and cause.node not in fault.nodes):
+        return False
+    within = next((seconds for prefix, seconds in kind.effects.items() if fault.code.startswith(prefix)), None)
+    return within is not None and fault.at <= end + within and since <= (fault.until or fault.at)
+
+
+def _names_cluster_daemon(store: Store, finding: Finding) -> bool:
+    """Return whether a daemon of the cluster logged the fault, or is the process or unit that it hit."""
+    for event in store.known([proof for proof in finding.evidence if not isinstance(proof, Line)]).values():
+        names = [event.daemon]
+        if event.kind != "kernel.oom_invoked":  # that line names whoever asked for memory next
+            names += event.fields.get("program", ""), event.fields.get("unit", "").removesuffix(".service")
+        if any(_is_of_cluster(name) for name in names):
+            return True
+    return False
+
+
+def _is_of_cluster(program: str) -> bool:
+    """The kernel cuts names to 15 characters: `pacemaker-contr`."""
+    return program.startswith(("corosync", "pacemaker")) or daemons.family(program) not in ("", "system")

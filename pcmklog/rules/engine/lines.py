@@ -1,0 +1,191 @@
+"""Detect the faults that one log line states: the `[[line]]` entries of the rules' tables.
+
+Most rules compare lines with each other, and a whole log has what they need.  People often copy only the line that
+names the fault, and then that line has to be enough.  The `scope` of an entry says in how long an input it counts.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from enum import Enum, auto
+from typing import NamedTuple
+
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import Event, Finding
+from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
+from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
+from pcmklog.rules.engine.suppress import find_excuse, usual_errors
+from pcmklog.rules.engine.tables import LineEntry
+from pcmklog.state.episodes import COUNTED, repeats
+from pcmklog.state.recoveries import add_recovery
+from pcmklog.store import Store
+from pcmklog.words import NOBODY, clock, times
+
+EPISODE_GAP_S = 300.0  # between lines of one fault, and between a line and a finding that reports the same
+BURST_WINDOW_S = 60.0
+MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen
+MAX_EVIDENCE = 12
+MAX_QUOTED_CHARS = 160
+CONFIDENCE = 0.7
+FILES = "select lines from source where role in ('log', 'text') and same_as is null limit 2"
+OPERATION_KEY = re.compile(r"(?P<rsc>.+?)_(?P<task>migrate_to|migrate_from|[a-z-]+)_\d+")
+
+
+class InputSize(Enum):
+    """How deliberately the lines of the input were chosen."""
+
+    EXCERPT = auto()
+    PASTE = auto()  # one file of a few screens in which no other detector found a fault
+    WHOLE_LOG = auto()
+
+
+class _Line(NamedTuple):
+    """An event that matches an entry, with its fields and the node that it is about."""
+
+    event: Event
+    fields: dict[str, str]
+    node: str | None
+
+
+class _Placeholders(dict[str, str]):
+    """The values for a title; a field that this wording of the message lacks gets a neutral word."""
+
+    def __missing__(self, _name: str) -> str:
+        return "a node"
+
+
+def classify_input(store: Store, *, has_fault: bool) -> InputSize:
+    """Return the size of the input; `has_fault` is whether another detector found a fault in it."""
+    if is_excerpt(store):
+        return InputSize.EXCERPT
+    files = [] if has_fault else store.rows(FILES)
+    return InputSize.PASTE if len(files) == 1 and (files[0].lines or 0) <= MAX_PASTE_LINES else InputSize.WHOLE_LOG
+
+
+def applies_to(entry: LineEntry, size: InputSize) -> bool:
+    """Return whether an entry can find anything in an input of this size."""
+    return entry.scope == "any" or size is InputSize.EXCERPT or (size is InputSize.PASTE and entry.scope != "excerpt")
+
+
+def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: InputSize) -> Iterator[Candidate]:
+    """Yield a candidate for each episode of matching events; excused events form suppressed candidates."""
+    in_paste = size is InputSize.PASTE and entry.scope != "any"
+    by_excuse: dict[str, list[_Line]] = {}
+    for event in events:
+        fields = entry.match(event)
+        if fields is None or (in_paste and not _is_rare_error(event)):
+            continue
+        name = fields.get(entry.node_field)
+        node = f"node {name}" if name and name.isdigit() else name or event.node
+        excuse = find_excuse(store, entry, event, node, in_paste=in_paste)
+        by_excuse.setdefault(excuse, []).append(_Line(event, fields, node))
+    for excuse, lines in by_excuse.items():
+        for episode in _group_episodes(lines):
+            is_sporadic = _largest_burst(episode) < entry.min_burst
+            severity = "info" if is_sporadic or _is_routine(store, entry, episode) else _severity(entry, episode)
+            merge = MergeRule(
+                entry.superseded_by, "fault" if entry.fallback else "", EPISODE_GAP_S, EPISODE_GAP_S, once=is_sporadic
+            )
+            finding = add_recovery(store, _build_finding(entry, episode, severity), [episode[-1].event])
+            yield Candidate(finding, Origin.LINE, merge, excuse)
+
+
+def _is_rare_error(event: Event) -> bool:
+    """Return whether it is an error of the catalogue that healthy clusters do not log."""
+    return event.level in ERROR_LEVELS and event.kind != UNRECOGNISED and event.kind not in usual_errors()
+
+
+def _group_episodes(lines: Sequence[_Line]) -> Iterator[list[_Line]]:
+    """Group the lines about one node that follow each other closely."""
+    current: dict[str | None, list[_Line]] = {}
+    for line in lines:
+        episode = current.get(line.node)
+        last = episode[-1].event.ts if episode else None
+        if episode and (line.event.ts is None or last is None or line.event.ts - last <= EPISODE_GAP_S):
+            episode.append(line)
+            continue
+        if episode:
+            yield episode
+        current[line.node] = [line]
+    yield from current.values()
+
+
+def _largest_burst(episode: Sequence[_Line]) -> int:
+    """Return the most lines that came in quick succession."""
+    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(repeats(line.event), MAX_EVIDENCE))]
+    return max(bisect_right(stamps, since + BURST_WINDOW_S) - number for number, since in enumerate(stamps))
+
+
+def _is_routine(store: Store, entry: LineEntry, episode: Sequence[_Line]) -> bool:
+    """Return whether a healthy node logs the same: briefly and for information, or in a context of `info_near`."""
+    lasted = (episode[-1].event.ts or 0.0) - (episode[0].event.ts or 0.0)
+    is_brief = entry.transient and lasted <= CONTEXT_WINDOW_S
+    return all(
+        (is_brief and event.level == "info") or any(context.surrounds(store, event) for context in entry.info_near)
+        for event, _, _ in episode
+    )
+
+
+def _severity(entry: LineEntry, episode: Sequence[_Line]) -> str | None:
+    """Return the severity of the entry; unrecognised lines in which a daemon only warns are no error."""
+    only_warnings = all(event.kind == UNRECOGNISED and event.level == "warning" for event, _, _ in episode)
+    return "warning" if only_warnings and entry.severity != "info" else entry.severity
+
+
+def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | None) -> Finding:
+    first, fields, node = episode[0]
+    last = episode[-1].event
+    words = _Placeholders(
+        fields,
+        node=first.node or NOBODY,
+        time=clock(first.ts),
+        text=_quote(first.text),
+        by=first.daemon or "A daemon",
+        about=node or NOBODY,
+    )
+    count = _count_repeats([line.event for line in episode])
+    operations = [_find_operation(line.fields) for line in episode]
+    daemon = entry.daemon.format_map(defaultdict(str, fields, by=first.daemon)).removesuffix(".service")
+    pid = fields.get("pid", "")
+    variants = (name for name, text in entry.variant_by_text.items() if compile_regex(text).search(first.text))
+    return Finding(
+        None if entry.witness else node,
+        f"{entry.title.format_map(words)}{f' ({times(count)})' if count > 1 else ''}.",
+        at=first.ts,
+        until=last.ts if last.ts != first.ts else None,
+        evidence=tuple(line.event.id for line in episode[:MAX_EVIDENCE]),
+        nodes=tuple(dict.fromkeys(name for name in (node, first.node) if name)),
+        explanation=entry.why,
+        advice=entry.advice,
+        severity=severity,
+        confidence=CONFIDENCE,
+        extra={name: fields[name] for name in entry.extra if name in fields},
+        resources=tuple(dict.fromkeys(resource for resource, _ in operations if resource)),
+        operation=entry.operation or operations[0][1],
+        daemon=daemon,
+        pid=int(pid) if pid.isdecimal() and len(pid) < 10 else first.pid if daemon == first.daemon else None,
+        variant=next(variants, entry.variant),
+        quote=words["text"] if "{text}" in entry.title else "",
+    )
+
+
+def _find_operation(fields: dict[str, str]) -> tuple[str, str]:
+    """Return the resource and the operation that a line names, in fields of their own or as `vip_start_0`."""
+    key = OPERATION_KEY.fullmatch(fields.get("op_key", "").replace("_last_failure_", "_-_"))
+    named = {**(key.groupdict() if key else {}), **fields}
+    return named.get("rsc", "").strip("'\""), named.get("task", "").strip("-")
+
+
+def _count_repeats(events: Sequence[Event]) -> int:
+    """Count the lines that begin like the first one: one fault may be logged in several different messages."""
+    distinct = {(event.ts, event.text): event for event in events}.values()
+    return sum(repeats(event) for event in distinct if event.text.split()[:2] == events[0].text.split()[:2])
+
+
+def _quote(text: str) -> str:
+    text = COUNTED.sub("", text).removesuffix("#010").rstrip("!.,: ")
+    head = text[:MAX_QUOTED_CHARS]
+    return text if text == head else f"{head.rpartition(' ')[0] or head} ..."

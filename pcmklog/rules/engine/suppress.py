@@ -1,0 +1,110 @@
+"""Decide whether a line that would state a fault is excused by its wording or by the lines around it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+from typing import Literal, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import Event
+from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, named_contexts
+from pcmklog.rules.engine.strict_toml import Section, read_section
+from pcmklog.rules.engine.tables import RESTART, LineEntry
+from pcmklog.state.nodes.members import names
+from pcmklog.state.resources.complaints import ended_well
+from pcmklog.store import Store
+
+DEFAULT_WINDOW_S = 60.0  # between a line and the one that explains it
+SAME_GROUP = "same"  # a named group of an entry's `text`, and no hole of the catalogue
+
+
+class Excuse(NamedTuple):
+    """An entry of `harmless.toml`, whose head describes the keys."""
+
+    reason: str
+    pattern: EventPattern
+    needs_any: tuple[Context, ...]
+    unless_near: Context
+    below_error: bool
+
+    def covers(self, store: Store, event: Event) -> bool:
+        """Return whether it makes an event harmless."""
+        fields = self.pattern.match(event)
+        if fields is None or (self.below_error and event.level in ERROR_LEVELS):
+            return False
+        same = fields.get(SAME_GROUP) or fields.get("node") or fields.get("target") or event.node or ""
+        if self.unless_near.surrounds(store, event, same=same):
+            return False
+        return not self.needs_any or any(context.surrounds(store, event, same=same) for context in self.needs_any)
+
+
+class _HarmlessTable(NamedTuple):
+    usual_errors: frozenset[str]
+    excuses: tuple[Excuse, ...]
+    by_kind: Mapping[str, list[Excuse]]
+
+
+def find_excuse(store: Store, entry: LineEntry, event: Event, subject: str | None, *, in_paste: bool) -> str:
+    """Return why an entry must not report an event about the node `subject`; an empty string if it may."""
+    if entry.peer_only and _is_writer(store, entry, event):
+        return "it is about the node that wrote it"
+    if entry.scope != "any" and (reason := why_harmless(store, event)):
+        return reason
+    # Only in an excerpt is a line beside a startup or shutdown known to have been chosen.
+    restart = [named_contexts()[name] for name in RESTART] if in_paste else []
+    for context in (*entry.ignore_near, *restart):
+        if context.surrounds(store, event, subject=subject):
+            return f"it is normal near {context.name}"
+    return ""
+
+
+def _is_writer(store: Store, entry: LineEntry, event: Event) -> bool:
+    """Return whether the line names its own node, by name or by id."""
+    name = (entry.match(event) or {}).get(entry.node_field, "")
+    return bool(name) and names(store).get(name, name).casefold() == (event.node or "").casefold()
+
+
+def why_harmless(store: Store, event: Event) -> str:
+    """Return why a line reports no trouble, whichever rule it would belong to; an empty string if it may."""
+    if ended_well(store, event):
+        return "an agent wrote it in an operation that succeeded"
+    return next((excuse.reason for excuse in _load().by_kind.get(event.kind, ()) if excuse.covers(store, event)), "")
+
+
+def usual_errors() -> frozenset[str]:
+    """Return the kinds that healthy clusters log at the level of an error."""
+    return _load().usual_errors
+
+
+def excuses() -> tuple[Excuse, ...]:
+    """Return the entries of `harmless.toml`."""
+    return _load().excuses
+
+
+@cache
+def _load() -> _HarmlessTable:
+    with read_section(packaged.table(__package__, "harmless.toml"), "harmless.toml") as table:
+        usual, entries = table.strings("usual_errors"), tuple(map(_read_excuse, table.entries("harmless")))
+    by_kind: dict[str, list[Excuse]] = {}
+    for excuse in entries:
+        for kind in excuse.pattern.kinds:
+            by_kind.setdefault(kind, []).append(excuse)
+    return _HarmlessTable(frozenset(usual), entries, by_kind)
+
+
+def _read_excuse(entry: Section) -> Excuse:
+    entry.require("reason")
+    within_s = entry.get("within_s", DEFAULT_WINDOW_S)
+
+    def context(key: str, side: Literal["before", "after", "near"]) -> Context:
+        return Context(key, entry.regexes(key), side, within_s)
+
+    sides = context("followed_by", "after"), context("preceded_by", "before")
+    return Excuse(
+        entry.get("reason", ""),
+        EventPattern.read(entry),
+        tuple(side for side in sides if side.lines),
+        context("unless_near", "near"),
+        entry.flag("below_error"),
+    )

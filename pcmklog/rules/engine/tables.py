@@ -1,0 +1,308 @@
+"""Load the table of a rule: a TOML file beside its module, or alone.  `docs/writing-rules.md` describes the keys."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cache
+from importlib.resources import files
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import SEVERITIES, Event, PcmklogError
+from pcmklog.parsers import daemons
+from pcmklog.rules import NO_FAMILIES
+from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
+from pcmklog.rules.engine.strict_toml import Section, read_section
+from pcmklog.state.nodes.stacks import WITHOUT_PACEMAKER
+
+SCOPES = ("any", "paste", "excerpt", "undated")
+RESTART = ("startup", "shutdown")
+STATUS_FIELDS = ("name", "node", "on", "from_", "at")
+IMPACT_FIELDS = ("nodes", "at", "was")
+LOWEST_RANK = 1_000_000
+
+
+class LineEntry(NamedTuple):
+    """A `[[line]]` entry: a fault that one log line states."""
+
+    code: str
+    pattern: EventPattern
+    title: str
+    priority: int
+    scope: str
+    severity: str | None
+    why: str
+    advice: str
+    extra: tuple[str, ...]
+    variant: str
+    variant_by_text: Mapping[str, str]
+    operation: str
+    daemon: str
+    node_field: str
+    witness: bool
+    peer_only: bool
+    ignore_near: tuple[Context, ...]
+    info_near: tuple[Context, ...]
+    transient: bool
+    min_burst: int
+    superseded_by: tuple[str, ...]
+    fallback: bool
+
+    def match(self, event: Event) -> dict[str, str] | None:
+        """Return the fields of an event that states this fault, else None.  What scripts log never does."""
+        if (self.scope == "undated" and event.ts is not None) or daemons.role(event.daemon) == "script":
+            return None
+        return self.pattern.match(event)
+
+
+class StatusEntry(NamedTuple):
+    """A `[[status]]` entry: a fault that one fact of status output states."""
+
+    subject: str
+    state: str
+    title: str
+    severity: str | None
+    why: str
+    advice: str
+    variant: str
+    name_is: str
+    unnamed: str
+    without_logs: bool
+    superseded_by: tuple[str, ...]
+
+
+class StatementEntry(NamedTuple):
+    """A `[[statement]]` entry: what a variant says in the diagnosis, proved by its first evidence of these kinds."""
+
+    variant: str
+    role: str
+    kinds: tuple[str, ...]
+    text: str
+
+
+class Lesson(NamedTuple):
+    """A `[[lesson]]` entry: what the post-mortem says of a variant or operation, or without one of any finding."""
+
+    variant: str
+    prevent: str
+    repair: str
+    impact: str
+    risk: str
+    silent: bool
+    in_cause: bool
+
+
+class Impact(NamedTuple):
+    """What a fault means for the service, as a phrase of the summary; a lower `rank` matters more."""
+
+    text: str = ""
+    rank: int = LOWEST_RANK
+    without_node: str = ""
+    at_end: bool = False
+    blocks_recovery: bool = False
+
+
+class Declaration(NamedTuple):
+    """The `[rule]` section: name, severity and manual page of a rule that has no module."""
+
+    name: str
+    severity: str
+    summary: str
+    what: str
+    why: str
+    advice: str
+
+
+@dataclass(frozen=True)
+class RuleTable:
+    """What a rule has as data.  `variants` and `stacks` map a name to a `why` and an `advice` of their own."""
+
+    code: str
+    impact: Impact = field(default_factory=Impact)
+    lines: tuple[LineEntry, ...] = ()
+    statuses: tuple[StatusEntry, ...] = ()
+    variants: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    stacks: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    statements: tuple[StatementEntry, ...] = ()
+    lessons: tuple[Lesson, ...] = ()
+    declaration: Declaration | None = None
+
+    def extended(self, other: RuleTable) -> RuleTable:
+        """Return this table with the entries of a user's table, which come first."""
+        return replace(
+            self,
+            impact=other.impact if other.impact.text else self.impact,
+            lines=(*other.lines, *self.lines),
+            statuses=(*other.statuses, *self.statuses),
+            variants={**self.variants, **other.variants},
+            stacks={**self.stacks, **other.stacks},
+            statements=(*other.statements, *self.statements),
+            lessons=(*other.lessons, *self.lessons),
+            declaration=self.declaration or other.declaration,
+        )
+
+
+_user_tables: dict[str, RuleTable] = {}
+
+
+def find_table(code: str) -> RuleTable:
+    """Return the table of a rule with what the user has added; an empty one if it has none."""
+    return _user_tables.get(code) or packaged_tables().get(code) or RuleTable(code)
+
+
+@cache
+def packaged_tables(*, thorough: bool = False) -> Mapping[str, RuleTable]:
+    """Return the tables of the package by code."""
+    tables = (
+        parse_table(packaged.table(f"pcmklog.rules.{family.name}", file.name), file.name, thorough=thorough)
+        for family in files("pcmklog.rules").iterdir()
+        if family.is_dir() and family.name not in NO_FAMILIES
+        for file in family.iterdir()
+        if file.name.endswith(".toml")
+    )
+    return {table.code: table for table in tables}
+
+
+def list_declarations() -> dict[str, Declaration]:
+    """Return the rules that tables declare, those of the package and the user's, by code."""
+    tables = {**packaged_tables(), **_user_tables}
+    return {code: table.declaration for code, table in tables.items() if table.declaration}
+
+
+def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
+    """Use the rule tables of these folders in place of those loaded before; `codes` are those that modules declare."""
+    _user_tables.clear()
+    declared = {*codes, *list_declarations()}
+    tables = [(path, parse_table(data, f"The rule table {path}", thorough=True)) for path, data in _user_files(folders)]
+    for path, table in tables:
+        if table.declaration and table.code in declared:
+            raise PcmklogError(
+                f"The rule table {path}: {table.code} is declared already; leave out [rule] to add to it."
+            )
+        declared |= {table.code} if table.declaration else set()
+    for path, table in tables:
+        if table.code not in declared:
+            raise PcmklogError(f"The rule table {path}: no module declares a rule {table.code}, and no [rule] section.")
+        _user_tables[table.code] = find_table(table.code).extended(table)
+
+
+def _user_files(folders: Sequence[Path]) -> Iterator[tuple[Path, dict[str, Any]]]:
+    """Yield the TOML files that are rule tables; the others are message files, which the catalogue reads."""
+    for path in (path for folder in folders for path in sorted(folder.glob("*.toml"))):
+        try:
+            data = tomllib.loads(path.read_text("utf-8"))
+        except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
+            raise PcmklogError(f"The file {path} cannot be read: {error}.") from error
+        if data.keys() & {"code", "rule", "line", "status", "impact"}:
+            yield path, data
+
+
+def parse_table(data: Mapping[str, Any], where: str, *, thorough: bool) -> RuleTable:
+    """Build a table from parsed TOML; raise PcmklogError for a missing, unknown or mistyped key."""
+    with read_section(data, where, thorough=thorough) as table:
+        table.require("code")
+        code = table.get("code", "")
+        stacks = {name: _read_texts(entry) for name, entry in table.named_entries("stack")}
+        if stacks.keys() - WITHOUT_PACEMAKER:
+            raise table.error(f"[stack.NAME] is for {', '.join(sorted(WITHOUT_PACEMAKER))}")
+        declaration = _read_declaration(table)
+        scope = "any" if declaration else "paste"  # whole logs are the job of the function, if there is one
+        return RuleTable(
+            code,
+            _read_impact(table),
+            tuple(_read_line(code, entry, scope) for entry in table.entries("line")),
+            tuple(_read_status(entry) for entry in table.entries("status")),
+            {name: _read_texts(entry) for name, entry in table.named_entries("variant")},
+            stacks,
+            tuple(_read_statement(entry) for entry in table.entries("statement")),
+            tuple(_read_lesson(entry) for entry in table.entries("lesson")),
+            declaration,
+        )
+
+
+def _read_declaration(table: Section) -> Declaration | None:
+    data = table.get("rule", dict[str, Any]())
+    if "rule" not in table.data:
+        return None
+    with read_section(data, f"{table.where}, [rule]") as section:
+        section.require(*Declaration._fields)
+        section.choice("severity", SEVERITIES)
+        if not (table.data.get("line") or table.data.get("status")):
+            raise section.error("a rule without a module needs a [[line]] or [[status]] entry")
+        return Declaration(*(section.get(key, "").strip() for key in Declaration._fields))
+
+
+def _read_impact(table: Section) -> Impact:
+    with read_section(table.get("impact", {}), f"{table.where}, [impact]", thorough=table.thorough) as impact:
+        return Impact(
+            text=impact.template("text", IMPACT_FIELDS),
+            rank=impact.get("rank", LOWEST_RANK),
+            without_node=impact.template("without_node", IMPACT_FIELDS),
+            at_end=impact.flag("at_end"),
+            blocks_recovery=impact.flag("blocks_recovery"),
+        )
+
+
+def _read_statement(entry: Section) -> StatementEntry:
+    entry.require("role", "kinds", "text")
+    role = entry.choice("role", ("cause", "worse"))
+    return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), entry.get("text", ""))
+
+
+def _read_lesson(entry: Section) -> Lesson:
+    texts = {key: entry.get(key, "") for key in ("variant", "prevent", "repair", "impact", "risk")}
+    return Lesson(**texts, silent=entry.flag("silent"), in_cause=entry.flag("in_cause"))
+
+
+def _read_texts(entry: Section) -> dict[str, str]:
+    return {key: text for key in ("why", "advice") if (text := entry.get(key, ""))}
+
+
+def _read_line(code: str, entry: Section, default_scope: str) -> LineEntry:
+    entry.require("title")
+    scope = entry.choice("scope", SCOPES, default_scope)
+    return LineEntry(
+        code=code,
+        pattern=EventPattern.read(entry),
+        title=entry.template("title"),
+        priority=entry.get("priority", 0),
+        scope=scope,
+        severity=entry.choice("severity", SEVERITIES) or None,
+        why=entry.get("why", ""),
+        advice=entry.get("advice", ""),
+        extra=entry.strings("extra"),
+        variant=entry.get("variant", ""),
+        variant_by_text=entry.regexes("variant_by_text"),
+        operation=entry.get("operation", ""),
+        daemon=entry.template("daemon"),
+        node_field=entry.get("node_field", ""),
+        witness=entry.flag("witness"),
+        peer_only=entry.flag("peer_only"),
+        ignore_near=read_contexts(entry, "ignore_near", () if scope == "any" else RESTART),
+        info_near=read_contexts(entry, "info_near"),
+        transient=entry.flag("transient"),
+        min_burst=entry.get("min_burst", 1),
+        superseded_by=entry.strings("superseded_by"),
+        fallback=entry.flag("fallback"),
+    )
+
+
+def _read_status(entry: Section) -> StatusEntry:
+    entry.require("subject", "state", "title")
+    subject, state = entry.get("subject", ""), entry.get("state", "")
+    return StatusEntry(
+        subject=subject,
+        state=state,
+        title=entry.template("title", STATUS_FIELDS),
+        severity=entry.choice("severity", SEVERITIES) or None,
+        why=entry.get("why", ""),
+        advice=entry.get("advice", ""),
+        variant=entry.get("variant", f"{subject} {state}".lower().replace(" ", "-")),
+        name_is=entry.choice("name_is", ("node", "resource", "daemon")),
+        unnamed=entry.get("unnamed", ""),
+        without_logs=entry.flag("without_logs"),
+        superseded_by=entry.strings("superseded_by"),
+    )

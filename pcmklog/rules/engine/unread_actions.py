@@ -1,0 +1,37 @@
+"""Report the entries under "Failed ... Actions" in status output that no parser understood.
+
+The heading says that something failed.  So the entry is quoted as it stands, without a guess at node or operation.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal
+
+from pcmklog.model import Finding
+from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.status import CONFIDENCE, facts_about, status_candidate
+from pcmklog.store import Store
+from pcmklog.words import full_stop
+
+WHY = "Pacemaker recorded this failure. Its node, operation and time could not be read from this wording."
+ADVICE = """1. Read the entry itself, and see whether the failure is still listed:
+   @show-status
+2. Collect the logs of the node that it names."""
+
+
+def detect_unread_actions(store: Store, kind: Literal["resource", "fencing"]) -> Iterator[Candidate]:
+    """Yield a candidate for each distinct entry of one list."""
+    entries = {fact.said: fact for fact in facts_about(store, "unread action", kind)}
+    for text, fact in entries.items():
+        finding = Finding(
+            None,
+            f"{fact.tool} lists a failed {kind} action in an unknown wording: {full_stop(text)}",
+            evidence=(fact.proof,),
+            severity="error",
+            confidence=CONFIDENCE,
+            explanation=WHY,
+            advice=ADVICE,
+        )
+        # It names no resource, so no other finding is taken for the same one.
+        yield status_candidate(store, fact, finding, same_resources=True)

@@ -1,0 +1,148 @@
+"""`pcmklog check` finds each trap, passes its remedy, and says what it could not check."""
+
+import json
+
+import pytest
+
+from pcmklog.analyze import analyze, check
+from pcmklog.model import PcmklogError
+from pcmklog.query.checks import render_json, render_text
+from tests.rules.checks.bundles import by_status, corosync, write
+from tests.rules.checks.cibs import MONITOR, ban, cib, online, pairs, primitive
+
+DUMP = "==Dumping header on disk /dev/sdb\nTimeout (watchdog) : {}\nTimeout (msgwait)  : {}\n"
+ORDER = '<rsc_order id="dlm-first" first="dlm-clone" then="fs-clone"/>'
+
+
+def shared_fs(**meta):
+    mount = primitive("fs", "ocf:heartbeat:Filesystem", {"fstype": "gfs2"})
+    options = pairs("meta_attributes", "fs-clone", meta)
+    return f'<clone id="dlm-clone">{primitive("dlm")}</clone><clone id="fs-clone">{options}{mount}</clone>'
+
+
+def test_each_trap_of_a_cluster_with_an_sbd_disk_is_found_with_its_line(tmp_path):
+    resources = primitive("sbd", "stonith:fence_sbd", {"pcmk_host_map": "a:1;B:2"}) + primitive("app", ops="")
+    files = {
+        "cib.xml": cib(resources + shared_fs(), ban("app", "b") + ORDER, {"fencing-timeout": "1min"}, "a b c"),
+        "corosync.conf": corosync("a b c", "consensus: 4000"),
+        "sbd": "SBD_DEVICE=/dev/sdb\nSBD_DELAY_START=80\n",
+        "sbd.txt": DUMP.format(60, 90) + "TimeoutStartUSec=1min 30s\n",
+    }
+    failed = by_status(check(write(tmp_path, files)), "failed")
+    assert {name: [trap["text"] for trap in one["traps"]] for name, one in failed.items()} == {
+        "fence-targets": ["c is in the host list or map of no fence device (sbd)."],
+        "sbd-fencing-timeout": ["For sbd, the fencing timeout is 60 s and msgwait 90 s."],
+        "sbd-msgwait": ["msgwait is 90 s and watchdog 60 s."],
+        "sbd-start-delay": ["SBD_DELAY_START delays the start by 80 s, and a fencing can take 99 s."],
+        "sbd-start-timeout": ["SBD_DELAY_START delays the start by 80 s, and sbd.service may take 90 s."],
+        "consensus": ["consensus is 4000 ms and the token timeout 5650 ms, with 3 nodes."],
+        "leftover-constraints": ["cli-ban-app-on-b bans app from b."],
+        "monitors": ["app has no enabled recurring monitor."],
+        "cluster-fs-quorum": ["no-quorum-policy is stop, with the cluster file system fs."],
+        "cluster-fs-interleave": ["fs-clone comes after dlm-clone (dlm-first) and is not interleaved."],
+    }
+    (trap,) = failed["leftover-constraints"]["traps"]
+    assert "cli-ban-app-on-b" in files["cib.xml"].splitlines()[trap["evidence"][0]["line"] - 1]
+    assert "`crm_resource --clear --resource app`" in trap["advice"]
+
+
+def test_the_same_cluster_passes_once_the_advice_is_followed(tmp_path):
+    device = primitive("sbd", "stonith:fence_sbd", {"pcmk_host_list": "a,b c", "pcmk_reboot_timeout": "144"})
+    until = '<rule id="r" score="-INFINITY"><date_expression id="d" operation="lt" end="2020-01-01"/></rule>'
+    expired = f'<rsc_location id="cli-ban-fs-clone-on-a" rsc="fs-clone">{until}</rsc_location>'
+    files = {
+        "cib.xml": cib(device + shared_fs(interleave="true"), ORDER + expired, {"no-quorum-policy": "freeze"}, "a b c"),
+        "corosync.conf": corosync("a b c", "consensus: 6000"),
+        "sbd": "SBD_DEVICE=/dev/sdb\nSBD_DELAY_START=132\n",
+        "sbd.txt": DUMP.format(60, 120) + "TimeoutStartUSec=2min 40s\n",
+    }
+    answer = check(write(tmp_path, files))
+    assert by_status(answer, "failed") == {}
+    assert set(by_status(answer, "not checked")) == {"fail-counts", "same-configuration", "same-releases"}
+
+
+def test_watchdog_fencing_is_compared_with_sbd_and_the_quorum_device(tmp_path):
+    roles = MONITOR + '<op id="{0}-probe" name="monitor" interval="0" role="Promoted"/>'
+    clone = pairs("meta_attributes", "db-clone", {"promotable": "true"}) + primitive("db", ops=roles)
+    files = {
+        "cib.xml": cib(f'<clone id="db-clone">{clone}</clone>', properties={"stonith-watchdog-timeout": "10s"}),
+        "corosync.conf": corosync("a b", quorum="device {\nmodel: net\n}"),
+        "sbd": "SBD_WATCHDOG_TIMEOUT=15\nSBD_DELAY_START=no\n",
+    }
+    failed = by_status(check(write(tmp_path, files)), "failed")
+    assert set(failed) == {"watchdog-fencing-timeout", "qdevice-sync-timeout", "monitors"}
+    assert "Pacemaker exits" in failed["watchdog-fencing-timeout"]["traps"][0]["text"]
+    assert "promoted role" in failed["monitors"]["traps"][0]["text"]
+
+
+@pytest.mark.parametrize(("delay", "races"), [("5s", True), ("0", False)])
+def test_equal_delays_do_not_prevent_a_fence_race_and_analyze_only_mentions_it(tmp_path, delay, races):
+    devices = "".join(
+        primitive(f"ipmi-{node}", "stonith:fence_ipmilan", {"pcmk_host_list": node, "pcmk_delay_base": base})
+        for node, base in (("a", "5"), ("b", delay))
+    )
+    files = {"cib.xml": cib(devices), "corosync.conf": corosync("a b", quorum="two_node: 1")}
+    report = analyze(write(tmp_path, files))
+    assert [one["name"] for one in report["checks"]["failed"]] == ["fence-race"] * races
+    assert ("no fencing delay" in report["checks"]["summary"]) == races
+    assert report["findings"] == []
+
+
+def test_each_node_is_struck_out_and_what_is_missing_is_named(tmp_path):
+    resources = primitive("pdu", "stonith:fence_apc") + f'<group id="g">{primitive("ip")}{primitive("web")}</group>'
+    text = cib(resources + primitive("free"), ban("ip", "b", "ip&#x9b;2J"), status=online("a") + online("b"))
+    answer = check(write(tmp_path, {"cib.xml": text}))
+    a, b = answer["clusters"][0]["failover"]
+    assert ([group["resources"] for group in a["stranded"]], b["stranded"]) == ([["ip", "web"]], [])
+    reasons = {name: one["not_checked"] for name, one in by_status(answer, "not checked").items()}
+    assert reasons["fence-race"] == "corosync.conf is not in the bundle"
+    assert "only the agent of pdu" in reasons["fence-targets"]
+    shown = render_text(answer, 200)
+    assert "a: ip and web cannot run: the constraint ip" in shown
+    assert "\x9b" not in shown
+    assert json.loads(render_json(answer))["schema"] == "pcmklog.check/1"
+
+
+def test_a_bundle_without_configuration_is_refused(tmp_path):
+    log = "Nov  2 10:00:05 a corosync[812]:   [MAIN  ] Completed service synchronization, ready to provide service.\n"
+    with pytest.raises(PcmklogError, match="nothing to check"):
+        check(write(tmp_path, {"messages": log}))
+
+
+def test_two_nodes_without_two_node_lose_quorum_with_either(tmp_path):
+    on_disk = cib(primitive("pdu", "stonith:fence_apc") + primitive("web"), top='dc-uuid="a"')
+    answer = check(write(tmp_path, {"cib.xml": on_disk, "corosync.conf": corosync("a b")}))
+    (cluster,) = answer["clusters"]
+    assert cluster["blocked"] == []
+    assert [(one["node"], one["loses_quorum"]) for one in cluster["failover"]] == [("a", True), ("b", True)]
+
+
+@pytest.mark.parametrize(
+    ("agent", "interval", "is_failed"),
+    [
+        *(("ocf:heartbeat:IPaddr2", text, False) for text in ("P10S", "PT10S", "P1M", "10 seconds", "1hour", "+10")),
+        *(("ocf:heartbeat:IPaddr2", text, True) for text in ("P", "P0S", "10 days", "0")),
+        ("ocf:heartbeat:MailTo", "0", False),
+        ("ocf:suse:SAPStartSrv", "0", False),
+        ("ocf:suse:SAPStartSrv", "10", True),
+    ],
+)
+def test_a_monitor_is_asked_for_where_the_agent_needs_one(tmp_path, agent, interval, is_failed):
+    resource = primitive("app", agent, ops=MONITOR.replace("10s", interval))
+    assert "monitors" in by_status(
+        check(write(tmp_path, {"cib.xml": cib(resource)})), "failed" if is_failed else "passed"
+    )
+
+
+@pytest.mark.parametrize(("delay", "said"), [("yes", "by 120 s, and a fencing can take 131 s"), ("no", "at once")])
+def test_a_start_delay_that_only_some_machines_need_is_a_remark(tmp_path, delay, said):
+    files = {
+        "cib.xml": cib(primitive("sbd", "stonith:fence_sbd")),
+        "corosync.conf": corosync("a b"),
+        "sbd": f"SBD_DEVICE=/dev/sdb\nSBD_DELAY_START={delay}\n",
+        "sbd.txt": DUMP.format(60, 120),
+    }
+    answer = check(write(tmp_path, files))
+    (remark,) = by_status(answer, "passed")["sbd-start-delay"]["remarks"]
+    assert said in remark["text"]
+    assert f"Remark: sbd-start-delay\n  - {remark['text']}" in render_text(answer, 200)

@@ -1,0 +1,156 @@
+"""Rule tables: those of the package, those of a user, and the example of docs/writing-rules.md."""
+
+import re
+
+import pytest
+from typer.testing import CliRunner
+
+from pcmklog.analyze import analyze
+from pcmklog.cli.commands.rules import rules_app
+from pcmklog.model import PcmklogError
+from pcmklog.rule import rules
+from pcmklog.rules.engine.tables import packaged_tables
+from tests.support.logs import bundle
+from tests.support.paths import ROOT
+
+LINE = 'code = "RSC803"\n[[line]]\nkinds = ["log.unexplained"]\ntitle = "The frobnicator of {node} broke"\n'
+EXAMPLE_FILE = re.compile(r"^`([\w/.]+)`[^\n]*:\n\n```\w*\n(.*?)^```", re.MULTILINE | re.DOTALL)
+
+
+@pytest.fixture(autouse=True)
+def _forget_the_rules_of_the_user():
+    yield
+    rules()
+
+
+def test_each_table_is_valid_and_lies_beside_its_module_or_declares_its_rule():
+    tables = packaged_tables(thorough=True)
+    paths = sorted((ROOT / "pcmklog/rules").rglob("*.toml"))
+    with_module = {path.name[:6].upper() for path in paths if path.with_suffix(".py").exists()}
+    assert with_module == {code for code, table in tables.items() if not table.declaration}
+    assert len(paths) == len(tables)
+    assert all(path.read_text("utf-8").startswith(f'code = "{path.name[:6].upper()}"') for path in paths)
+
+
+def test_no_two_line_entries_or_impacts_have_one_place_in_the_order():
+    tables = packaged_tables().values()
+    for places in (
+        [entry.priority for table in tables for entry in table.lines],
+        [table.impact.rank for table in tables if table.impact.text],
+    ):
+        assert len(places) == len(set(places))
+
+
+def test_entries_are_superseded_by_rules_that_exist():
+    codes = [rule.code for rule in rules()]
+    entries = (entry for table in packaged_tables().values() for entry in (*table.lines, *table.statuses))
+    prefixes = {prefix for entry in entries for prefix in entry.superseded_by}
+    assert [prefix for prefix in prefixes if not any(code.startswith(prefix) for code in codes)] == []
+
+
+@pytest.mark.parametrize(
+    ("table", "problem"),
+    [
+        (f"{LINE}says = 'x'", r"\[\[line\]\] 1: `says` is not a known key; known are .*text"),
+        (f"colour = 1\n{LINE}", "`colour` is not a known key"),
+        (f"{LINE}[impact]\nwords = 'x'", r"\[impact\]: `words` is not a known key"),
+        (f"{LINE}text = '('", "`text` is not a regular expression"),
+        (f"{LINE}scope = 'all'", "`scope` must be one of"),
+        (f"{LINE}priority = '1'", "`priority` must be an integer"),
+        (f"{LINE}ignore_near = ['lunch']", "`ignore_near` may list startup"),
+        (LINE.replace("{node}", "{node.name}"), "unknown placeholder"),
+        (LINE.replace("{node}", "{node"), "unmatched brace"),
+        (LINE.replace("title", "why"), "`title` is missing"),
+        (LINE.replace('code = "RSC803"', ""), "`code` is missing"),
+        (LINE.replace("RSC803", "ZZZ001"), "no module declares a rule ZZZ001"),
+        ('code = "RSC803"\nline = [1]', "must be a table"),
+        ("code = ", "cannot be read"),
+    ],
+)
+def test_a_wrong_table_is_refused_in_one_sentence(tmp_path, table, problem):
+    with pytest.raises(PcmklogError, match=rf"site\.toml.*{problem}"):
+        rules([bundle(tmp_path, {"site.toml": table})])
+
+
+def test_a_table_of_the_user_adds_to_a_rule_of_the_package_for_one_analysis(tmp_path):
+    site = bundle(tmp_path / "site", {"more.toml": f"{LINE}text = 'frobnicator'"})
+    log = bundle(tmp_path / "log", {"messages": "Nov  2 10:00:05 birch crmd[7]: error: The frobnicator is sad\n"})
+    found = analyze([log], rules=[site], page=False)["findings"]
+    assert [(one["code"], one["title"]) for one in found] == [("RSC803", "The frobnicator of birch broke.")]
+    assert "RSC803" not in {one["code"] for one in analyze([log], page=False)["findings"]}
+
+
+def test_the_example_of_the_manual_gives_what_the_manual_says(tmp_path):
+    files = dict(EXAMPLE_FILE.findall((ROOT / "docs/writing-rules.md").read_text("utf-8")))
+    bundle(tmp_path, files)
+    found = analyze([tmp_path / "messages"], rules=[tmp_path / "site"], page=False)
+    assert found["unread"] == []
+    assert [f"{one['severity']} {one['code']} {one['title']}" for one in found["findings"]] == files[
+        "findings"
+    ].splitlines()
+
+
+def test_the_page_of_a_rule_lists_all_its_detectors():
+    page = CliRunner().invoke(rules_app, ["show", "RSC802"]).output
+    table = packaged_tables()["RSC802"]
+    assert all(kind in page for entry in table.lines for kind in entry.pattern.kinds)
+    assert all(f"{entry.subject}: {entry.state}" in page for entry in table.statuses)
+    assert "guests that Proxmox HA gave up on" in page
+    assert "Starts that failed, by node" in page
+
+
+WHOLE_RULE = """code = "ZZZ001"
+[rule]
+name = "frobnicator-broken"
+severity = "error"
+summary = "A frobnicator broke."
+what = "Its complaint."
+why = "Nothing is frobnicated."
+advice = "1. Replace the frobnicator of <node>."
+[[line]]
+kinds = ["log.unexplained"]
+text = "frobnicator"
+title = "The frobnicator of {node} broke"
+"""
+
+
+def test_a_table_alone_is_a_rule_for_one_analysis(tmp_path):
+    site = bundle(tmp_path / "site", {"whole.toml": WHOLE_RULE})
+    lines = [f"Nov  2 10:{minute:02}:00 birch cron[{minute}]: job ran\n" * 3 for minute in range(60)]
+    lines.insert(30, "Nov  2 10:29:05 birch crmd[7]: error: The frobnicator is sad\n")
+    log = bundle(tmp_path / "log", {"messages": "".join(lines)})
+    (found,) = analyze([log], rules=[site], page=False)["findings"]
+    assert (found["code"], found["severity"], found["title"]) == ("ZZZ001", "error", "The frobnicator of birch broke.")
+    assert (found["explanation"], found["advice"]) == (
+        "Nothing is frobnicated.",
+        "1. Replace the frobnicator of birch.",
+    )
+    assert analyze([log], rules=[site], ignore=["ZZZ"], page=False)["findings"] == []
+    assert "ZZZ001" not in {known.code for known in rules()}
+
+
+def test_a_table_alone_has_a_manual_page(tmp_path):
+    site = bundle(tmp_path, {"whole.toml": WHOLE_RULE})
+    page = CliRunner().invoke(rules_app, ["show", "ZZZ001", "--rules", str(site)]).output
+    assert all(words in page for words in ("A frobnicator broke.", "Its complaint.", "One line in any log"))
+    assert "In logs and configuration" not in page
+
+
+@pytest.mark.parametrize(
+    ("tables", "problem"),
+    [
+        ([WHOLE_RULE.replace("ZZZ001", "RSC803")], "RSC803 is declared already"),
+        ([WHOLE_RULE, WHOLE_RULE], "ZZZ001 is declared already"),
+        ([WHOLE_RULE.replace('"error"', '"bad"')], r"\[rule\]: `severity` must be one of"),
+        ([WHOLE_RULE.replace("why =", "# why =")], r"\[rule\]: `why` is missing"),
+        ([WHOLE_RULE.partition("[[line]]")[0]], r"needs a \[\[line\]\] or \[\[status\]\] entry"),
+    ],
+)
+def test_a_wrong_declaration_is_refused_in_one_sentence(tmp_path, tables, problem):
+    with pytest.raises(PcmklogError, match=rf"site\d\.toml.*{problem}"):
+        rules([bundle(tmp_path, {f"site{n}.toml": table for n, table in enumerate(tables)})])
+
+
+def test_a_table_may_add_to_a_rule_that_a_later_file_declares(tmp_path):
+    site = bundle(tmp_path, {"a.toml": LINE.replace("RSC803", "ZZZ001"), "b.toml": WHOLE_RULE})
+    assert [len(known.table.lines) for known in rules([site]) if known.code == "ZZZ001"] == [2]
