@@ -7,13 +7,13 @@ from dataclasses import replace
 from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.diagnosis.diagnose import diagnose_incidents
-from pcmklog.diagnosis.table import has_diagnoses, write_diagnoses
-from pcmklog.findings import baseline, tables
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.kept import kept
-from pcmklog.findings.window import Window, narrowed
+from pcmklog.incidents import baseline, tables
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
+from pcmklog.incidents.diagnosis.table import has_diagnoses, write_diagnoses
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.saved_findings import kept
+from pcmklog.incidents.window import Window, narrowed
 from pcmklog.model import Bundle, Finding
 from pcmklog.rule import Rule
 from pcmklog.store import Store

@@ -15,10 +15,10 @@ from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.examined import Examined
-from pcmklog.findings import baseline
-from pcmklog.findings.clusters import Cluster, all_findings, numbered, together
-from pcmklog.findings.incidents import known_incidents, renumbered
-from pcmklog.findings.kept import kept
+from pcmklog.incidents import baseline
+from pcmklog.incidents.clusters import Cluster, all_findings, numbered, together
+from pcmklog.incidents.grouping import known_incidents, renumbered
+from pcmklog.incidents.saved_findings import kept
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import proofread
 from pcmklog.ingest.files.read import Progress, read

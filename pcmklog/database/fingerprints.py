@@ -17,8 +17,7 @@ MARKS = ("schema", "reading", "deriving")
 # The rules and their engine.
 JUDGING = frozenset(
     [
-        "diagnosis",
-        "findings",
+        "incidents",
         "rule.py",
         "rules",
     ]

@@ -37,7 +37,7 @@ SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
 NUMERIC = re.compile(r"[\d.:/,_+-]+")
 GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
 PARTS = re.compile(r"[A-Za-z]{4,}")
-TALKING = ("rules", "parsers/messages", "findings", "report", "state", "bundle", "cli")
+TALKING = ("rules", "parsers/messages", "incidents", "report", "state", "bundle", "cli")
 """Folders whose texts users read."""
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.database import saved
-from pcmklog.findings.kept import kept
+from pcmklog.incidents.saved_findings import kept
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.options import find_unknown

@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 from pcmklog.database import atomic_write
-from pcmklog.diagnosis.plans import Score
+from pcmklog.incidents.diagnosis.plans import Score
 from pcmklog.store import Store
 
 PROGRAM = "crm_simulate"

@@ -7,7 +7,7 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pcmklog.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.scores import scores
 from pcmklog.store import Store

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.findings.verdict import OPEN
+from pcmklog.incidents.verdict import OPEN
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.words import listing

@@ -24,10 +24,10 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import configuration, hostname
 from pcmklog.database.rows import coalesce, record
-from pcmklog.diagnosis.diagnose import diagnose_incident
-from pcmklog.findings.evidence import shown
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.verdict import next_step, urgent
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
+from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.verdict import next_step, urgent
 from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.content.incidents import incidents

@@ -70,7 +70,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
     """
     with sentences(debug=debug):
-        from pcmklog.findings.baseline import load
+        from pcmklog.incidents.baseline import load
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import given
         from pcmklog.timeline.moments import Known, moment

@@ -10,14 +10,14 @@ from typing import cast
 from pcmklog import __version__
 from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
-from pcmklog.diagnosis.diagnose import diagnose_incidents
-from pcmklog.findings import evidence
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.evidence import shown
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
-from pcmklog.findings.verdict import verdict
-from pcmklog.findings.window import Window
+from pcmklog.incidents import evidence
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
+from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
+from pcmklog.incidents.verdict import verdict
+from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import origins
 from pcmklog.ingest.time import dates

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pcmklog.findings.evidence import shown
+from pcmklog.incidents.evidence import shown
 from pcmklog.state.config.changes import changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso

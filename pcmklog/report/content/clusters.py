@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from pcmklog.diagnosis.diagnose import Diagnosis
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.verdict import Verdict, summarize, verdict
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.verdict import Verdict, summarize, verdict
 from pcmklog.model import SEVERITIES
 from pcmklog.report.content.chart import memberships
 from pcmklog.report.content.incidents import describe_causes

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.database.rows import ordered
-from pcmklog.findings.evidence import shown
+from pcmklog.incidents.evidence import shown
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import words
 from pcmklog.model import Line

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import grouped
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.downtime import describe_outage, describe_parts, merge_outages
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.downtime import describe_outage, describe_parts, merge_outages
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.report.content.services import outage
 from pcmklog.report_types import Section

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from pcmklog.diagnosis.diagnose import Diagnosis
-from pcmklog.findings.evidence import shown
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.verdict import account
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.verdict import account
 from pcmklog.model import Finding
 from pcmklog.report.content.services import list_outages
 from pcmklog.report_types import IncidentRow, Section

@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.diagnosis.ranking import is_foreign, reports_trouble
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.report.content.application_lines import find_application_logs
 from pcmklog.report.content.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables

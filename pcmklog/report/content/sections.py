@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import ordered
-from pcmklog.findings.evidence import shown
+from pcmklog.incidents.evidence import shown
 from pcmklog.model import Finding, Line
 from pcmklog.report_types import Section
 from pcmklog.state.questions.answers import Case

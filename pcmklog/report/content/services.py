@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import grouped
-from pcmklog.findings.downtime import describe_length, merge_outages, split_into_parts
-from pcmklog.findings.evidence import shown
+from pcmklog.incidents.downtime import describe_length, merge_outages, split_into_parts
+from pcmklog.incidents.evidence import shown
 from pcmklog.report_types import Section
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Row, Store

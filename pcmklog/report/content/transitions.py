@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from pcmklog.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.report_types import Section
 from pcmklog.store import Store

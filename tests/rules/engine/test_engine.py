@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, load
-from pcmklog.findings.incidents import known_incidents
+from pcmklog.incidents.grouping import known_incidents
 from pcmklog.model import Finding
 from pcmklog.rule import rules
 from pcmklog.rules.engine import causes
@@ -230,6 +230,6 @@ def test_only_rules_and_the_graph_of_causes_name_a_code(code):
 
 
 def test_the_engine_names_no_code():
-    modules = [*(ROOT / "pcmklog/findings").glob("*.py"), *sources(ROOT / "pcmklog/rules/engine")]
+    modules = [*(ROOT / "pcmklog/incidents").glob("*.py"), *sources(ROOT / "pcmklog/rules/engine")]
     examples = {"baseline.py"}  # its docstring shows a baseline file
     assert {path.name for path in modules if CODE.search(path.read_text("utf-8"))} == examples

@@ -1,7 +1,7 @@
 """Findings are linked by identity before time, and one cause makes one incident."""
 
-from pcmklog.findings.incidents import incidents
-from pcmklog.findings.verdict import urgent
+from pcmklog.incidents.grouping import incidents
+from pcmklog.incidents.verdict import urgent
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from itertools import product
 from math import inf
 
-from pcmklog.diagnosis.ranking import reports_trouble
-from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.incidents.diagnosis.ranking import reports_trouble
+from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.state.host.logs.programs import list_other_names, name_program
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.store import Row, Store

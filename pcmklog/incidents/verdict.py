@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from pcmklog.findings.downtime import describe_outages, describe_returns
-from pcmklog.findings.impact import happened, impact_of, phrase
-from pcmklog.findings.incidents import Incident, incidents
-from pcmklog.findings.open_lines import OpenLine
+from pcmklog.incidents.downtime import describe_outages, describe_returns
+from pcmklog.incidents.grouping import Incident, incidents
+from pcmklog.incidents.impact import happened, impact_of, phrase
+from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.model import UNREAD_CIB, Finding
 from pcmklog.rules.advice.next_step import first_safe_step
 from pcmklog.rules.engine import causes

@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
-from pcmklog.diagnosis.ruled_out import has_kernel_log, has_system_log
-from pcmklog.diagnosis.subjects import Subject, load_results
+from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.diagnosis.subjects import Subject, load_results
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import Arguments, Proofs
 from pcmklog.rules.advice.environment import detect_environment

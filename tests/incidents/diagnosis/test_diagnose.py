@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.diagnosis.reasons import classify_reason
+from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.report import html, markdown, text
 from tests.support.diagnosis import BOUND, line, report_of, said, start
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.diagnosis.subjects import Subject
+from pcmklog.incidents.diagnosis.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements import read_measurements
 from pcmklog.store import Query, Row, Store

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.diagnosis.stated import list_stated
-from pcmklog.diagnosis.statement import Statement
-from pcmklog.diagnosis.subjects import find_beginning
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.diagnosis.stated import list_stated
+from pcmklog.incidents.diagnosis.statement import Statement
+from pcmklog.incidents.diagnosis.subjects import find_beginning
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.state.resources.failures import failures
 from pcmklog.store import Row, Store

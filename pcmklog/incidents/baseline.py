@@ -18,7 +18,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, PcmklogError
 
 KEYS = {"code": str, "node": str, "reason": str, "until": date}

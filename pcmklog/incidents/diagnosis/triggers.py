@@ -13,8 +13,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
-from pcmklog.diagnosis.statement import Basis, Statement
-from pcmklog.diagnosis.subjects import Subject, find_beginning, find_stems
+from pcmklog.incidents.diagnosis.statement import Basis, Statement
+from pcmklog.incidents.diagnosis.subjects import Subject, find_beginning, find_stems
 from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change, changes
 from pcmklog.state.host.activities import Activity, read_activities

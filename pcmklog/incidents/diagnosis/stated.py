@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.diagnosis.statement import Role, Statement
+from pcmklog.incidents.diagnosis.statement import Role, Statement
 from pcmklog.model import Finding
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table

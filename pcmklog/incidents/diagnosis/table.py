@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from pcmklog.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.store import Store
 
 CREATE = """

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from pcmklog.diagnosis.ranking import find_agent_complaint
-from pcmklog.diagnosis.statement import Statement
-from pcmklog.diagnosis.subjects import LOOK_BACK_S
-from pcmklog.diagnosis.triggers import REACTION_S, describe_change
+from pcmklog.incidents.diagnosis.ranking import find_agent_complaint
+from pcmklog.incidents.diagnosis.statement import Statement
+from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S
+from pcmklog.incidents.diagnosis.triggers import REACTION_S, describe_change
 from pcmklog.model import Finding
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.findings.aftermath import find_aftermath
-from pcmklog.findings.window import Window
+from pcmklog.incidents.aftermath import find_aftermath
+from pcmklog.incidents.window import Window
 from pcmklog.model import Finding
 from pcmklog.rules.engine.suppress import usual_errors, why_harmless
 from pcmklog.store import Store

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from pcmklog.findings.incidents import Incident
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 
 

@@ -11,8 +11,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.findings.downtime import OUTAGES, assign_outages
-from pcmklog.findings.impact import impact_of
+from pcmklog.incidents.downtime import OUTAGES, assign_outages
+from pcmklog.incidents.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.nodes.presence import Absence, list_absences

@@ -6,8 +6,8 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.kept import OURS, kept
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.saved_findings import OURS, kept
 from pcmklog.model import Evidence, Finding
 from pcmklog.state.config.changes import Change, changes
 from pcmklog.store import Store

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from pcmklog.findings.caveats import Caveats, confidence
+from pcmklog.incidents.caveats import Caveats, confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report_types import Section

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from pcmklog.findings.incidents import Incident, known_incidents, numbers, renamed
+from pcmklog.incidents.grouping import Incident, known_incidents, numbers, renamed
 from pcmklog.ingest.identity.parts import events_of_the_whole
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.rules.engine import causes

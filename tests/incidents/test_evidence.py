@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.findings.caveats import Caveat, confidence
+from pcmklog.incidents.caveats import Caveat, confidence
 from pcmklog.model import Finding, Given
 from pcmklog.report.node_cards import cards
 from tests.support.paths import ROOT

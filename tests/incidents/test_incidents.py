@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.findings.incidents import incidents, renumbered
+from pcmklog.incidents.grouping import incidents, renumbered
 from pcmklog.rules.engine import causes
 from pcmklog.words import first_step, laid_out, listing
 from tests.support.findings import NOON, finding

@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from pcmklog.diagnosis.aggravations import find_aggravations
-from pcmklog.diagnosis.circumstances import find_abnormal_values, find_activities
-from pcmklog.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
-from pcmklog.diagnosis.log_limits import describe_log_limits
-from pcmklog.diagnosis.placement import explain_placement, find_blockage
-from pcmklog.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
-from pcmklog.diagnosis.reasons import classify_reason
-from pcmklog.diagnosis.ruled_out import has_system_log, rule_out
-from pcmklog.diagnosis.stated import list_stated
-from pcmklog.diagnosis.statement import Basis, Role, Statement
-from pcmklog.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
-from pcmklog.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
-from pcmklog.findings.clusters import Cluster
-from pcmklog.findings.incidents import Incident
-from pcmklog.findings.verdict import urgent
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.aggravations import find_aggravations
+from pcmklog.incidents.diagnosis.circumstances import find_abnormal_values, find_activities
+from pcmklog.incidents.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
+from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
+from pcmklog.incidents.diagnosis.placement import explain_placement, find_blockage
+from pcmklog.incidents.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
+from pcmklog.incidents.diagnosis.reasons import classify_reason
+from pcmklog.incidents.diagnosis.ruled_out import has_system_log, rule_out
+from pcmklog.incidents.diagnosis.stated import list_stated
+from pcmklog.incidents.diagnosis.statement import Basis, Role, Statement
+from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.verdict import urgent
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes
 from pcmklog.state.questions.lost import unplanned

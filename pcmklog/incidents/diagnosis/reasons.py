@@ -49,5 +49,5 @@ def _load_reasons() -> list[Reason]:
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
             re.compile(entry["brought_about_by"]) if "brought_about_by" in entry else None,
         )
-        for entry in packaged.table("pcmklog.diagnosis", "reasons.toml")["reason"]
+        for entry in packaged.table("pcmklog.incidents.diagnosis", "reasons.toml")["reason"]
     ]

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.diagnosis.ranking import Telling
-from pcmklog.diagnosis.reasons import classify_reason, extract_arguments
-from pcmklog.diagnosis.statement import Statement
-from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.incidents.diagnosis.ranking import Telling
+from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.diagnosis.statement import Statement
+from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.measurements import read_measurements
 from pcmklog.store import Store

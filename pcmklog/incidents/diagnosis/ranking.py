@@ -13,8 +13,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog import packaged
-from pcmklog.diagnosis.reasons import classify_reason
-from pcmklog.diagnosis.subjects import Subject, find_stems
+from pcmklog.incidents.diagnosis.reasons import classify_reason
+from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.parsers import daemons
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -229,5 +229,5 @@ def _shape(line: LogLine) -> str:
 
 @cache
 def _vocabulary(key: str) -> re.Pattern[str]:
-    patterns = packaged.table("pcmklog.diagnosis", "vocabulary.toml")[key]
+    patterns = packaged.table("pcmklog.incidents.diagnosis", "vocabulary.toml")[key]
     return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns), re.IGNORECASE)

@@ -1,6 +1,6 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
-from pcmklog.findings.verdict import verdict
+from pcmklog.incidents.verdict import verdict
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.findings import NOON, SEVERITY, finding

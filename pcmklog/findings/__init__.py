@@ -1,1 +1,0 @@
-"""What becomes of findings: their causes, their evidence, what weakens them, and the verdict."""
