@@ -29,8 +29,8 @@ from pcmklog import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.report import html
-from pcmklog.report.content import assemble
+from pcmklog.report.data import assemble
+from pcmklog.report.html import page as html
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 

@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
 from pcmklog.options import Options, warn_of_unknown
-from pcmklog.report_types import Report
+from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
     from pcmklog.examined import Examined
     from pcmklog.export import Case
-    from pcmklog.privacy.shown import Shown
-    from pcmklog.privacy.standins import StandIns
     from pcmklog.query import Answers
     from pcmklog.query.quick_open import SavedAnalysis
     from pcmklog.query.transitions import Plan
     from pcmklog.query.whois import Profile
+    from pcmklog.report.privacy.shown import Shown
+    from pcmklog.report.privacy.standins import StandIns
     from pcmklog.store import Store
     from pcmklog.timeline import Timeline, Wanted
     from pcmklog.timeline.rawlines import RawLine
@@ -92,7 +92,8 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
     from pcmklog import timeline as timelines
-    from pcmklog.report import drawn, svg
+    from pcmklog.report import drawn
+    from pcmklog.report.picture import svg
 
     done = _run_pipeline(paths, **options)
     nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
@@ -256,10 +257,10 @@ def build_report(
 
 def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Shown | None:
     """Return the filter that hides secrets and names in all output, or None if nothing is to be hidden."""
-    from pcmklog.privacy.shown import Shown
+    from pcmklog.report.privacy.shown import Shown
 
     if redact is not None:
-        from pcmklog.privacy.redaction import Redaction
+        from pcmklog.report.privacy.redaction import Redaction
 
         return Shown(done.store, Redaction(done.store, redact, done.bundle.name))
     return None if secrets else Shown(done.store)

@@ -18,11 +18,11 @@ from rich.text import Text
 
 from pcmklog.model import PcmklogError
 from pcmklog.report import facts, wording
-from pcmklog.report.content.settings_matrix import TOLD
+from pcmklog.report.data.settings_matrix import TOLD
+from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
-from pcmklog.report.markup import plain
-from pcmklog.report.markup import table as as_table
-from pcmklog.report_types import Report
+from pcmklog.report.markdown.markup import plain
+from pcmklog.report.markdown.markup import table as as_table
 from pcmklog.store import Store
 
 FORMATS = ("text", "md", "json")

@@ -21,7 +21,7 @@ import pandas as pd
 import plotly.graph_objects as go
 
 from pcmklog.analyze import Options, Report, build_report, examine
-from pcmklog.report import figure
+from pcmklog.report.picture import figure
 
 SECONDS = {
     "event": ("ts", "logged"),

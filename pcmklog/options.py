@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, TypedDict
 if TYPE_CHECKING:
     from pcmklog.bundle import Limits
     from pcmklog.model import Given
-    from pcmklog.privacy.standins import StandIns
+    from pcmklog.report.privacy.standins import StandIns
     from pcmklog.timeline import Wanted
 
 

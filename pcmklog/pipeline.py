@@ -26,11 +26,11 @@ from pcmklog.ingest.identity import clusters, facts, names, nodes, parts, releas
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.options import Options, list_message_folders, warn_of_unknown
-from pcmklog.privacy.known import mark
-from pcmklog.privacy.shown import Shown
-from pcmklog.report.content import assemble
-from pcmklog.report.content.application_lines import leave_out_of_context
-from pcmklog.report_types import Report
+from pcmklog.report.data import assemble
+from pcmklog.report.data.application_lines import leave_out_of_context
+from pcmklog.report.data.types import Report
+from pcmklog.report.privacy.known import mark
+from pcmklog.report.privacy.shown import Shown
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings

@@ -19,7 +19,7 @@ from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
     from pcmklog.analyze import Options
-    from pcmklog.privacy.standins import StandIns
+    from pcmklog.report.privacy.standins import StandIns
     from pcmklog.timeline import Wanted
 
 FINE, FAULTS, FAILED, INTERRUPTED = 0, 1, 2, 130
@@ -83,7 +83,7 @@ def reader(reading: Reading) -> Iterator[Options]:
     say = None if reading.quiet else lambda sentence: print(f"pcmklog: {sentence}", file=sys.stderr)
     known = None
     if reading.redact:
-        from pcmklog.privacy.standins import open_map
+        from pcmklog.report.privacy.standins import open_map
 
         # Lines and answers get their stand-ins while they are printed, after the analysis.
         known = _until_command_ends.enter_context(open_map(reading.names, say))

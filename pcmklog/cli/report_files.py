@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
-from pcmklog.report_types import Report
+from pcmklog.report.data.types import Report
 
 SAME = ("name", "files", "bytes")
 """What tells one bundle from another, of the report's key `bundle`."""

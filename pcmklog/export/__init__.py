@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.database import atomic_write
 from pcmklog.query import Answers
-from pcmklog.report_types import Report
+from pcmklog.report.data.types import Report
 
 Files = Iterator[tuple[str, Iterator[bytes]]]
 

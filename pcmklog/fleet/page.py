@@ -48,7 +48,7 @@ def page(archive: Archive) -> str:
     environment = Environment(
         loader=PackageLoader("pcmklog.fleet", "."), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )
-    assets = files("pcmklog.report").joinpath("assets")
+    assets = files("pcmklog.report.html").joinpath("assets")
     style = "\n".join(assets.joinpath(name).read_text("utf-8") for name in ("report.css", "sections.css"))
     template = environment.get_template("page.html.j2")
     return template.render(name=archive.folder.name, style=style, sections=sections(), found=figures(archive))

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pcmklog.model import SEVERITIES
-from pcmklog.report_types import Report
+from pcmklog.report.data.types import Report
 
 Row = dict[str, Any]
 Tables = dict[str, list[Row]]

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog.model import Finding
-from pcmklog.report_types import Section
+from pcmklog.report.data.types import Section
 from pcmklog.rules.engine.causes import is_about_bundle
 from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store

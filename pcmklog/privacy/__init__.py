@@ -1,1 +1,1 @@
-"""What a bundle holds and no output may show."""
+"""The path under which scripts import `standins`; the code is in `report/privacy/`."""

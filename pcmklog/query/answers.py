@@ -17,10 +17,10 @@ import numpy as np
 
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays
-from pcmklog.privacy.json_values import clean_json
-from pcmklog.privacy.masking import HIDDEN, is_secret
 from pcmklog.query.bounds import needed
 from pcmklog.query.questions import BATCH, Questions, quoted
+from pcmklog.report.privacy.json_values import clean_json
+from pcmklog.report.privacy.masking import HIDDEN, is_secret
 from pcmklog.store import Store
 from pcmklog.words import Zone
 

@@ -17,7 +17,7 @@ from itertools import chain, islice
 from typing import Any
 
 from pcmklog.query.questions import Answer
-from pcmklog.report.cells import cut, padded, taken
+from pcmklog.report.text.cells import cut, padded, taken
 from pcmklog.report.wording import count, csv_cell, one_line, one_lines, tame_json
 from pcmklog.words import duration
 

@@ -10,8 +10,8 @@ from typing import Any
 
 from pcmklog.query.differences import is_name
 from pcmklog.query.transitions import NOTHING, Plan, Step
-from pcmklog.report.cells import cut
-from pcmklog.report.commands import pasted
+from pcmklog.report.text.cells import cut
+from pcmklog.report.text.commands import pasted
 from pcmklog.report.wording import count, one_line, tame_json
 from pcmklog.words import Zone, format_iso, local
 

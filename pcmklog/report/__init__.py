@@ -18,19 +18,19 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
     from pathlib import Path
 
-    from pcmklog.report.drawing import Scene
+    from pcmklog.report.picture.drawing import Scene
 
 RENDERERS: dict[str, str] = {
-    "html": "pcmklog.report.html",
-    "md": "pcmklog.report.markdown",
-    "postmortem": "pcmklog.report.postmortem.markdown",
-    "text": "pcmklog.report.text",
+    "html": "pcmklog.report.html.page",
+    "md": "pcmklog.report.markdown.ticket",
+    "postmortem": "pcmklog.report.markdown.postmortem",
+    "text": "pcmklog.report.text.summary",
     "json": "pcmklog.report.json_view",
-    "svg": "pcmklog.report.svg",
+    "svg": "pcmklog.report.picture.svg",
 }
 """Format -> the module that renders it as text."""
 
-PAINTERS = {"png": "pcmklog.report.png"}
+PAINTERS = {"png": "pcmklog.report.picture.png"}
 """Format -> the module that renders it as bytes."""
 
 SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}

@@ -16,7 +16,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 
 from pcmklog.model import Finding
-from pcmklog.report.cells import cut, padded, taken
+from pcmklog.report.text.cells import cut, padded, taken
 from pcmklog.report.wording import count, duration, one_line
 from pcmklog.timeline.entries import CHANGED, Entry, Spell, Timeline
 from pcmklog.timeline.topics import topics

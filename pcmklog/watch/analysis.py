@@ -30,8 +30,8 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.verdict import next_step, urgent
 from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
-from pcmklog.report.content.incidents import incidents
-from pcmklog.report_types import IncidentRow
+from pcmklog.report.data.incidents import incidents
+from pcmklog.report.data.types import IncidentRow
 from pcmklog.state.questions.lost import unplanned
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in

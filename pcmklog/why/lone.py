@@ -9,7 +9,7 @@ from typing import Any
 
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.pasted.cib import CibText, begins_in, find_cib
-from pcmklog.privacy.cib import hide_secrets
+from pcmklog.report.privacy.cib import hide_secrets
 from pcmklog.state.placement.explain import explain
 from pcmklog.why.chains import Chains, Json, format_time
 from pcmklog.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name

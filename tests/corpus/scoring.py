@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.analyze import build_report, examine
 from pcmklog.fleet.rows import Tables, rows
-from pcmklog.report import text
+from pcmklog.report.text import summary as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions
 from tests.support.paths import corpus_folder

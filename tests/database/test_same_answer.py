@@ -9,7 +9,7 @@ from pcmklog.analyze import analyze
 from pcmklog.database import events, store, tuning
 from pcmklog.pipeline import examine
 from pcmklog.report import encoded
-from pcmklog.report.content import event_log
+from pcmklog.report.data import event_log
 from tests.support.paths import SAMPLES
 
 FAULTY = sorted(path.parent.name for path in SAMPLES.glob("rules/*/bad"))

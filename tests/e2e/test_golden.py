@@ -3,8 +3,9 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report import json_view, markdown
-from pcmklog.report.content.assemble import stem
+from pcmklog.report import json_view
+from pcmklog.report.data.assemble import stem
+from pcmklog.report.markdown import ticket
 from tests.corpus.scoring import off_screen
 from tests.support.consistency import list_contradictions
 from tests.support.paths import ROOT
@@ -36,14 +37,14 @@ def test_the_json_report_is_the_golden_one(sample):
 
 def test_the_markdown_report_is_the_golden_one(sample):
     name, report = sample
-    assert drop_rule_set(markdown.render(report), ".md") == read_golden(name, ".md")
+    assert drop_rule_set(ticket.render(report), ".md") == read_golden(name, ".md")
 
 
 def test_a_new_rule_that_finds_nothing_changes_no_golden_report(tmp_path):
     (tmp_path / "new.py").write_text(NEW_RULE)
     report = analyze([SAMPLES[0]], rules=[tmp_path])
     assert "AAA001" in report["rules"]
-    for view, suffix in ((json_view, ".json"), (markdown, ".md")):
+    for view, suffix in ((json_view, ".json"), (ticket, ".md")):
         assert drop_rule_set(view.render(report), suffix) == read_golden(stem(SAMPLES[0].name), suffix)
 
 

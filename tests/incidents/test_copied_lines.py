@@ -7,8 +7,8 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.privacy.ordinary import is_ordinary
-from pcmklog.report import html
+from pcmklog.report.html import page
+from pcmklog.report.privacy.ordinary import is_ordinary
 
 
 @pytest.fixture
@@ -275,4 +275,4 @@ def test_all_steps_are_those_of_the_finding_whose_step_is_next(root):
     found = analyze([root / "sample_logs" / "rules/FEN602" / "bad"])
     failed = next(one for one in found["findings"] if one["code"] == "FEN602")
     assert failed["caused_by"]
-    assert re.search(r'#FEN602-\w+">All steps', html.render(found))
+    assert re.search(r'#FEN602-\w+">All steps', page.render(found))

@@ -7,7 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.incidents.caveats import Caveat, confidence
 from pcmklog.model import Finding, Given
-from pcmklog.report.node_cards import cards
+from pcmklog.report.html.node_cards import cards
 from tests.support.paths import ROOT
 
 SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"

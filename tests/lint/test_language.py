@@ -23,7 +23,9 @@ import typer
 
 from pcmklog import analyze
 from pcmklog.cli import app, commands
-from pcmklog.report import html, markdown, text
+from pcmklog.report.html import page as html
+from pcmklog.report.markdown import ticket
+from pcmklog.report.text import summary as text
 from pcmklog.rule import rules
 from tests.support.paths import ROOT
 
@@ -218,7 +220,7 @@ def test_reports_speak_plain_words(sample):
     said = [
         *(Said(f"json {place}", words) for place, words in strings(report)),
         *(Said("text", line) for line in text.render(report).splitlines()),
-        *(Said("md", re.sub(r"\\(?=\W)", "", line)) for line in markdown.render(report).splitlines()),
+        *(Said("md", re.sub(r"\\(?=\W)", "", line)) for line in ticket.render(report).splitlines()),
         *(Said("html", words) for words in visible(html.render(report))),
     ]
     assert misplaced(said, written) == []

@@ -1,6 +1,7 @@
 """What the page says of a node in a few words, and of what was not checked."""
 
-from pcmklog.report import facts, node_cards, steps
+from pcmklog.report import facts, steps
+from pcmklog.report.html import node_cards
 
 AT = "2026-11-22T07:{:02d}:00.000Z"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.cells import cut, fitting, padded, taken
+from pcmklog.report.text.cells import cut, fitting, padded, taken
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 """The lanes of the timeline: resources below their nodes, outages with their bounds, and what is shown at first."""
 
-from pcmklog.report import svg, timeline, wording
+from pcmklog.report import wording
+from pcmklog.report.picture import svg, timeline
 from tests.support.report_samples import at, rich
 
 

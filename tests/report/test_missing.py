@@ -7,8 +7,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import facts
-from pcmklog.report.content.collecting import spell_requests
-from pcmklog.report.content.missing_files import lacks
+from pcmklog.report.data.collecting import spell_requests
+from pcmklog.report.data.missing_files import lacks
 from pcmklog.state.questions.answers import LogRequest, report_of
 from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text

@@ -11,8 +11,8 @@ from xml.etree import ElementTree as ET
 import pytest
 from PIL import Image
 
-from pcmklog.report import png, svg, timeline
-from pcmklog.report.drawing import Box, Text, scene
+from pcmklog.report.picture import png, svg, timeline
+from pcmklog.report.picture.drawing import Box, Text, scene
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, at, evil, healthy, minimal, rich

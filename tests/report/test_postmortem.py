@@ -6,11 +6,12 @@ from html import unescape
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.report import facts, text, wording
+from pcmklog.report import facts, wording
+from pcmklog.report.html.layout import lay_out
 from pcmklog.report.postmortem.build import build_postmortem
-from pcmklog.report.postmortem.layout import lay_out
 from pcmklog.report.postmortem.lessons import load_lessons
 from pcmklog.report.postmortem.types import LABELS
+from pcmklog.report.text import summary as text
 from tests.support.paths import ROOT
 from tests.support.report_samples import at, finding, healthy, rich
 from tests.support.reports import sample_report

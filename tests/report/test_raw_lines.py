@@ -7,9 +7,11 @@ import string
 import pytest
 
 from pcmklog.analyze import analyze, build_report, examine
-from pcmklog.privacy.standins import StandIns
-from pcmklog.report import embedded_lines, html, render
-from pcmklog.report.content import raw_lines
+from pcmklog.report import render
+from pcmklog.report.data import raw_lines
+from pcmklog.report.html import embedded_lines
+from pcmklog.report.html import page as html
+from pcmklog.report.privacy.standins import StandIns
 from tests.support.diagnosis import BOUND, line, start
 from tests.support.reports import unpack_lines, with_embedded_lines
 

@@ -12,7 +12,11 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.report import facts, html, json_view, markdown, node_states, order, text, timeline, wording
+from pcmklog.report import facts, json_view, node_states, order, wording
+from pcmklog.report.html import page as html
+from pcmklog.report.markdown import ticket
+from pcmklog.report.picture import timeline
+from pcmklog.report.text import summary
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, at, drawn, evil, finding, healthy, minimal, rich
 
@@ -166,7 +170,7 @@ def test_tells_each_finding_once_even_in_circles() -> None:
         assert sorted(told) == sorted(row["id"] for row in circle + chain)
 
 
-@pytest.mark.parametrize("view", [html.render, markdown.render, text.render])
+@pytest.mark.parametrize("view", [html.render, ticket.render, summary.render])
 def test_healthy_bundle_says_so_and_what_was_checked(view: Callable[[Report], str]) -> None:
     said = view(healthy())
     assert "No faults found" in said
@@ -176,7 +180,7 @@ def test_healthy_bundle_says_so_and_what_was_checked(view: Callable[[Report], st
     assert "Faults found" not in said
 
 
-@pytest.mark.parametrize("view", [html.render, markdown.render, text.render])
+@pytest.mark.parametrize("view", [html.render, ticket.render, summary.render])
 def test_control_characters_are_written_out(view: Callable[[Report], str]) -> None:
     said = view(evil())
     assert not set(said) & set("\x1b\x07\x00\u202e")

@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pcmklog.report import key_moments, markdown, text
+from pcmklog.report.markdown import key_moments, ticket
+from pcmklog.report.text import summary
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
 
@@ -22,22 +23,22 @@ every_report = pytest.mark.parametrize(
 @every_report
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
 def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
-    lines = text.render(make(), width=width).splitlines()
+    lines = summary.render(make(), width=width).splitlines()
     assert len(lines) < 40
     assert max(len(line) for line in lines) <= width
-    assert text.render(make(), colour=True, width=width).count("\n") == len(lines)
+    assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
 
 
 def test_terminal_view_counts_wide_characters_twice() -> None:
     report = rich() | {"verdict": {"summary": "", "root_causes": ["f4"]}}
     report["findings"][3]["title"] = "停" * 200
-    cut = [line for line in text.render(report, width=80).splitlines() if "停" in line]
+    cut = [line for line in summary.render(report, width=80).splitlines() if "停" in line]
     assert cut
     assert all(sum(1 + (char == "停") for char in line) <= 80 for line in cut)
 
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
-    said = text.render(rich())
+    said = summary.render(rich())
     assert "1. critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
     assert "2. critical: fork failed three times on pcmk-3 at 06:40:20." in said
     assert "pcmk-2/corosync.log:101 Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was" in " ".join(said.split())
@@ -45,32 +46,32 @@ def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
 
 def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
     assert re.search(
-        r"- critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(text.render(vast()).split())
+        r"- critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(summary.render(vast()).split())
     )
 
 
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
     report = rich()
     report["verdict"] |= {"summary": "It broke. Next: Mend it. Not known: why.", "next": "Mend it.", "unknown": ["why"]}
-    assert "Next: Mend it." in text.render(report).splitlines()
+    assert "Next: Mend it." in summary.render(report).splitlines()
 
 
 def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
-    assert "pcmk-2  last shutdown killed; clock +0.4 s" in text.render(rich())
+    assert "pcmk-2  last shutdown killed; clock +0.4 s" in summary.render(rich())
     report = rich()
     report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
-    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in text.render(report)
+    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in summary.render(report)
 
 
 def test_colour_is_all_that_colour_adds() -> None:
-    coloured = text.render(rich(), colour=True)
+    coloured = summary.render(rich(), colour=True)
     assert "\x1b[1;31m" in coloured
-    assert re.sub("\x1b\\[[0-9;]*m", "", coloured) == text.render(rich())
-    assert "\x1b" not in text.render(rich())
+    assert re.sub("\x1b\\[[0-9;]*m", "", coloured) == summary.render(rich())
+    assert "\x1b" not in summary.render(rich())
 
 
 def test_fences_are_longer_than_the_backticks_inside() -> None:
-    said = markdown.render(evil())
+    said = ticket.render(evil())
     blocks = re.findall(r"(?ms)^(`{3,})text\n(.*?)\n\1$", said)
     assert {fence for fence, inside in blocks if "````" in inside} == {"`````"}
     outside = re.sub(r"(?ms)^(`{3,})text\n.*?\n\1$", "", said)
@@ -79,7 +80,7 @@ def test_fences_are_longer_than_the_backticks_inside() -> None:
 
 @every_report
 def test_ticket_fits_into_a_field_of_any_tracker(make: Callable[[], Report]) -> None:
-    said = markdown.render(make())
+    said = ticket.render(make())
     assert len(said) <= 32_767
     assert all(len(inside.splitlines()) <= 6 for inside in re.findall(r"(?ms)^```+text\n(.*?)\n```+$", said))
     assert said.count("\n| 2026-") + said.count("\n| 0") <= key_moments.LINES
@@ -92,7 +93,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
         for number in (10, 11, 12, 13, 14, 15)
     ]
     report["findings"] += again
-    said = markdown.render(report)
+    said = ticket.render(report)
     heads = re.findall(r"^###? (.*)$", said.partition("# Details")[2], re.MULTILINE)
     assert heads[:4] == [
         "Timeline of 2026-11-22",
@@ -108,7 +109,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
 def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look `here`:\n   `ls *_*`\n2. Mend it."
-    said = markdown.render(report)
+    said = ticket.render(report)
     assert re.findall(r"(?m)^## .*", said)[:2] == [
         "## Incident 1 (critical): pcmk-2 was fenced by pcmk-1 at 06:46:44",
         "## Incident 2 (critical): fork failed three times on pcmk-3 at 06:40:20",
@@ -121,7 +122,7 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
 def test_ticket_has_both_clocks_where_they_differ() -> None:
     report = rich()
     report["nodes"][1]["clock"] = report["nodes"][1]["clock"] | {"offset_s": 47.3, "timezone": "UTC+02:00"}
-    said = markdown.render(report)
+    said = ticket.render(report)
     assert "| Time (UTC) | Node's clock | Where | What | Proof |" in said
     row = "| 06:46:37.632 | 08:47:24.932 | pcmk-2 | ORD101 Corosync was stopped while Pacemaker still ran | "
     assert row + "`pcmk-2/corosync.log:101` |" in said
@@ -130,8 +131,8 @@ def test_ticket_has_both_clocks_where_they_differ() -> None:
     for walk in report["sequences"]:
         for step in walk["steps"]:
             step["logged_at"] = step["at"]
-    assert "All clocks agree" in markdown.render(report)
-    assert "Node's clock" not in markdown.render(report)
+    assert "All clocks agree" in ticket.render(report)
+    assert "Node's clock" not in ticket.render(report)
 
 
 def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
@@ -164,28 +165,28 @@ def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
     ],
 )  # fmt: skip
 def test_no_tracker_finds_somebody_to_tell_or_something_to_link(said: str) -> None:
-    assert markdown.plain(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
+    assert ticket.plain(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
 
 
 @pytest.mark.parametrize("said", ["resource vip#1", "4 # 5", "a @ b", "100%", "state=3"])
 def test_what_no_tracker_links_is_no_code(said: str) -> None:
-    assert "`" not in markdown.plain(said)
+    assert "`" not in ticket.plain(said)
 
 
 def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
-    assert "**What to do**\n\n1. Look.\n2. Mend it." in markdown.render(report)
-    assert "## What to do now\n\nIf a service failed all the same" in markdown.render(healthy())
+    assert "**What to do**\n\n1. Look.\n2. Mend it." in ticket.render(report)
+    assert "## What to do now\n\nIf a service failed all the same" in ticket.render(healthy())
 
 
 def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:
-    said = markdown.render(rich())
+    said = ticket.render(rich())
     assert "configuration changed by root on pcmk-3 with cibadmin: node pcmk-2: standby = on" in said
     assert "dc-version" not in said
 
 
 def test_ticket_says_which_time_range_was_asked_for() -> None:
     asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
-    said = markdown.render(rich() | {"window": asked})
+    said = ticket.render(rich() | {"window": asked})
     assert "\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings\n\n## Incident 1" in said  # noqa: RUF001 - meant

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report import html
+from pcmklog.report.html import page as html
 from tests.support.cluster_logs import daemon, files, healthy, started
 from tests.support.logs import bundle, corosync, pacemaker_stop
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from pcmklog.report.content import sections
+from pcmklog.report.data import sections
 from pcmklog.rule import rules
 from tests.support.cluster_logs import LATE, daemon, fenced, files, healthy, ring, started
 from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop

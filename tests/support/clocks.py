@@ -26,7 +26,7 @@ from pcmklog.ingest.time.causal import Bound, bounds, trips
 from pcmklog.ingest.time.moments import common
 from pcmklog.ingest.time.order import together
 from pcmklog.model import Finding
-from pcmklog.report.content import assemble
+from pcmklog.report.data import assemble
 from pcmklog.store import Row, Store
 from tests.support.restamp import Clock, rewritten
 

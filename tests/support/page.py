@@ -3,7 +3,7 @@
 import json
 import re
 
-from pcmklog.report import html
+from pcmklog.report.html import page as html
 
 
 def driven(browser, page, script, **options):

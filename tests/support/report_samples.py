@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import cache
 from typing import Any
 
-from pcmklog.report import html
+from pcmklog.report.html import page
 
 Report = dict[str, Any]
 
@@ -18,7 +18,7 @@ EVIL = "</script><script>window.hacked=1</script><img src=x onerror='window.hack
 @cache
 def drawn(make: Callable[[], Report]) -> str:
     """The page of a report, which several tests look at."""
-    return html.render(make())
+    return page.render(make())
 
 
 def at(clock: str) -> str:

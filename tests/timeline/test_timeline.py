@@ -14,7 +14,7 @@ import pytest
 from pcmklog import analyze
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
-from pcmklog.report.cells import taken
+from pcmklog.report.text.cells import taken
 from pcmklog.timeline import Wanted, filters, render, timeline
 from pcmklog.timeline.moments import Known, moment, seconds
 from pcmklog.timeline.topics import topics

@@ -17,7 +17,7 @@ from pcmklog.cli.outputs import input_paths, is_input, output_mode
 from pcmklog.cli.terminal import CLOSED, colour, columns, out
 from pcmklog.cli.words import wanted
 from pcmklog.model import PcmklogError
-from pcmklog.report_types import Report
+from pcmklog.report.data.types import Report
 
 ARCHIVE = re.compile(
     r"(\.(tar|tgz|tbz2?|txz|tzst|zip|7z|rar|log|txt|journal|gz|bz2|xz|zst|lz4|lzo|lzma|Z|part\d+|00[01]))+$",
@@ -167,10 +167,11 @@ def _to_folder(report: Report, formats: list[Format], wanted: Path, inputs: list
 
 def _summary(report: Report, color: When) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
-    from pcmklog.report import in_report_zone, text
+    from pcmklog.report import in_report_zone
+    from pcmklog.report.text import summary
 
     with in_report_zone(report):
-        told = text.render(report, colour=colour(color), width=columns(text.WIDTH))
+        told = summary.render(report, colour=colour(color), width=columns(summary.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"
         told = f"{told.rstrip()}\n\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"

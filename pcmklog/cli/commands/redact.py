@@ -18,8 +18,8 @@ from pcmklog.cli.terminal import CLOSED, out
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
-    from pcmklog.privacy.archive import Result
-    from pcmklog.privacy.redaction import Redaction
+    from pcmklog.report.privacy.archive import Result
+    from pcmklog.report.privacy.redaction import Redaction
 
 COUNTED_KINDS = ("node", "host", "cluster", "resource", "user", "account", "domain", "address", "id")
 MAX_LISTED = 20
@@ -50,8 +50,8 @@ def redact(
     with sentences(debug=reading.debug):
         from pcmklog.analyze import load
         from pcmklog.database.saved import is_kept
-        from pcmklog.privacy import archive, standins
-        from pcmklog.privacy.redaction import Redaction
+        from pcmklog.report.privacy import archive, standins
+        from pcmklog.report.privacy.redaction import Redaction
         from pcmklog.store import Store
 
         archive.choose_tar_mode(output)
@@ -94,7 +94,7 @@ def _notify(sentence: str) -> None:
 
 
 def _format_summary(output: Path, result: Result, redaction: Redaction) -> str:
-    from pcmklog.privacy.archive import LISTING, format_omissions
+    from pcmklog.report.privacy.archive import LISTING, format_omissions
     from pcmklog.report.wording import one_line
 
     known = redaction.standins.known

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import cast
 
 from pcmklog.report import facts, order, wording
-from pcmklog.report.commands import collect_steps
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.incident import IncidentWriter, SpellStart, list_outages, split_date
 from pcmklog.report.postmortem.picture import Painter
 from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_not_covered
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem, make_entry
+from pcmklog.report.text.commands import collect_steps
 from pcmklog.rules.advice.next_step import first_safe_step
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import full_stop, listing

@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pcmklog.model import Finding, Line
-from pcmklog.report_types import Section
+from pcmklog.report.data.types import Section
 from pcmklog.store import Query, Store
 from pcmklog.words import format_iso
 

@@ -3,7 +3,9 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.reasons import classify_reason
-from pcmklog.report import html, markdown, text
+from pcmklog.report.html import page as html
+from pcmklog.report.markdown import ticket
+from pcmklog.report.text import summary as text
 from tests.support.diagnosis import BOUND, line, report_of, said, start
 
 
@@ -84,7 +86,7 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
     page = html.render(report)
     assert "<script>x" not in page
     assert 'class="row of-cause"' in page
-    assert "### Cause" in markdown.render(report)
+    assert "### Cause" in ticket.render(report)
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,9 @@
 """Several clusters in one folder or one central log: each is examined and told alone."""
 
 from pcmklog.analyze import analyze
-from pcmklog.report import html, markdown, text
+from pcmklog.report.html import page
+from pcmklog.report.markdown import ticket
+from pcmklog.report.text import summary
 from tests.support.logs import bundle
 
 CONF = """totem {{
@@ -85,9 +87,9 @@ def test_a_central_log_is_told_apart_by_host(tmp_path):
 
 def test_every_view_names_the_clusters(tmp_path):
     report = analyze([bundle(tmp_path / "b", two_clusters())])
-    assert 'id="clusters"' in html.render(report)
-    assert "| wood | ash, beech |" in markdown.render(report)
-    assert "2 clusters" in text.render(report)
+    assert 'id="clusters"' in page.render(report)
+    assert "| wood | ash, beech |" in ticket.render(report)
+    assert "2 clusters" in summary.render(report)
 
 
 def test_one_cluster_is_not_split(tmp_path):

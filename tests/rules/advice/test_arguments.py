@@ -5,7 +5,7 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze, examine
-from pcmklog.report.text import render
+from pcmklog.report.text.summary import render
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs" / "rules"

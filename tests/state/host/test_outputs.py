@@ -7,8 +7,8 @@ import pytest
 
 from pcmklog.analyze import analyze, lines
 from pcmklog.pipeline import examine
-from pcmklog.privacy import archive, standins
-from pcmklog.privacy.redaction import Redaction
+from pcmklog.report.privacy import archive, standins
+from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.timeline.entries import Wanted
 from tests.support.diagnosis import line, report_of, said, start
 from tests.support.logs import bundle

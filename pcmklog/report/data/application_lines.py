@@ -1,0 +1,122 @@
+"""Tell the lines of applications from those of the cluster, to name their logs or to leave them out.
+
+An application is any program but the cluster's daemons, tools and agents, the kernel, systemd and the daemons for time,
+storage and logging: it may write into a log of its own, into syslog or into the journal.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers import daemons, tidy
+from pcmklog.report.data.types import Section
+from pcmklog.state.host.logs.records import split_cut_header, split_known_header
+from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs
+from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
+from pcmklog.store import Store, once
+
+LEFT_OUT = "[line of an application left out]"
+OWN_NAME = compile_lazily(r"[\w.-]+\([\w.:@-]+\)|crmsh(?:\.\w+)*|systemd-(?!cat$|run$|nspawn$)[\w-]+")
+"""A resource agent, which logs as NAME(RESOURCE), a module of crmsh, or a part of systemd that relays nothing."""
+OUTPUT_MARKS = tuple(mark.decode() for mark in AGENT_OUTPUT)
+OUTPUT_NAME = "output of agents"
+
+
+def name_application(program: str, text: str) -> str | None:
+    """Return the application that wrote a line of a system log, "" if that is unknown, or None if none did.
+
+    What an agent printed counts, since it may be anything that its service said.
+
+    >>> [name_application(program, "") for program in ("nginx", "pgsql(db)", "kernel", "docker", "")]
+    ['nginx', None, None, 'docker', '']
+    """
+    if not _is_own(program):
+        return program
+    return OUTPUT_NAME if any(mark in text for mark in OUTPUT_MARKS) else None
+
+
+@once
+def find_application_logs(store: Store) -> frozenset[str]:
+    """Return the paths of the files in which every line is an application's."""
+    digests = {row.digest for row in (*(log.source for log in find_service_logs(store)), *find_undated_logs(store))}
+    return frozenset(row.path for row in store.table("source") if row.role == "text" and row.digest in digests)
+
+
+def leave_out_of_context(store: Store, report: Section) -> dict[str, list[Section]]:
+    """Return the key `context` with a placeholder for each line of an application that is no evidence."""
+    cited = {(line["file"], line["line"]) for line in list_evidence(report)}
+
+    def reduce(excerpt: Section) -> Section:
+        lines = enumerate(zip(excerpt["lines"], _name_writers(store, excerpt), strict=True), excerpt["first_line"])
+        file = excerpt["file"]
+        kept = [text if name is None or (file, number) in cited else LEFT_OUT for number, (text, name) in lines]
+        return excerpt | {"lines": kept}
+
+    return {finding: [*map(reduce, excerpts)] for finding, excerpts in report["context"].items()}
+
+
+def list_evidence(report: Section) -> Iterator[Section]:
+    """Yield the lines that the findings and diagnoses of a report cite."""
+    statements = [one for row in report["incidents"] for one in (row["diagnosis"] or {}).get("statements", ())]
+    return (line for row in (*report["findings"], *statements) for line in row["evidence"])
+
+
+def list_application_logs(store: Store, report: Section, raw: Section | None) -> list[Section]:
+    """Return the files of which the page has lines of applications, most lines first.
+
+    `programs` are the applications in a system log; a file that belongs to one application has none.
+    """
+    whole = find_application_logs(store)
+    found: dict[str, Counter[str]] = defaultdict(Counter)
+    for file, name in (*_list_in_excerpts(store, report), *(_list_in_raw_lines(raw, whole) if raw else ())):
+        if file in whole or name:
+            found[file][name or ""] += 1
+    return [
+        {"file": file, "programs": [] if file in whole else [name for name, _ in found[file].most_common()]}
+        for file in sorted(found, key=lambda file: (file not in whole, -found[file].total(), file))
+    ]
+
+
+def _list_in_excerpts(store: Store, report: Section) -> Iterator[tuple[str, str | None]]:
+    cited = [{"file": line["file"], "lines": [line["text"]]} for line in list_evidence(report)]
+    for excerpt in (*cited, *(one for excerpts in report["context"].values() for one in excerpts)):
+        names = zip(excerpt["lines"], _name_writers(store, excerpt), strict=True)
+        yield from ((excerpt["file"], name) for text, name in names if text != LEFT_OUT)
+
+
+def _list_in_raw_lines(raw: Section, whole: frozenset[str]) -> Iterator[tuple[str, str | None]]:
+    files: Sequence[str] = raw["files"]
+    for file, daemon, text in zip(raw["file"], raw["daemon"], raw["texts"], strict=True):
+        yield files[file], "" if files[file] in whole else name_application(raw["daemons"][daemon], text)
+
+
+def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:
+    """Yield the application of each line of an excerpt; one without a header continues the line above it."""
+    is_system_log = excerpt["file"] in _find_system_logs(store)
+    name = "" if is_system_log or excerpt["file"] in find_application_logs(store) else None
+    for text in excerpt["lines"]:
+        if is_system_log and (program := _read_program(text)) is not None:
+            name = name_application(program, text)
+        yield name
+
+
+@once
+def _find_system_logs(store: Store) -> frozenset[str]:
+    return frozenset(row.path for row in store.table("source") if row.role not in ("text", "config"))
+
+
+@lru_cache(4096)
+def _read_program(text: str) -> str | None:
+    line = text.encode(errors="replace")
+    record = split_known_header(line) or split_known_header(tidy(line + b"\n")[:-1]) or split_cut_header(line)
+    return record.program if record else None
+
+
+@lru_cache(1024)
+def _is_own(program: str) -> bool:
+    # Supervisors pass on what their containers print, and `journal` is any program that gave no name.
+    is_relay = daemons.role(program) == "supervisor" or program == "journal"
+    return (daemons.is_needed(program) and not is_relay) or OWN_NAME.fullmatch(program) is not None

@@ -1,0 +1,386 @@
+"""Builds the report: one dictionary, the JSON report, of which all other reports are views."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from pathlib import PurePosixPath
+from typing import cast
+
+from pcmklog import __version__
+from pcmklog.database.rows import ordered
+from pcmklog.database.stamps import stamps
+from pcmklog.incidents import evidence
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
+from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
+from pcmklog.incidents.verdict import verdict
+from pcmklog.incidents.window import Window
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.origins import origins
+from pcmklog.ingest.time import dates
+from pcmklog.model import Bundle, Finding
+from pcmklog.report import in_report_zone
+from pcmklog.report.data.application_lines import list_application_logs, list_evidence
+from pcmklog.report.data.changes import told_changes
+from pcmklog.report.data.chart import chart
+from pcmklog.report.data.checks import summarize_checks
+from pcmklog.report.data.clusters import side_by_side, verdict_rows, with_fix
+from pcmklog.report.data.collecting import spell_requests
+from pcmklog.report.data.coverage import coverage, releases
+from pcmklog.report.data.event_log import events
+from pcmklog.report.data.file_list import sources
+from pcmklog.report.data.impact import describe_impact
+from pcmklog.report.data.incidents import describe_causes, incidents
+from pcmklog.report.data.missing_files import lacks
+from pcmklog.report.data.processes import processes
+from pcmklog.report.data.raw_lines import collect_raw_lines
+from pcmklog.report.data.sections import sections
+from pcmklog.report.data.services import services
+from pcmklog.report.data.settings_matrix import settings
+from pcmklog.report.data.snapshots import snapshots
+from pcmklog.report.data.transitions import collect_transitions
+from pcmklog.report.data.types import Report, Section
+from pcmklog.report.postmortem.build import build_postmortem
+from pcmklog.rule import Rule
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.engine.dropped import report_dropped
+from pcmklog.store import Row, Store
+from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
+
+OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
+SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
+FILES = "select node, list(path order by path) as paths from source where role in ('log', 'config') group by node"
+START_CLUSTER = "Start the cluster on <node>, unless it has rejoined since:\n@start-cluster"
+START_PACEMAKER = "Once the cause is removed, start Pacemaker on <node>:\n@start-pacemaker"
+SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
+
+
+def report(  # noqa: PLR0913 - all that was found
+    store: Store,
+    bundle: Bundle,
+    rules: Sequence[Rule],
+    findings: Sequence[Finding],
+    parts: Sequence[Cluster] = (),
+    told_as: Sequence[Incident] = (),
+    *,
+    window: Window | None = None,
+    accepted: Sequence[Finding] = (),
+    page: bool = True,
+) -> Section:
+    """The report in the shape of the contract, with more keys for the views at its end.
+
+    `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to;
+    without `page` it lacks what only the page browses.
+    """
+    missed = _not_checked(store, rules)
+    unexplained = open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
+    told = evidence.told(store, findings, missed)
+    diagnoses = diagnose_incidents(store, told_as, findings, parts)
+    covered = coverage(store)
+    if parts:
+        doings, several, judged = side_by_side(parts, told_as, diagnoses)
+        nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
+        doings["settings"] = [row for part in parts for row in settings(part.store)]
+        doings["services"] = [row for part in parts for row in services(part.store)]
+    else:
+        nodes, several = _nodes(store), []
+        doings = sections(store, findings)
+        diagnosed = describe_causes(diagnoses.get(told_as[0].id) if told_as else None)
+        judged = verdict(
+            findings,
+            doings | covered,
+            told_as,
+            unexplained,
+            seen=bool(nodes),
+            logs=_has_logs(store),
+            diagnosed=diagnosed,
+        )
+        judged = with_fix(judged, told_as, diagnoses)
+        doings["settings"] = settings(store)
+        doings["services"] = services(store)
+    lacking = lacks(store, findings, doings["questions"])
+    answers = (answer for case in doings["questions"] for answer in case["answers"])
+    asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
+    result: Section = {
+        "schema": "pcmklog.report/1",
+        "generator": {"name": "pcmklog", "version": __version__},
+        "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
+        "window": _window(window) if window else None,
+        "bundle": _bundle(store, bundle),
+        "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
+        "clusters": several,
+        "nodes": nodes,
+        "sequences": _sequences(store),
+        "incidents": incidents(store, told_as, findings, diagnoses),
+        **describe_impact(store, told_as, findings, parts),
+        "findings": told,
+        "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
+        "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
+        "dropped": [row for own in [part.store for part in parts] or [store] for row in report_dropped(own)],
+        "verdict": verdict_rows(judged),
+        **chart(store, findings),
+        **doings,
+        "context": evidence.context(store, told),
+        "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
+        "not_checked": missed,
+        "checks": summarize_checks([part.store for part in parts] or [store]),
+        "changes": told_changes(store),
+        "sources": sources(store, bundle.links),
+        **covered,
+        "lacks": lacking,
+        **asked,
+        "processes": processes(store),
+        "snapshots": snapshots(store),
+    }
+    if page:
+        result |= collect_page_data(store, result, findings, parts, told_as)
+    readable = cast("Report", result)
+    with in_report_zone(readable):
+        return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}
+
+
+def collect_page_data(
+    store: Store,
+    result: Section,
+    findings: Sequence[Finding],
+    parts: Sequence[Cluster],
+    told_as: Sequence[Incident],
+    *,
+    application_lines: bool = True,
+) -> Section:
+    """Return the keys that only the page browses, for a report whose texts are not yet cleaned."""
+    told = result["findings"]
+    cited = [(line["file"], line["line"]) for line in list_evidence(result)]
+    raw = collect_raw_lines(store, told_as, findings, cited, application_lines=application_lines)
+    return {
+        "applications": {"only_evidence": not application_lines, "logs": list_application_logs(store, result, raw)},
+        "events": events(store, findings, application_lines=application_lines),
+        "origins": _origins(store, told),
+        "raw_lines": raw,
+        "transitions": collect_transitions(store, told_as, findings, parts),
+    }
+
+
+def _spell_start(store: Store, present: Mapping[str, str]) -> str:
+    """Return the step that brings a node back, with the command for its stack."""
+    step = START_PACEMAKER if present["state"] == "no pacemaker" else START_CLUSTER
+    environment = detect_environment(store, Finding(present["node"], ""))
+    return first_safe_step(render_advice(f"1. {step}", environment, {"node": present["node"]}.get))
+
+
+def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
+    """By the id of a finding where the message of each of its proofs comes from, for the page."""
+    lines = {(line["file"], line["line"]): line["text"] for finding in findings for line in finding["evidence"]}
+    known = origins(store, Catalog.load(), lines)
+    return {
+        finding["id"]: [known.get((line["file"], line["line"]), "") for line in finding["evidence"]]
+        for finding in findings
+    }
+
+
+def _has_logs(store: Store) -> bool:
+    """Whether there is a log line beside configuration and status output."""
+    return store.has("event")
+
+
+def _window(window: Window) -> Section:
+    """The key `window`: the time range of the report, and how much lies outside of it."""
+    return {
+        "since": format_iso(window.since),
+        "until": format_iso(window.until),
+        "causes": sorted(window.causes),
+        "outside": {"incidents": window.incidents_outside, "findings": len(window.outside)},
+    }
+
+
+def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Section]:
+    """The key `open_lines`: errors that no finding explains, the gravest first."""
+    proofs = store.evidences([line.event for line in lines], most=1)
+    return [
+        {
+            "daemon": line.daemon,
+            "level": line.level,
+            "count": line.often,
+            "nodes": list(line.nodes),
+            "at": format_iso(line.at),
+            "text": line.text,
+            "evidence": next((shown(proof) for proof in proof), None),
+        }
+        for line, proof in zip(lines, proofs, strict=True)
+    ]
+
+
+def _bundle(store: Store, bundle: Bundle) -> Section:
+    total = store.one(
+        "select count(*) as files, sum(bytes)::bigint as bytes, sum(lines)::bigint as lines, "
+        "sum(parsed)::bigint as parsed, "
+        "sum(classified)::bigint as classified, min(first_ts) as first, max(last_ts) as last from source"
+    )
+    assert total is not None
+    return {
+        "name": bundle.name,
+        "kind": bundle.kind,
+        "files": total.files,
+        "bytes": total.bytes or 0,
+        "lines": total.lines or 0,
+        "parsed": total.parsed or 0,
+        "classified": total.classified or 0,
+        "span": [format_iso(total.first), format_iso(total.last)],
+    }
+
+
+def _cluster(store: Store, nodes: list[Section]) -> Section:
+    name = store.one(
+        "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
+        "order by source, line limit 1"
+    )
+    stacks = {node["stack"] for node in nodes if node["stack"]}
+    stack = stacks.pop() if len(stacks) == 1 else None
+    return {
+        "name": name.value if name else None,
+        "stack": stack,
+        "option": OPTION.get(stack or ""),
+        "members": [n["name"] for n in nodes],
+    }
+
+
+def _nodes(store: Store) -> list[Section]:
+    found = []
+    clocks, zones, spans, files = (
+        {row.node: row for row in rows}
+        for rows in (store.table("clock"), store.table("node_zone"), store.rows(SPANS), store.rows(FILES))
+    )
+    for node in sorted(store.table("node"), key=lambda row: natural(row.name)):
+        clock, zone, span = (rows.get(node.name) for rows in (clocks, zones, spans))
+        found.append(
+            {
+                "name": node.name,
+                "nodeid": node.nodeid,
+                "addresses": list(node.addresses or []),
+                "stack": node.stack,
+                "plugin_ver": node.plugin_ver,
+                "versions": {
+                    "corosync": node.corosync,
+                    "cman": node.cman,
+                    "pacemaker": node.pacemaker,
+                    "feature_set": node.feature_set,
+                },
+                "releases": releases(store, node.name),
+                "clock": {
+                    "reference": clock.reference if clock else None,
+                    "offset_s": clock.offset_s if clock and _is_known(clock) else None,
+                    "drift_ppm": clock.drift_ppm if clock else None,
+                    "timezone": _zone((zone.utc_offset if zone else 0.0) + (clock.zone_s if clock else 0.0))
+                    if zone or clock
+                    else None,
+                    "anchors": clock.anchors if clock else 0,
+                    "residual_ms": clock.residual_ms if clock else None,
+                    "error_s": clock.error_s if clock else None,
+                    "timezone_proof": _zone_proof(store, node.name, clock),
+                    "year_proof": dates.year_proof(store, node.name),
+                },
+                "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
+                "files": files[node.name].paths if node.name in files else [],
+            }
+        )
+    return found
+
+
+def _is_known(clock: Row) -> bool:
+    """Whether anything tells how far the clock was from the reference."""
+    return bool(clock.anchors or clock.given or clock.node == clock.reference)
+
+
+def _zone_proof(store: Store, node: str, clock: Row | None) -> str | None:
+    """What proves the zone: the node's own lines and files, else the moments that it shares with others."""
+    if clock is not None and clock.zone_s:
+        return f"proved by {clock.anchors} events that other nodes logged too"
+    return dates.zone_proof(store, node)
+
+
+def _zone(seconds: float) -> str:
+    if not seconds:
+        return "UTC"
+    minutes = round(abs(seconds) / 60)
+    return f"UTC{'+' if seconds > 0 else '-'}{minutes // 60:02d}:{minutes % 60:02d}"
+
+
+def _sequences(store: Store) -> list[Section]:
+    steps: dict[int, list[Section]] = {}
+    rows = store.rows("select p.*, e.logged from step p left join event e on e.id = p.event order by sequence, n")
+    events = list(dict.fromkeys(row.event for row in rows if row.event is not None))
+    proofs = dict(zip(events, store.evidences(events, most=1), strict=True))
+    for row in rows:
+        steps.setdefault(row.sequence, []).append(
+            {
+                "step": row.step,
+                "daemon": row.daemon,
+                "pid": row.pid,
+                "at": format_iso(row.ts),
+                "logged_at": format_iso(row.logged),
+                "evidence": next((shown(proof) for proof in proofs.get(row.event, ())), None),
+            }
+        )
+    deviations: dict[int, list[Section]] = {}
+    for row in ordered(store.table("deviation"), "sequence", "n"):
+        deviations.setdefault(row.sequence, []).append(
+            {"kind": row.kind, "step": row.step, "after": row.after, "seconds": row.seconds}
+        )
+    return [
+        {
+            "id": f"s{row.id}",
+            "node": row.node,
+            "kind": row.kind,
+            "stack": row.stack,
+            "began": format_iso(row.began),
+            "ended": format_iso(row.ended),
+            "outcome": row.outcome,
+            "steps": steps.get(row.id, []),
+            "deviations": deviations.get(row.id, []),
+        }
+        for row in ordered(store.table("sequence"), "began", "node", "id")
+    ]
+
+
+def _not_checked(store: Store, rules: Sequence[Rule]) -> list[Section]:
+    """Rules that could find nothing, because nobody speaks who says what they read: in the bundle, or on one node."""
+    nodes = sorted(node.name for node in store.table("node") if node.has_logs)
+    speakers: dict[str, set[str]] = {}
+    for row in store.rows("select distinct kind, role from event"):
+        speakers.setdefault(row.kind, set()).add(row.role)
+    rows = []
+    for rule in rules:
+        roles = {role for kind in rule.reads for role in speakers.get(kind, ())}
+        if rule.reads and not roles:
+            rows.append(
+                {"code": rule.code, "node": None, "reason": "the bundle has none of the log lines that it needs"}
+            )
+        elif rule.reads:
+            reason = f"no log lines of {_speakers(roles)}"
+            rows += [
+                {"code": rule.code, "node": node, "reason": reason}
+                for node in nodes
+                if not roles.intersection(stamps(store)[node].roles)
+            ]
+    return rows
+
+
+def _speakers(roles: set[str]) -> str:
+    """Those who say what a rule reads; several daemons of Pacemaker are Pacemaker."""
+    of_pacemaker = sorted(roles - {"messaging", ""})
+    names = ["Pacemaker" if len(of_pacemaker) > 1 else SPEAKERS.get(role, f"the {role}") for role in of_pacemaker[:1]]
+    names += [SPEAKERS[role] for role in ("messaging", "") if role in roles]
+    return " or ".join(names)
+
+
+def stem(name: str) -> str:
+    """The name of a bundle without the endings of archives, for the names of report files."""
+    plain = PurePosixPath(name).name
+    for ending in (".gz", ".bz2", ".xz", ".zst", ".tgz", ".tbz", ".txz", ".tar", ".zip"):
+        plain = plain.removesuffix(ending)
+    return plain or "report"

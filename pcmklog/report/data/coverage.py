@@ -1,0 +1,67 @@
+"""The parts of the report that tell how much of the bundle was read and understood, and how releases are known."""
+
+from __future__ import annotations
+
+from pcmklog.database.rows import ordered
+from pcmklog.incidents.evidence import shown
+from pcmklog.ingest.files.other_logs import CLUSTER_LOG
+from pcmklog.ingest.identity.releases import words
+from pcmklog.model import Line
+from pcmklog.report.data.types import Section
+from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.store import Store
+
+MOST_UNEXPLAINED = 100  # texts
+# Errors and warnings that no template knows: equal but for numbers they are one text.
+UNEXPLAINED = """
+select daemon, level, regexp_replace(left(text, 400), '0x[0-9a-fA-F]+|[0-9]+', '#', 'g') as masked, count(*) as count,
+  list_sort(list_distinct(list(node))) as nodes, arg_min(source, id) as source, arg_min(line, id) as line
+from event where kind = 'log.unexplained' group by daemon, level, masked
+order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), count desc, min(id) limit ?
+"""
+
+
+def coverage(store: Store) -> Section:
+    """The keys `unread` and `unexplained`: errors and warnings that no template knows, the gravest first."""
+    return {
+        "unread": _list_unread(store),
+        "unexplained": [
+            {
+                "daemon": row.daemon,
+                "level": row.level,
+                "text": row.masked,
+                "count": row.count,
+                "nodes": row.nodes,
+                "evidence": shown(store.evidence(Line(row.source, row.line))[0]),
+            }
+            for row in store.rows(UNEXPLAINED, MOST_UNEXPLAINED)
+        ],
+    }
+
+
+def _list_unread(store: Store) -> list[Section]:
+    """Return the notes on files, but not that the format of a service's log is unknown: that is read near incidents."""
+    read = {log.source.path for log in find_service_logs(store)}
+    notes = store.rows("select path, code, text from note order by path, code, text")
+    return [
+        row._asdict()
+        for row in notes
+        if row.code != "LOG004" or row.path not in read or CLUSTER_LOG.search(row.path.rpartition("/")[2])
+    ]
+
+
+def releases(store: Store, node: str) -> dict[str, Section]:
+    """By product what its lines, package lists and wordings tell of its release; `range` is in words."""
+    return {
+        row.product: {
+            "exact": row.exact,
+            "how": row.how,
+            "low": row.low,
+            "high": row.high,
+            "range": words(row.low, row.high),
+            "wordings": row.wordings,
+            "against": row.against,
+            "evidence": shown(store.evidence(row.event)[0]) if row.event is not None else None,
+        }
+        for row in ordered((row for row in store.table("release") if row.node == node), "product")
+    }

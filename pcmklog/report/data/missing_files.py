@@ -1,0 +1,162 @@
+"""What the bundle lacks for a whole account, and the commands that collect it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.ingest.time.assumed import is_year_assumed
+from pcmklog.model import Finding
+from pcmklog.report.data.types import Section
+from pcmklog.rules.logs.log001_node_missing import MISSING
+from pcmklog.state.nodes.remote_hosts import map_remote_hosts
+from pcmklog.state.questions.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
+from pcmklog.store import Store, once
+from pcmklog.words import clock, day, listing, local, natural
+
+MOST = 12
+WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
+SAME_RANGE_S = 60.0
+GRAVE = ("critical", "error")
+
+ALL = "the logs of all nodes from "
+ADRIFT = """
+select c.node from clock c join node n on n.name = c.node
+where n.has_logs and c.anchors = 0 and not c.given and c.node <> c.reference
+order by c.node
+"""
+
+
+def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
+    """The key `lacks`: `what` is missing, `why` it matters, and the request to `collect` it."""
+    found: dict[str, Section] = {}
+    for row in (
+        *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(store, questions)
+    ):  # fmt: skip
+        found.setdefault(row["what"], row)
+    covered = {what.removeprefix(ALL) for what in found if what.startswith(ALL)}
+    needed = (row for what, row in found.items() if what.startswith(ALL) or what.partition(" from ")[2] not in covered)
+    return [row for row in needed if " from " not in row["what"] or row["what"].partition(" from ")[0] not in found][
+        :MOST
+    ]
+
+
+def _lack(what: str, why: str, collect: Request) -> Section:
+    return {"what": what, "why": why, "collect": collect}
+
+
+def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
+    """Members without logs: one command for all of them.
+
+    A node whose log has no line of the cluster software was quiet; more of it is needed only if there was a fault.
+    """
+    known = {row.name: row.has_logs for row in store.rows("select name, has_logs from node")}
+    told = [finding for finding in findings if finding.severity in GRAVE]
+    named = {one.node: False for one in told if known and one.node and " " not in one.node}  # but no `node 3`
+    mute = sorted((name for name, logs in (named | known).items() if not logs and name != "localhost"), key=natural)
+    mute = [name for name in mute if name not in map_remote_hosts(store)]
+    logs = [row for row in store.table("source") if row.role == "log"]
+    quiet = [name for name in mute if any(row.node == name for row in logs)]
+    times = [finding.at for finding in told if finding.at is not None]
+    dated = [row for row in logs if row.first_ts is not None and row.last_ts is not None]
+    if not times and dated:
+        end = max(row.last_ts for row in dated)
+        times = [max(min(row.first_ts for row in dated), end - WEEK), end]
+    span = (min(times) - LEAD, max(times) + TRAIL) if times else ()
+    if missing := [name for name in mute if name not in quiet and name not in find_other_names(store)]:
+        names = listing(f"node {name}" if name.isdigit() else name for name in missing)
+        why = "what happened on these nodes is known only from the logs of others"
+        yield _lack(f"the logs of {names}", why, LogRequest(tuple(missing), *span))
+    if quiet and told:
+        why = "the logs of these nodes in the bundle have no known line of the cluster software"
+        yield _lack(f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
+
+
+@once
+def find_other_names(store: Store) -> frozenset[str]:
+    """Return the nodes that are only a former or second name of a node whose logs are here."""
+    nodes = store.table("node")
+    with_files = {row.node for row in store.table("source") if row.role == "log"}
+    mute = {row.name for row in nodes if not row.has_logs} - with_files
+    if not mute or not any(row.has_logs for row in nodes):
+        return frozenset()
+    return frozenset(mute - {row.name for row in store.rows(MISSING)})
+
+
+def _format_day(store: Store, ts: float) -> str:
+    """Format a date; without its year if that is only assumed."""
+    return f"{local(ts):%b} {local(ts).day}" if is_year_assumed(store, ts) else day(ts)
+
+
+def _holes(store: Store) -> Iterator[Section]:
+    for row in store.rows(
+        "-- needs rotation\nselect h.*, o.path as older_path, n.path as newer_path from log_hole h "
+        "join source o on o.id = h.older join source n on n.id = h.newer order by h.began, h.older"
+    ):
+        files = "the rotated file" if row.missing == 1 else f"{row.missing} rotated files"
+        since = f"{_format_day(store, row.began)} {clock(row.began)}"
+        yield _lack(
+            f"{files} between {row.older_path} and {row.newer_path}",
+            f"nothing shows what happened on {row.node} from {since} to {clock(row.until)}",
+            LogRequest((row.node,), row.began, row.until),
+        )
+
+
+def _spans(findings: Sequence[Finding]) -> Iterator[Section]:
+    for finding in findings:
+        if finding.code == "LOG005" and len(finding.nodes) > 1 and finding.until is not None:
+            yield _lack(
+                f"logs of {listing(finding.nodes)} that cover the same time",
+                "no event can be compared on both nodes",
+                LogRequest(finding.nodes, (finding.at or finding.until) - LEAD, finding.until + TRAIL),
+            )
+
+
+def _clocks(store: Store) -> Iterator[Section]:
+    """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
+    adrift = [row.node for row in store.rows(ADRIFT)]
+    if adrift:
+        whose = "its clock was" if len(adrift) == 1 else "their clocks were"
+        yield _lack(
+            f"the clock offset of {listing(adrift)}",
+            f"how far {whose} off is unknown, and so is the order of lines from different nodes (set it with --offset)",
+            CommandRequest("show-time-sync", on=listing(adrift)),
+        )
+
+
+def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Section]:
+    """What would answer the open questions: one entry for all of a case that the same logs answer."""
+    ranges: list[LogRequest] = []
+    for case in questions:
+        asked: dict[str, list[Section]] = {}
+        for answer in case["answers"]:
+            if answer["verdict"] == "unknown" and answer["collect"]:
+                same = {**answer, "collect": _reuse_range(answer["collect"], ranges)}
+                asked.setdefault(_source(store, same), []).append(same)
+        for source, answers in asked.items():
+            what = source if source.startswith("the logs") else f"{source} ({case['title']})"
+            open_ = " ".join(str(answer["question"]) for answer in answers)
+            yield _lack(what, f"{case['title']}, and this is open: {open_}", answers[0]["collect"])
+
+
+def _reuse_range(request: Request, earlier: list[LogRequest]) -> Request:
+    """Return a request with the times of an earlier one that began nearly at once, so that the two read as one."""
+    if not isinstance(request, LogRequest) or request.since is None:
+        return request
+    for other in earlier:
+        if other.since is not None and abs(other.since - request.since) <= SAME_RANGE_S:
+            return replace(request, since=other.since, until=other.until)
+    earlier.append(request)
+    return request
+
+
+def _source(store: Store, answer: Section) -> str:
+    """Name what answers a question: the logs that its command collects, else what the answer misses."""
+    asked = answer["collect"]
+    if not isinstance(asked, LogRequest):
+        missing = str(answer["text"]).partition("there is no ")[2].partition(";")[0].rstrip(".")
+        return f"the {missing}" if missing else f"an answer to the question: {answer['question']}"
+    whose = " ".join(asked.nodes) if asked.names_all_nodes else "all nodes"
+    if asked.since is None:
+        return f"the logs of {whose}"
+    return f"the logs of {whose} from {_format_day(store, asked.since)} {clock(asked.since)} to {clock(asked.until)}"

@@ -1,0 +1,259 @@
+"""Choose the raw lines near the incidents that the HTML report embeds, and mark the unusual ones.
+
+All lines of the time ranges are scanned as columns (`line_blocks.py`); only those that fit into the budget are split
+and kept.  They are returned in the order of their priority, so a view that has less room drops the last ones.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+import numpy as np
+
+from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
+from pcmklog.incidents.grouping import Incident
+from pcmklog.model import Finding
+from pcmklog.report.data.application_lines import find_application_logs
+from pcmklog.report.data.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
+from pcmklog.report.data.types import Section
+from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
+from pcmklog.state.host.logs.records import LogLine
+from pcmklog.store import Store
+
+BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
+MAX_LINES, MAX_BYTES = 50_000, 8_000_000
+MAX_LINE_BYTES = 1 << 14  # more than a page shows: a secret has to be whole when it is hidden
+MAX_SCANNED = 1_200_000  # lines that are looked at
+MAX_SCANNED_DETAIL = 60_000  # the same for the detail logs of the cluster's daemons, which have no foreign lines
+EXAMPLES = 20  # lines of each shape that are preferred to merely near ones
+MARKED = 3  # lines of one shape and node that are marked, and how often a rare one may occur
+RARE_BEFORE_S = 60.0  # before the begin of an incident
+MAX_ACTIVITY_RANGES = 10  # incidents, the gravest first, before which logins and commands are looked for
+PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
+
+PROGRAM = re.compile(r" ([^\s\[:]++)(?:\[\d+\]|: )")
+
+Place = tuple[str, int]
+
+
+class Kept(NamedTuple):
+    """The chosen lines as columns; for its program, level and wording each has an example, shared by its like."""
+
+    texts: list[str]
+    nodes: list[str]
+    examples: list[LogLine]
+
+
+def collect_raw_lines(
+    store: Store,
+    incidents: Sequence[Incident],
+    findings: Sequence[Finding],
+    cited: Sequence[Place],
+    *,
+    application_lines: bool = True,
+) -> Section | None:
+    """Return the key `raw_lines`; None if no line lies near an incident.
+
+    `ranges` are in milliseconds since 1970, like `at`; they have `total` lines, and about `not_scanned` more.  Every
+    line that is nearer to a finding than `complete_ms` is there; that is None if none is left out.  `cited` lines
+    come first.  Without `application_lines` those of applications neither count nor are kept, unless they are cited.
+    """
+    times = {finding.id: finding.at for finding in findings}
+    moments = np.array(
+        sorted({at for one in incidents for name in one.findings if (at := times.get(name)) is not None})
+    )
+    ranges = _merge_ranges(moments)
+    unwanted = () if application_lines else find_application_logs(store) - {path for path, _ in cited}
+    blocks, skipped = _limit_scan([one for one in find_blocks(store, ranges) if one.path not in unwanted], moments)
+    scans = [block.scan(np.array(ranges), moments) for block in blocks]
+    if not application_lines:
+        scans = [_drop_applications(block, scan, cited) for block, scan in zip(blocks, scans, strict=True)]
+    if not any(len(scan.index) for scan in scans):
+        return None
+    owner = np.repeat(np.arange(len(blocks), dtype=np.int32), [len(scan.index) for scan in scans])
+    is_activity = _find_places(blocks, scans, _list_activities(store, incidents))
+    is_cited = _find_places(blocks, scans, cited)
+    lines = Scan(*map(np.concatenate, zip(*scans, strict=True)))
+    del scans
+    # Like logins within seconds of each other are one activity, but each has its line.
+    is_near = measure_distances(lines.ts, lines.ts, np.sort(lines.ts[is_activity])) <= SAME_ACTIVITY_S
+    is_activity[is_near] = np.isin(lines.shape[is_near], lines.shape[is_activity])
+    chosen = _choose(lines, is_cited | is_activity)
+    left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
+    shapes, counts = np.unique(lines.shape, return_counts=True)
+    total, lines, owner = len(owner), Scan(*(column[chosen] for column in lines)), owner[chosen]
+    kept = _read(blocks, owner, lines)
+    begins = [one.began for one in incidents if one.began is not None]
+    marks = _mark_unusual(lines.ts, kept, counts[np.searchsorted(shapes, lines.shape)].tolist(), begins)
+    paths, offsets = [block.path for block in blocks], np.array([block.first_line for block in blocks])
+    return {
+        "ranges": [[round(since * 1000), round(until * 1000)] for since, until in ranges],
+        "total": total,
+        "not_scanned": sum(block.lines for block in skipped),
+        "complete_ms": int(left_out.min() * 1000) if len(left_out) else None,
+        "at": np.rint(lines.ts * 1000).astype(np.int64).tolist(),
+        "distance_ms": (lines.distance * 1000).astype(np.int64).tolist(),
+        "line": (offsets[owner] + lines.index).tolist(),
+        **_encode_column("file", [paths[number] for number in owner.tolist()]),
+        **_encode_column("node", kept.nodes),
+        **_encode_column("daemon", [line.program for line in kept.examples]),
+        **_encode_column("level", [line.level for line in kept.examples]),
+        "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
+        "texts": kept.texts,
+    }
+
+
+def _drop_applications(block: Block, scan: Scan, cited: Sequence[Place]) -> Scan:
+    if not len(scan.index):
+        return scan
+    is_kept = _find_places([block], [scan], cited) | ~block.find_applications(scan.index)
+    return Scan(*(column[is_kept] for column in scan))
+
+
+def _merge_ranges(moments: np.ndarray) -> list[list[float]]:
+    ranges: list[list[float]] = []
+    for moment in moments.tolist():
+        since, until = moment - BEFORE_S, moment + AFTER_S
+        if ranges and since <= ranges[-1][1]:
+            ranges[-1][1] = until
+        else:
+            ranges.append([since, until])
+    return ranges
+
+
+def _limit_scan(blocks: Sequence[Block], moments: np.ndarray) -> tuple[list[Block], list[Block]]:
+    """Return the blocks that are scanned and those that are skipped: the files take turns, each with its nearest."""
+    middles = np.array([(block.since + block.until) / 2 for block in blocks])
+    order = np.lexsort((measure_distances(middles, middles, moments), _measure_blocks(blocks, moments)))
+    turns = _count_earlier(np.array([blocks[number].path for number in order]))
+    scanned: Counter[bool] = Counter()
+    wanted = set()
+    for number in order[np.argsort(turns, kind="stable")].tolist():
+        is_detail = blocks[number].is_detail
+        if scanned[is_detail] < (MAX_SCANNED_DETAIL if is_detail else MAX_SCANNED):
+            scanned[is_detail] += blocks[number].lines
+            wanted.add(number)
+    skipped = [block for number, block in enumerate(blocks) if number not in wanted]
+    return [blocks[number] for number in sorted(wanted)], skipped
+
+
+def _measure_blocks(blocks: Sequence[Block], moments: np.ndarray) -> np.ndarray:
+    """Return for each block how near to a moment its lines can be."""
+    return measure_distances(np.array([one.since for one in blocks]), np.array([one.until for one in blocks]), moments)
+
+
+def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Place]:
+    """Yield the lines of logins, commands and package changes around the begin of each incident."""
+    sources = {row.id: row for row in store.table("source")}
+    for incident in incidents[:MAX_ACTIVITY_RANGES]:
+        if incident.began is not None:
+            until = min(incident.ended or incident.began, incident.began + AFTER_S)
+            for one in read_activities(store, incident.began - RARE_BEFORE_S, until):
+                if one.kind in ("login", "command", "package"):
+                    source = sources[one.proof.source]
+                    yield source.path, source.first_line + one.proof.line - 1
+
+
+def _find_places(blocks: Sequence[Block], scans: Sequence[Scan], places: Iterable[Place]) -> np.ndarray:
+    """Return for each scanned line whether it is at one of the places."""
+    numbers = defaultdict(list)
+    for path, line in places:
+        numbers[path].append(line)
+    pairs = zip(blocks, scans, strict=True)
+    return np.concatenate([np.isin(scan.index + block.first_line, numbers[block.path]) for block, scan in pairs])
+
+
+def _choose(lines: Scan, is_cited: np.ndarray) -> np.ndarray:
+    """Return the positions of the lines that fit, the most wanted first.
+
+    Up to half of the budget goes to the nearest examples of each shape, for which the programs take turns: one that
+    floods its log cannot crowd out the others, even if no two of its lines are alike.  The nearest lines get the rest.
+    """
+    nearest = np.argsort(lines.distance, kind="stable")
+    repeats = _count_earlier(lines.shape[nearest])
+    examples = nearest[repeats < EXAMPLES][np.argsort(repeats[repeats < EXAMPLES], kind="stable")]
+    examples = examples[np.argsort(_count_earlier(lines.program[examples]), kind="stable")]
+    preferred = _fit(lines, np.concatenate([np.flatnonzero(is_cited), examples[~is_cited[examples]]]), 0.5)
+    is_preferred = np.zeros(len(nearest), bool)
+    is_preferred[preferred] = True
+    return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), 1.0)
+
+
+def _fit(lines: Scan, wanted: np.ndarray, share: float) -> np.ndarray:
+    """Return as many of the wanted lines as a share of the budget holds."""
+    wanted = wanted[: int(MAX_LINES * share)]
+    return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= MAX_BYTES * share])
+
+
+def _count_earlier(keys: np.ndarray) -> np.ndarray:
+    """Return for each key how many equal ones stand before it.
+
+    >>> _count_earlier(np.array([7, 3, 7, 7, 3])).tolist()
+    [0, 0, 1, 2, 1]
+    """
+    order = np.argsort(keys, kind="stable")
+    counts = np.empty(len(keys), np.int32)
+    counts[order] = np.arange(len(keys)) - np.searchsorted(keys[order], keys[order])
+    return counts
+
+
+def _read(blocks: Sequence[Block], owner: np.ndarray, lines: Scan) -> Kept:
+    """Read the chosen lines, block by block; times that the scan only estimated are corrected in `lines`."""
+    texts, nodes = [""] * len(owner), np.empty(len(owner), object)
+    examples: dict[int, LogLine] = {}
+    known: dict[tuple[int, str | None], LogLine] = {}
+    order = np.lexsort((lines.index, owner))
+    for rows in np.split(order, np.flatnonzero(np.diff(owner[order])) + 1):
+        found = blocks[owner[rows[0]]].read(lines.index[rows], lines.ts[rows])
+        nodes[rows], lines.ts[rows] = found.nodes, found.ts
+        columns = rows.tolist(), lines.index[rows].tolist(), lines.shape[rows].tolist(), found.texts
+        for row, index, shape, text in zip(*columns, strict=True):
+            program = PROGRAM.search(text, 0, MAX_HEADER)  # the shape does not tell db1 from db2
+            if (key := (shape, program[1] if program else None)) not in known:
+                known[key] = found.split(index)
+            texts[row], examples[row] = text[:MAX_LINE_BYTES], known[key]
+    return Kept(texts, [node or "" for node in nodes.tolist()], [examples[row] for row in range(len(owner))])
+
+
+def _mark_unusual(ts: np.ndarray, kept: Kept, counts: Sequence[int], begins: Sequence[float]) -> list[int]:
+    """Return for each line whether it reports TROUBLE, is RARE shortly before an incident, or is PLAIN.
+
+    Only lines of other programs are marked: the catalogue and the rules read those of the cluster.  `counts` are how
+    often the shape of each line occurs, left-out lines included.
+    """
+    marks, seconds = [PLAIN] * len(ts), np.floor(ts).tolist()
+    is_before = measure_distances(ts - 1, ts + RARE_BEFORE_S, np.array(sorted(begins))) == 0
+    for example, rows in _group_foreign_messages(kept.examples):
+        is_trouble = reports_trouble(example)
+        by_node = defaultdict(list)
+        for row in rows:
+            by_node[kept.nodes[row]].append(row)
+        if is_trouble or (len(by_node) == 1 and max(counts[row] for row in rows) <= MARKED):
+            for own in by_node.values():
+                last = sorted({seconds[row] for row in own})[:MARKED][-1]  # several files may have the same line
+                for row in own:
+                    if seconds[row] <= last and (is_trouble or is_before[row]):
+                        marks[row] = TROUBLE if is_trouble else RARE
+    return marks
+
+
+def _group_foreign_messages(examples: Sequence[LogLine]) -> Iterable[tuple[LogLine, list[int]]]:
+    """Return each message of another program, whatever its header and numbers, with the rows that have it."""
+    by_example = defaultdict(list)
+    for row, example in enumerate(examples):
+        by_example[id(example)].append(row)
+    groups: dict[tuple[str, bytes], tuple[LogLine, list[int]]] = {}
+    for rows in by_example.values():
+        if (line := examples[rows[0]]).message and is_foreign(line):
+            message = line.program, strip_variables(line.message.encode(errors="replace"))
+            groups.setdefault(message, (line, []))[1].extend(rows)
+    return groups.values()
+
+
+def _encode_column(name: str, values: Sequence[str]) -> Section:
+    """Return the distinct values under the plural of the name, and under the name the position of each row's value."""
+    positions = {value: number for number, value in enumerate(dict.fromkeys(values))}
+    return {f"{name}s": [*positions], name: [*map(positions.__getitem__, values)]}

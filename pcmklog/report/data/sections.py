@@ -1,0 +1,201 @@
+"""The parts of the report that tell what the cluster was and did: states, invariants, fencing, operations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from pcmklog.database.rows import ordered
+from pcmklog.incidents.evidence import shown
+from pcmklog.model import Finding, Line
+from pcmklog.report.data.types import Section
+from pcmklog.state.questions.answers import Case
+from pcmklog.state.questions.failed import failed_resources
+from pcmklog.state.questions.lost import lost_nodes, proofs_of
+from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
+
+Prove = Callable[[Iterable[int | Line | None], int], list[Section]]
+MOST_STATES = 2000  # spells; the report says how many more there were
+MOST_PROOFS = 6  # lines of one request, move or answer
+MARKED_KINDS = (
+    "corosync.started",
+    "corosync.exited",
+    "pacemakerd.started",
+    "pacemakerd.stopping",
+    "pacemakerd.stopped",
+    "child.forked",
+    "child.exited",
+    "child.signalled",
+    "child.respawned",
+    "child.exec_failed",
+    "child.fork_failed",
+    "controller.state",
+    "totem.token_lost",
+    "totem.membership_formed",
+    "quorum.gained",
+    "quorum.lost",
+    "plugin.refused",
+    "plugin.mcp_mode",
+    "system.booted",
+    "pacemaker.messaging_lost",
+    "fencing.succeeded",
+    "fencing.failed",
+    "fencing.wanted",
+)
+"""Kinds of events that stand on the timeline."""
+
+
+def sections(store: Store, findings: Sequence[Finding]) -> Section:
+    """The keys `state`, `invariants`, `fencing`, `operations` and `questions`, and how much of them was left out."""
+    nodes, more_nodes = lost_nodes(store)
+    resources, more_resources = failed_resources(store)
+    cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))
+    prove = _prover(store, cases)
+    states = ordered((row for row in store.table("state") if row.proof is not None), "node", "aspect")
+    places = store.places(row.proof for row in states[:MOST_STATES])
+    return {
+        "state": [_state(row, *places[row.proof]) for row in states[:MOST_STATES]],
+        "state_left_out": max(0, len(states) - MOST_STATES),
+        "invariants": _invariants(store, findings, prove),
+        "fencing": _fencing(store, prove),
+        "operations": _operations(store, prove),
+        "questions": [_case(case, prove) for case in cases],
+        "questions_left_out": more_nodes + more_resources,
+    }
+
+
+def _prover(store: Store, cases: list[Case]) -> Prove:
+    """Looks all lines up at once: one query instead of hundreds."""
+    wanted: dict[int | Line, None] = dict.fromkeys(proofs_of(cases))
+    told = [
+        (row.events or ())[:MOST_PROOFS] for name in ("fencing", "operation", "breach") for row in store.table(name)
+    ]
+    told += [(row.planned_event, row.done_event) for row in store.table("operation_move")]
+    wanted.update(dict.fromkeys(event for events in told for event in events if event is not None))
+    proofs = list(wanted)
+    known = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
+
+    def prove(events: Iterable[int | Line | None], most: int = MOST_PROOFS) -> list[Section]:
+        found = [known[event][0] for event in events if event is not None and known.get(event)]
+        return [shown(evidence) for evidence in dict.fromkeys(found)][:most]
+
+    return prove
+
+
+def _state(row: Row, file: str, line: int) -> Section:
+    return {
+        "node": row.node,
+        "aspect": row.aspect,
+        "value": row.value,
+        "since": format_iso(row.since),
+        "until": format_iso(row.until),
+        "file": file,
+        "line": line,
+    }
+
+
+def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list[Section]:
+    breaches: dict[int, list[Section]] = {}
+    for row in ordered(store.table("breach"), "invariant", "ts"):
+        breaches.setdefault(row.invariant, []).append(
+            {
+                "nodes": list(row.nodes),
+                "at": format_iso(row.ts),
+                "until": format_iso(row.until),
+                "text": row.text,
+                "evidence": prove(row.events, MOST_PROOFS),
+            }
+        )
+    return [
+        {
+            "name": row.name,
+            "sentence": row.sentence,
+            "status": row.status,
+            "compared": row.compared,
+            "what": row.what if row.compared else None,
+            "lacks": None if row.compared else row.lacks,
+            "findings": [f.id for f in findings if f.code in row.codes] if row.status == "violated" else [],
+            "breaches": breaches.get(row.id, []),
+        }
+        for row in store.table("invariant")
+    ]
+
+
+def _fencing(store: Store, prove: Prove) -> list[Section]:
+    return [
+        {
+            "id": row.id,
+            "target": row.target,
+            "action": row.action,
+            "operation": row.operation,
+            "origin": row.origin,
+            "client": row.client,
+            "reason": row.reason,
+            "device": row.device,
+            "executor": row.executor,
+            "wanted": format_iso(row.wanted),
+            "tried": format_iso(row.tried),
+            "ended": format_iso(row.ended),
+            "notified": format_iso(row.notified),
+            "seconds": round(row.ended - row.tried, 3) if row.ended is not None and row.tried is not None else None,
+            "outcome": row.outcome,
+            "said": row.said,
+            "returned": format_iso(row.returned),
+            "evidence": prove(row.events, MOST_PROOFS),
+        }
+        for row in store.table("fencing")
+    ]
+
+
+def _operations(store: Store, prove: Prove) -> list[Section]:
+    moves: dict[int, list[Section]] = {}
+    for row in store.table("operation_move"):
+        moves.setdefault(row.operation, []).append(
+            {
+                "resource": row.resource,
+                "action": row.action,
+                "from": row.source,
+                "to": row.target,
+                "planned": format_iso(row.planned),
+                "done": format_iso(row.done),
+                "outcome": row.outcome,
+                "evidence": prove((row.planned_event, row.done_event), 2),
+            }
+        )
+    return [
+        {
+            "id": row.id,
+            "kind": row.kind,
+            "node": row.node,
+            "asked_by": row.asked_by,
+            "began": format_iso(row.began),
+            "ended": format_iso(row.ended),
+            "outcome": row.outcome,
+            "scheduler": row.scheduler,
+            "transitions": list(row.transitions or []),
+            "fencing": row.fencing,
+            "moves": moves.get(row.id, []),
+            "evidence": prove(row.events, MOST_PROOFS),
+        }
+        for row in store.table("operation")
+    ]
+
+
+def _case(case: Case, prove: Prove) -> Section:
+    return {
+        "kind": case.kind,
+        "subject": case.subject,
+        "node": case.node,
+        "at": format_iso(case.ts),
+        "title": case.title,
+        "answers": [
+            {
+                "question": answer.question,
+                "verdict": answer.verdict,
+                "text": answer.text,
+                "evidence": prove(answer.proofs, 3),
+                "collect": answer.collect,  # a request, until collecting.py spells it out
+            }
+            for answer in case.answers
+        ],
+    }

@@ -1,0 +1,52 @@
+"""The key `snapshots`: what each status command in the bundle printed, with the lines where it stands."""
+
+from __future__ import annotations
+
+from pcmklog.report.data.types import Section
+from pcmklog.store import Row, Store
+from pcmklog.words import format_iso
+
+MOST_FACTS = 400  # of one snapshot
+SNAPSHOTS = """
+select s.*, f.path, f.first_line from snapshot s join source f on f.id = s.source order by s.ts nulls last, s.id
+"""
+
+
+def snapshots(store: Store) -> list[Section]:
+    """One entry for each run of a command, in the order of time; all times are on the cluster's clock."""
+    if not store.has("snapshot"):
+        return []
+    facts: dict[int, list[Row]] = {}
+    for row in store.rows("select * from snapshot_fact order by snapshot, line, name, node"):
+        facts.setdefault(row.snapshot, []).append(row)
+    return [_snapshot(row, facts.get(row.id, [])) for row in store.rows(SNAPSHOTS)]
+
+
+def _snapshot(row: Row, facts: list[Row]) -> Section:
+    quorum = next((fact.state for fact in facts if fact.subject == "quorum"), None)
+    return {
+        "tool": row.tool,
+        "node": row.node,
+        "at": format_iso(row.ts),
+        "cluster": row.cluster,
+        "dc": row.dc,
+        "version": row.version,
+        "quorum": quorum,
+        "file": row.path,
+        "line": row.line + row.first_line - 1,
+        "facts": [
+            {
+                "subject": fact.subject,
+                "name": fact.name,
+                "state": fact.state,
+                "said": fact.said,
+                "node": fact.node,
+                "action": fact.action or None,
+                "reason": fact.reason or None,
+                "at": format_iso(fact.ts),
+                "line": fact.line + row.first_line - 1,
+            }
+            for fact in facts[:MOST_FACTS]
+        ],
+        "facts_left_out": max(0, len(facts) - MOST_FACTS),
+    }

@@ -1,0 +1,97 @@
+"""The scheduler's transitions during each incident, as a key of the report that only the page shows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.grouping import Incident
+from pcmklog.model import Finding
+from pcmklog.report.data.types import Section
+from pcmklog.store import Store
+from pcmklog.words import format_iso
+
+MAX_INCIDENTS, MAX_PLANS, MAX_STEPS = 10, 20, 12
+MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
+REACTION_S = 15.0  # after the end of an incident in which a plan still belongs to it
+LOOK_BACK_S, LOOK_AHEAD_S = 900.0, 3600.0  # for a plan that was under way, and for the results of slow actions
+SHARED_S = 900.0  # by which more is listed, for the next incident
+LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "scheduler.unrunnable": 3}
+"""Reasons that come after those from the input, from changes and from the scheduler's decisions."""
+
+
+def collect_transitions(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], parts: Sequence[Cluster]
+) -> list[Section]:
+    """Return the key `transitions`: a row for each of the gravest incidents during which something was planned."""
+    sizes, budget, rows = {row.id: row.bytes for row in store.table("source")}, MAX_INPUT_BYTES, []
+    finder = _PlanFinder()
+    for incident in incidents[:MAX_INCIDENTS]:
+        own = next((part.store for part in parts if any(one.id == incident.root for one in part.findings)), store)
+        span = _find_span(incident, [one for one in findings if one.id in incident.findings])
+        plans = finder.find(own, *span) if span else []
+        shown = []
+        for plan in _choose(plans):
+            size = sizes.get(plan.source) or 0
+            shown.append(_describe(add_placement_reasons(own, plan) if size <= budget else plan))
+            budget -= size if size <= budget else 0
+        if shown:
+            rows.append({"incident": incident.id, "plans": shown, "left_out": len(plans) - len(shown)})
+    return rows
+
+
+class _PlanFinder:
+    """Lists the plans around incidents; those that are near each other share one listing."""
+
+    def __init__(self) -> None:
+        self._listed: list[tuple[Store, float, float, list[Plan]]] = []
+
+    def find(self, store: Store, began: float, ended: float) -> list[Plan]:
+        """Return the plans with actions that were under way or made in a time range."""
+        since, until = began - LOOK_BACK_S, ended + LOOK_AHEAD_S
+        known = (plans for of, first, last, plans in self._listed if of is store and first <= since and until <= last)
+        if (plans := next(known, None)) is None:
+            since, until = since - SHARED_S, until + SHARED_S
+            self._listed.append((store, since, until, plans := list_plans(store, since, until)))
+        return [plan for plan in plans if plan.actions and plan.until >= began and plan.ts <= ended]
+
+
+def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, float] | None:
+    """Return the time from the begin of an incident to its recovery."""
+    if incident.began is None:
+        return None
+    began = min([incident.began, *(row.began for row in incident.outages if row.began)])
+    # A warning, such as a ban after failures, may last to the end of the logs.
+    ends = [one.until if one.until and one.severity in ("critical", "error") else one.at for one in findings]
+    return began, max(filter(None, [*ends, *(row.ended for row in incident.outages)]), default=began) + REACTION_S
+
+
+def _choose(plans: Sequence[Plan]) -> list[Plan]:
+    """Return as many plans as the page shows: the first, the last, and between them those that failed first."""
+    order = sorted(range(len(plans)), key=lambda n: (0 < n < len(plans) - 1, plans[n].result != FAILED, n))
+    return [plans[n] for n in sorted(order[:MAX_PLANS])]
+
+
+def _describe(plan: Plan) -> Section:
+    why = sorted(plan.why, key=lambda step: (LESS_TELLING.get(step.kind, 0), step.ts is not None))
+    actions = plan.actions if len(plan.actions) <= MAX_STEPS else sorted(plan.actions, key=_is_well)
+    return {
+        "number": plan.number,
+        "input": plan.saved,
+        "node": plan.node,
+        "at": format_iso(plan.ts),
+        "result": plan.result,
+        "why": _describe_steps(why[:MAX_STEPS]),
+        "why_left_out": len(why[MAX_STEPS:]),
+        "planned": _describe_steps(actions[:MAX_STEPS]),
+        "planned_left_out": len(actions[MAX_STEPS:]),
+    }
+
+
+def _is_well(step: Step) -> bool:
+    return step.outcome != FAILED
+
+
+def _describe_steps(steps: Iterable[Step]) -> list[Section]:
+    return [{"text": step.text, "outcome": step.outcome} for step in steps]

@@ -1,0 +1,1 @@
+"""The report as one HTML page.  Start reading at `page.render`."""

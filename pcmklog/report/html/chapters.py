@@ -1,0 +1,95 @@
+"""The findings of a page: by incident, those that repeat folded, and what belongs to no incident at the end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from pcmklog.report import facts, order, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.html import repeats
+from pcmklog.report.html.repeats import Chapter, Fold
+from pcmklog.report.order import Story
+from pcmklog.words import natural
+
+MANY = 30
+"""More findings than this on a page: those of one kind are folded whatever node they are of."""
+
+WHOLE = 8
+"""Findings of an incident that stand open where there are many; the others are one click away."""
+
+
+class Part(NamedTuple):
+    """An incident with its findings; None for those that belong to no incident."""
+
+    incident: Row | None
+    number: int
+    anchor: str
+    chapters: tuple[Chapter, ...]
+    findings: tuple[Row, ...]
+
+    @property
+    def worst(self) -> str:
+        """The severity of the gravest finding."""
+        return min((facts.severity(row) for row in self.findings), key=facts.SEVERITIES.index, default="info")
+
+
+def parts(report: Report, told: Iterable[Story]) -> list[Part]:
+    """Give the stories by incident, in the order of telling."""
+    stories = list(told)
+    many = sum(len(story.entries) for story in stories) > MANY
+    groups = order.incidents(report)
+    known = {str(row.get("id")): (number, row) for number, row in enumerate(facts.rows(report, "incidents"), 1)}
+    found: dict[str, list[Story]] = {}
+    for name, some in groupby(stories, key=lambda story: groups.get(str(story.root.get("id")), "")):
+        found.setdefault(name, []).extend(some)
+    return [_part(known.get(name), some, many=many) for name, some in sorted(found.items(), key=lambda one: not one[0])]
+
+
+def _part(known: tuple[int, Row] | None, stories: Sequence[Story], *, many: bool) -> Part:
+    number, incident = known or (0, None)
+    rows = tuple(entry.finding for story in stories for entry in story.entries)
+    anchor = f"incident-{number}" if number else "other-findings"
+    return Part(incident, number, anchor, tuple(repeats.chapters(stories, anywhere=many)), rows)
+
+
+def title(part: Part) -> str:
+    """Name a part of the page."""
+    if part.incident:
+        return wording.one_line(str(part.incident.get("title") or ""))
+    return "Other findings" if part.findings else ""
+
+
+def again(fold: Fold) -> str:
+    """Say how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: CODE`."""
+    where = sorted({facts.whereabouts(each.finding) for each in fold.repeats}, key=natural)
+    return f"{len(fold.repeats):,} more on {facts.enumerated(where)}: {fold.entry.finding.get('code')}"
+
+
+def size(chapters: Iterable[Chapter]) -> int:
+    """Count the findings of chapters."""
+    return sum(1 + len(fold.repeats) for chapter in chapters for fold in chapter.folds)
+
+
+def codes(chapters: Iterable[Chapter]) -> str:
+    """Name the codes of the findings of chapters."""
+    named = dict.fromkeys(str(fold.entry.finding.get("code")) for chapter in chapters for fold in chapter.folds)
+    return facts.enumerated(named)
+
+
+def cut(part: Part, *, many: bool) -> tuple[list[Chapter], list[Chapter]]:
+    """Give the chapters of a part that stand open, and the others; no chapter is torn where there are few findings."""
+    if not many:
+        return [*part.chapters], []
+    return [*_until(part.chapters, 0, WHOLE)], [*_until(part.chapters, WHOLE, len(part.findings))]
+
+
+def _until(chapters: Iterable[Chapter], first: int, last: int) -> Iterator[Chapter]:
+    """Give what lies between two places, counted in folds."""
+    at = 0
+    for chapter in chapters:
+        folds = chapter.folds[max(first - at, 0) : max(last - at, 0)]
+        if folds:
+            yield Chapter(chapter.rank, folds)
+        at += len(chapter.folds)

@@ -1,0 +1,1 @@
+"""The report and the post-mortem as Markdown, for a ticket."""

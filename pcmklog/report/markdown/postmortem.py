@@ -1,0 +1,116 @@
+"""The post-mortem as Markdown for a ticket: `--format postmortem`, and the beginning of `--format md`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from textwrap import indent
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report
+from pcmklog.report.markdown.markup import block, code, plain, prose
+from pcmklog.report.postmortem.build import find_postmortem
+from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem
+
+LONGEST = 30_000
+"""Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
+
+
+def render(report: Report) -> str:
+    """Return the post-mortem and nothing else."""
+    return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
+
+
+def write_blocks(report: Report, room: int) -> list[str]:
+    """Return the paragraphs; incidents for which `room` characters do not suffice have only their heading."""
+    postmortem = find_postmortem(report)
+    blocks, closing = [*_write_opening(report, postmortem)], [*_write_closing(postmortem)]
+    room -= sum(len(part) + 2 for part in (*blocks, *closing))
+    is_alone = len(postmortem["incidents"]) == 1 and not postmortem["further_incidents"]
+    for incident in postmortem["incidents"]:
+        heading, parts = _write_heading(incident, is_alone=is_alone), [*_write_incident(incident)]
+        if incident["number"] > 1 and sum(len(part) + 2 for part in (heading, *parts)) > room:
+            parts = ["*The HTML report has this incident in full.*"]
+        blocks += [heading, *parts]
+        room -= sum(len(part) + 2 for part in (heading, *parts))
+    return [part for part in (*blocks, *closing) if part]
+
+
+def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
+    bundle = facts.inner(report, "bundle")
+    first, last = bundle.get("span") or (None, None)
+    yield f"# {plain(postmortem['title'])}"
+    span = f", logs of {wording.brief(first, last)}" if first and last else ""
+    software = f" {facts.releases(report)}." if facts.releases(report) != "not known" else ""
+    zone = f" All times are {wording.zone()}." if span else ""
+    yield f"From {code(bundle.get('name') or 'bundle')}{plain(f'{span}.{zone}{software}')}"
+    yield plain(postmortem["assumed"])
+    yield plain(facts.window(report))
+    if not postmortem["incidents"]:
+        yield f"**{plain(postmortem['result'])}.**"
+        yield from _write_entries(postmortem["summary"])
+
+
+def _write_heading(incident: Incident, *, is_alone: bool) -> str:
+    number = "" if is_alone else f"Incident {incident['number']} ({incident['severity']}, {incident['date']}): "
+    cluster = f" (cluster {incident['cluster']})" if incident["cluster"] else ""
+    return f"## {number.replace(', )', ')')}{_write_text(incident['title']['text'].rstrip('.') + cluster)}"
+
+
+def _write_incident(incident: Incident) -> Iterator[str]:
+    for part, label in LABELS.items():
+        if entries := incident[part]:
+            yield f"### {label}"
+            is_list = len(entries) > 1 and not any(entry["lines"] for entry in entries)
+            yield from [_write_list(entry["text"] for entry in entries)] if is_list else _write_entries(entries)
+    yield from _write_steps("### What to do now", incident["actions"])
+    yield from _write_steps("### How to prevent it", incident["prevention"])
+
+
+def _write_closing(postmortem: Postmortem) -> Iterator[str]:
+    yield from _write_notes("## Further incidents", postmortem["further_incidents"])
+    notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
+    has_incidents = bool(postmortem["incidents"])
+    yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)
+    if postmortem["traps"]:
+        yield from ("## Risks in the configuration", _write_list(postmortem["traps"]))
+    yield from _write_steps("## What to do now", postmortem["actions"])
+    if postmortem["needed"]:
+        yield from ("## Still needed", _write_list(map(facts.capital, postmortem["needed"])))
+        yield from (f"{plain(one['text'])}\n\n{block(one['commands'], 'sh')}" for one in postmortem["requests"])
+    yield from ("## What was checked", _write_list(postmortem["checked"]))
+    if postmortem["not_covered"]:
+        yield "## Not covered"
+        yield from _write_entries([entry for entry in postmortem["not_covered"] if entry["lines"]])
+        yield _write_list(entry["text"] for entry in postmortem["not_covered"] if not entry["lines"])
+
+
+def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
+    for entry in entries:
+        yield _write_text(entry["text"])
+        for line in entry["lines"]:
+            yield block([facts.place(line), wording.log_line(entry["quote"] or line.get("text"))])
+
+
+def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:
+    if notes:
+        yield from (heading, _write_list(f"{note['severity'].capitalize()}: {note['text']}" for note in notes))
+
+
+def _write_steps(heading: str, steps: Sequence[str]) -> Iterator[str]:
+    if steps:
+        yield heading
+    if len(steps) == 1:
+        yield prose(steps[0])
+    else:
+        yield from (f"{at}. {indent(prose(step), '   ').lstrip()}" for at, step in enumerate(steps, 1))
+
+
+def _write_list(texts: Iterable[str]) -> str:
+    return "\n".join(f"- {_write_text(text)}" for text in texts)
+
+
+def _write_text(text: str) -> str:
+    """Return a sentence in which nothing is markup; a number at its beginning starts no list."""
+    written = plain(text)
+    number, dot, rest = written.partition(". ")
+    return f"{number}\\. {rest}" if dot and number.isdigit() else written

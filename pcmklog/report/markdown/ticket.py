@@ -1,0 +1,313 @@
+"""The report for a ticket: Markdown that fits into one, says the same each time, and in which no log text is markup.
+
+The post-mortem stands first.  In the details what repeats is told once, and of every proof there are a few lines and
+pointers to the rest.  The whole is never longer than what the fields of common trackers take.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pcmklog.report import actions, facts, order, status_output, wording
+from pcmklog.report.excerpts import cut
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.markdown import key_moments
+from pcmklog.report.markdown.markup import block, code, plain, prose, short, table
+from pcmklog.report.markdown.postmortem import LONGEST, write_blocks
+from pcmklog.report.order import Entry
+from pcmklog.report.steps import Walk, walks
+from pcmklog.words import IN_UTC, display_zone, in_utc
+
+EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
+"""Lines that prove a finding, characters of each, pointers to further lines, and characters of a pointer."""
+
+NODES, SEVERAL, NOTED, CASES, SEQUENCES, TEXTS, LEFT_OUT = 16, 4, 12, 6, 8, 6, 10
+"""How many of each a ticket bears; the JSON report has all."""
+
+TITLE = 2000
+"""Characters of a title; only one that quotes a runaway log line is longer."""
+
+REST = "The HTML and the JSON report have all of it; `pcmklog rules show CODE` explains a finding."
+
+
+def render(report: Report) -> str:
+    """Give the report as Markdown (CommonMark with tables), of `LONGEST` characters at most."""
+    blocks = [*_head(report), *_timeline(report)]
+    tail = [*_status(report), *_doings(report), *_sequences(report), *_left_out(report), f"*{REST}*"]
+    blocks += _fitting(list(_findings(report)), LONGEST - _length(blocks) - _length(tail))
+    return "\n\n".join(block for block in (*blocks, *tail) if block) + "\n"
+
+
+# ---------------------------------------------------------------------- the head
+
+
+def _head(report: Report) -> Iterator[str]:
+    yield from write_blocks(report, LONGEST // 2)
+    yield "# Details"
+    bundle = facts.inner(report, "bundle")
+    yield f"- Bundle: {plain(bundle.get('kind') or wording.UNKNOWN)}\n- Stack: {plain(facts.stack(report))}" + (
+        f"\n- Findings: {facts.tally(report)}" if facts.tally(report) else ""
+    )
+    yield from _clusters(report)
+    yield from _nodes(report)
+
+
+def _clusters(report: Report) -> Iterator[str]:
+    """Tell the clusters apart where the bundle has several."""
+    several = facts.rows(report, "clusters")
+    if several:
+        rows = (
+            (one.get("name"), facts.enumerated(one.get("nodes") or []), len(one.get("findings") or ()))
+            for one in several
+        )
+        yield table(("Cluster", "Nodes", "Findings"), ((short(cell, 200) for cell in row) for row in rows))
+
+
+def _nodes(report: Report) -> Iterator[str]:
+    nodes = facts.rows(report, "nodes")
+    if nodes:
+        yield table(
+            ("Node", "Versions", "Startups", "Shutdowns", "Last", "Clock"),
+            (_node(report, node) for node in nodes[:NODES]),
+        )
+        yield from _more(len(nodes) - NODES, "node")
+
+
+def _node(report: Report, node: Row) -> Iterator[str]:
+    lives = facts.lives(report, node.get("name"))
+    version = ", ".join(
+        f"{name} {value}" for name, value in facts.versions(node).items() if name != "feature_set" and value
+    )
+    cells = (node.get("name"), version, lives.starts, lives.stops, lives.last, facts.offset(node))
+    return (short(cell or wording.UNKNOWN, 80) for cell in cells)
+
+
+def _timeline(report: Report) -> Iterator[str]:
+    told, left = key_moments.moments(report)
+    if not told:
+        return
+    own, before = key_moments.faces(report, told), ""
+    yield f"## Timeline of {wording.stamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
+    if not own and in_utc() and key_moments.alike(report):
+        zone = " and show UTC" if display_zone() == IN_UTC else ""
+        yield f"All clocks agree{zone}: search the logs for these timestamps."
+    rows = []
+    for at, moment in enumerate(told):
+        stamp = wording.stamp(moment.at, before or (moment.at if _one_day(told) else None))
+        before = moment.at
+        proof = _cell(_at(moment.proof)) if moment.proof else ""
+        rows.append((stamp, *own[at : at + 1], short(moment.node, 40), short(moment.what), proof))
+    yield table((f"Time ({wording.zone()})", *(["Node's clock"] if own else []), "Where", "What", "Proof"), rows)
+    yield from _more(left, "event")
+
+
+def _one_day(told: list[key_moments.Moment]) -> bool:
+    return len({wording.stamp(moment.at)[:10] for moment in told}) == 1
+
+
+# ---------------------------------------------------------------------- findings
+
+
+def _findings(report: Report) -> Iterator[str]:
+    """Tell the root causes, then what is grave or a warning by code, then what is worth a line."""
+    told = [(story.rank, entry) for story in order.stories(report) for entry in story.entries]
+    roots = [pair for pair in told if pair[0] and not pair[1].depth]
+    others = [pair for pair in told if pair not in roots]
+    noted = _by_code([pair for pair in others if facts.severity(pair[1].finding) == "info"])
+    grave = [pair for pair in others if facts.severity(pair[1].finding) != "info"]
+    for head, pairs in (("Root causes", roots), ("Consequences and other findings" if roots else "Findings", grave)):
+        for number, group in enumerate(_by_code(pairs)):
+            yield (f"## {head}\n\n" if number == 0 else "") + _group(group, whole=pairs is roots)
+    if noted:
+        yield "## Also noted\n\n" + "\n".join(f"- {_noted(group)}" for group in noted[:NOTED])
+        yield from _more(len(noted) - NOTED, "finding code")
+
+
+def _by_code(pairs: list[tuple[int, Entry]]) -> list[list[tuple[int, Entry]]]:
+    groups: dict[str, list[tuple[int, Entry]]] = {}
+    for pair in pairs:
+        groups.setdefault(str(pair[1].finding.get("code")), []).append(pair)
+    return [*groups.values()]
+
+
+def _group(group: list[tuple[int, Entry]], *, whole: bool) -> str:
+    """Tell the findings of one code: the first with its proof, each further one on a line."""
+    _, entry = group[0]
+    first, again = entry.finding, [later.finding for _, later in group[1:]]
+    often = f" ({len(group)} of them)" if again else ""
+    parts = [
+        f"### {plain(first.get('id'))} {plain(first.get('code'))}{often}: {short(first.get('title') or '', TITLE)}"
+    ]
+    parts.append(_meta(first, entry.causes))
+    if again:
+        lines = [f"- again: {_one(row)}" for row in again[:SEVERAL]]
+        more = [f"- and {len(again) - SEVERAL} more like it"] if len(again) > SEVERAL else []
+        parts.append("\n".join((*lines, *more)))
+    if whole:
+        parts += [prose(first.get("explanation")), *_advice(first)]
+    return "\n\n".join(part for part in (*parts, *_proof(first)) if part)
+
+
+def _advice(finding: Row) -> Iterator[str]:
+    """Tell what to do; steps begin on a line of their own, for a list is none behind other words."""
+    steps = prose(finding.get("advice"))
+    if steps:
+        yield f"**What to do**\n\n{steps}"
+
+
+def _meta(finding: Row, causes: tuple[Row, ...]) -> str:
+    stretch = wording.span(finding.get("at"), finding.get("until") or finding.get("at"))
+    because = f"; caused by {', '.join(plain(cause.get('code')) for cause in causes[:SEVERAL])}" if causes else ""
+    where = short(facts.whereabouts(finding), 120)
+    return f"**{facts.severity(finding)}** on {where}{f', {plain(stretch)}' if finding.get('at') else ''}{because}"
+
+
+def _one(finding: Row) -> str:
+    """Tell a finding on one line, with its first proof."""
+    proof = facts.proof(finding)
+    place = f" ({_at(proof)})" if proof else ""
+    name = f"{plain(finding.get('id'))} {plain(finding.get('code'))}"
+    return f"{name} {_time(finding)}: {short(finding.get('title') or '', TITLE)}{place}"
+
+
+def _noted(group: list[tuple[int, Entry]]) -> str:
+    """Tell findings of one code on one line."""
+    first, *again = [entry.finding for _, entry in group]
+    others = [
+        f"{plain(row.get('id'))} {_time(row, first)} on {short(facts.whereabouts(row), 60)}" for row in again[:SEVERAL]
+    ]
+    more = f" and {len(again) - SEVERAL} more" if len(again) > SEVERAL else ""
+    return _one(first) + (f"; again {', '.join(others)}{more}" if again else "")
+
+
+def _time(finding: Row, after: Row | None = None) -> str:
+    return plain(wording.stamp(finding.get("at"), (after or {}).get("at")).split(".")[0])
+
+
+def _proof(finding: Row) -> Iterator[str]:
+    """Give the strongest lines, by file, and where the rest stands."""
+    rows = list(finding.get("evidence") or ())
+    files: dict[str, list[Row]] = {}
+    for row in rows[:EVIDENCE]:
+        files.setdefault(str(row.get("file")), []).append(row)
+    lines = []
+    for file, found in files.items():
+        lines.append(file)
+        lines += [_line(row) for row in sorted(found, key=lambda row: row.get("line") or 0)]
+    if lines:
+        yield block(lines)
+    rest = rows[EVIDENCE:]
+    if rest:
+        more = f" and {len(rest) - PLACES} more" if len(rest) > PLACES else ""
+        yield f"Also {', '.join(_at(row) for row in rest[:PLACES])}{more}."
+
+
+def _line(row: Row) -> str:
+    return f"{row.get('line') or '':>6}: {wording.shorten(cut(str(row.get('text') or '')), LINE)}"
+
+
+def _at(row: Row) -> str:
+    """Give `file:line` as code; of a path without measure its end."""
+    place = facts.place(row)
+    return code(place if len(place) <= PATH else f"…{place[-PATH:]}")
+
+
+# ---------------------------------------------------------------------- the rest
+
+
+def _status(report: Report) -> Iterator[str]:
+    """Tell what status commands showed, a line each."""
+    taken = status_output.snapshots(report)
+    if taken:
+        yield f"## {status_output.TITLE}"
+        yield "\n".join(
+            f"- {short(f'{status_output.title(one)}: {status_output.summary(one)}')}" for one in taken[:CASES]
+        )
+        yield from _more(len(taken) - CASES, "status output")
+
+
+def _doings(report: Report) -> Iterator[str]:
+    """Tell what the cluster did, a line each: upstream's questions with their answers, fencing, broken invariants."""
+    cases, fenced = facts.rows(report, "questions"), facts.rows(report, "fencing")
+    broken = [breach for check in actions.checks(report) for breach in check.breaches]
+    if cases or fenced or broken:
+        yield "## What the cluster did"
+    yield "\n".join(f"- {short(actions.short(case))}" for case in cases[:CASES])
+    yield from _more(len(cases) - CASES + (report.get("questions_left_out") or 0), "case")
+    yield "\n".join(f"- {short(actions.fencing(row), 400)} ({_place(row)})" for row in fenced[:CASES])
+    yield from _more(len(fenced) - CASES, "request")
+    yield "\n".join(f"- **violated:** {short(row.get('text') or '')} ({_place(row)})" for row in broken[:CASES])
+    yield from _more(len(broken) - CASES, "violation")
+    if actions.checked(report):
+        yield f"Consistency checks: {plain(actions.checked(report))}."
+
+
+def _place(row: Row) -> str:
+    proof = facts.proof(row)
+    return _at(proof) if proof else "no line"
+
+
+def _sequences(report: Report) -> Iterator[str]:
+    bad = [each for each in walks(report) if not each.well]
+    if bad:
+        yield "## Startups and shutdowns that went wrong"
+        yield "\n".join(f"- {_sequence(each)}" for each in bad[:SEQUENCES])
+        yield from _more(len(bad) - SEQUENCES, "sequence")
+
+
+def _sequence(walk: Walk) -> str:
+    began = plain(wording.stamp(walk.sequence.get("began")).split(".")[0])
+    notes = [f"{stride.step} ({note})" for stride in walk.strides for note in stride.notes] + [*walk.loose]
+    told = f": {short('; '.join(notes[:SEVERAL]))}" if notes else ""
+    more = f" and {len(notes) - SEVERAL} more" if len(notes) > SEVERAL else ""
+    return f"{short(walk.title, 80)} at {began}, {plain(walk.outcome)}{told}{more}"
+
+
+def _left_out(report: Report) -> Iterator[str]:
+    texts = facts.rows(report, "unexplained")
+    if texts:
+        yield "## Errors that are not recognised"
+        yield "\n".join(f"- {_text(row)}" for row in texts[:TEXTS])
+        yield from _more(len(texts) - TEXTS, "text")
+    unread, missed = facts.rows(report, "unread"), facts.rows(report, "not_checked")
+    lines = [f"- {code(row.get('path') or '?')}: {short(row.get('text') or row.get('code') or '')}" for row in unread]
+    more = len(lines) - LEFT_OUT
+    reasons: dict[tuple[str, str], list[str]] = {}
+    for row in missed:
+        reasons.setdefault((row.get("reason") or "", row.get("node") or ""), []).append(plain(row.get("code")))
+    where = [
+        f"- {facts.enumerated(sorted(set(codes)))}{f' on {short(node, 80)}' if node else ''}: {short(reason)}"
+        for (reason, node), codes in reasons.items()
+    ]
+    if lines or where:
+        yield "## Not read, and rules skipped"
+        yield "\n".join((*lines[:LEFT_OUT], *where[:LEFT_OUT]))
+        yield from _more(max(more, 0) + max(len(where) - LEFT_OUT, 0), "item")
+
+
+def _text(row: Row) -> str:
+    place = _at(row.get("evidence") or {})
+    who = f"{row.get('count')} times {row.get('daemon') or wording.UNKNOWN} {row.get('level') or ''}".strip()
+    return f"{plain(who)}: {code(wording.shorten(str(row.get('text') or ''), LINE))} ({place})"
+
+
+def _fitting(parts: list[str], room: int) -> list[str]:
+    """Give as many parts as there is room for, and say how many are lacking."""
+    for kept in range(len(parts), 0, -1):
+        if _length(parts[:kept]) <= room - 100 * (kept < len(parts)):
+            return parts[:kept] + list(_more(len(parts) - kept, "finding code"))
+    return []
+
+
+def _cell(span: str) -> str:
+    """Escape the bars of a code span, which would end a cell even there."""
+    return span.replace("|", "\\|")
+
+
+def _length(parts: Iterable[str]) -> int:
+    return sum(len(part) + 2 for part in parts)
+
+
+def _more(left: int, what: str) -> Iterator[str]:
+    if left > 0:
+        yield f"*… and {wording.count(left, f'more {what}')}.*"

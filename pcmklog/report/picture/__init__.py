@@ -1,0 +1,1 @@
+"""The timeline as a picture: its content, and its drawing as SVG, PNG or plotly figure."""

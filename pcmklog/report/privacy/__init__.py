@@ -1,0 +1,1 @@
+"""What a bundle holds and no output may show."""

@@ -1,0 +1,37 @@
+"""Hide the secrets of a CIB in what is said about it, where there is no store to find them in."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+from pcmklog.parsers.cib.model import Cib
+from pcmklog.report.privacy.masking import Masker, is_secret, secrets
+
+
+def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
+    """Return a JSON document without what stands beside a secret name, and without the secret values of the CIB."""
+    hide = cache(Masker(_collect_secrets(cib)).hide)
+
+    def clean(value: Any) -> Any:
+        if isinstance(value, str):
+            return hide(value)
+        if isinstance(value, dict):
+            return {key: clean(each) for key, each in value.items()}
+        return [clean(each) for each in value] if isinstance(value, list) else value
+
+    return {key: clean(value) for key, value in document.items()}
+
+
+def _collect_secrets(cib: Cib) -> set[str]:
+    pairs = {(each.get("name"), each.get("value")) for each in cib.elements.values() if each.tag == "nvpair"}
+    pairs |= {(name, each.value) for node in cib.nodes.values() for name, each in node.attributes.items()}
+    secret_names = {name for name in {name for name, _ in pairs} if is_secret(name)}
+    found = {value for name, value in pairs if name in secret_names}
+    found.update(secret for value in {value for _, value in pairs} for secret in secrets(value))
+    if not found:
+        return found
+    from pcmklog.report.privacy.known import is_distinct  # noqa: PLC0415 - it imports the store
+
+    names = {name.lower() for name in (*cib.nodes, *cib.resources)}
+    return {value for value in found if is_distinct(value, names)}

@@ -1,0 +1,139 @@
+"""Values that a bundle gives away as secrets in one place, so that they are hidden in every other."""
+
+from __future__ import annotations
+
+import html
+import re
+from collections.abc import Container, Iterator
+from functools import lru_cache
+from importlib import resources
+from importlib.resources.abc import Traversable
+from urllib.parse import quote
+
+from pcmklog.database.rawtext import unpacked
+from pcmklog.ingest.files.signs import Sign
+from pcmklog.report.privacy.known_values import STRONG
+from pcmklog.report.privacy.masking import is_secret
+from pcmklog.report.privacy.search import TextSearch
+from pcmklog.store import Store, once
+
+SECRET_PATH = re.compile(
+    r"(?:^|[/!])(?:(?:lrm|mssql|run)/secrets/.+|pve/priv/.+|ssl/private/.+|\.ssh/.+"
+    r"|authkeys?|passwd|g?shadow-?|\.pgpass|\.netrc|\.erlang\.cookie|userlist\.txt|pcsd/(?:known-hosts|tokens)"
+    r"|ssh_host_\w+_key|[^/!]+\.(?:key|pem|p12|pfx|pse|jks|keytab))$"
+)
+"""Files that hold keys or passwords."""
+ONE_LINE_FILES = "select id, path from source where role = 'text' and lines = 1 order by id"
+SMALL = 1 << 20  # bytes of compressed text for which the engine counts that is made faster
+CHUNKS = """
+select place, size from (
+  select place, size, signs | lag(signs, 1, 0) over here | lead(signs, 1, 0) over here as near
+  from chunk window here as (order by place)
+) where near & ? <> 0 order by place
+"""
+"""With those beside them: a name may stand at the end of one, and its secret at the beginning of the next."""
+UNSIGNED = "update chunk set signs = signs - ? where signs & ? <> 0 and not list_contains(?::bigint[], place)"
+SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
+NUMERIC = re.compile(r"[\d.:/,_+-]+")
+GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
+PARTS = re.compile(r"[A-Za-z]{4,}")
+TALKING = ("rules", "parsers/messages", "incidents", "report", "state", "bundle", "cli")
+"""Folders whose texts users read."""
+
+
+def known_secrets(store: Store) -> frozenset[str]:
+    """The secrets of a bundle that are distinct enough to be hidden wherever they stand."""
+    return _known(store)[0]
+
+
+def mark(store: Store) -> None:
+    """Takes the sign from the blocks that add no secret, for a kept database to be opened without a look at them."""
+    if store.one("select 1 from duckdb_tables() where table_name = 'chunk' and database_name = 'memory'"):
+        secret, places = int(Sign.SECRET), sorted(_known(store)[1])
+        store.execute(UNSIGNED, secret, secret, places)
+
+
+@once
+def _known(store: Store) -> tuple[frozenset[str], frozenset[int]]:
+    """The secrets, and the places of the blocks in which each was found first."""
+    settings = store.rows("select distinct path, value from setting where value is not null")
+    secret_paths = {*filter(is_secret, {row.path for row in settings})}
+    found = {row.value for row in settings if row.path in secret_paths}
+    names = {row.value.lower() for row in settings if row.path not in secret_paths}
+    names |= {row.name.lower() for row in store.rows("select distinct coalesce(node, host, '') as name from source")}
+    found.update(_read_password_files(store))
+    places: set[int] = set()
+    for blocks, values in _search_text(store):
+        if not values <= found:
+            found |= values
+            places.update(blocks)
+    known = (each for value in found if is_distinct(value, names) for each in _spellings(value))
+    return frozenset(known), frozenset(places)
+
+
+def _read_password_files(store: Store) -> Iterator[str]:
+    """Yield the content of each key or password file that is a single line."""
+    for source in store.rows(ONE_LINE_FILES):
+        if SECRET_PATH.search(source.path):
+            yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
+
+
+def is_distinct(value: str, names: Container[str] = ()) -> bool:
+    """Whether a value can be hidden everywhere without harm to ordinary words, numbers and the `names` of the bundle.
+
+    >>> [is_distinct(value) for value in ("S3cr+t!x", "calvin", "admin", "1", "node1")]
+    [True, True, False, False, False]
+    """
+    if GENERATED.fullmatch(value):  # as most are where there are many
+        return True
+    kinds = sum(any(map(is_kind, value)) for is_kind in (str.islower, str.isupper, str.isdigit, _is_sign))
+    if NUMERIC.fullmatch(value):
+        return value.isdigit() and len(value) >= SHORTEST_NUMBER
+    if len(value) >= STRONG and kinds > 2:
+        return True
+    if value.lower() in names or not value.strip("*"):
+        return False
+    if value.isalpha() and (value[1:].islower() or value.isupper()):
+        return len(value) >= SHORTEST_WORD and value.lower() not in vocabulary()
+    return len(value) >= SHORTEST and not all(
+        part in vocabulary() for part in re.split(r"[^a-z]+", value.lower()) if part
+    )
+
+
+@lru_cache(1)
+def vocabulary() -> frozenset[str]:
+    """The words of our own texts and of the messages that we know."""
+    package = resources.files("pcmklog")
+    folders = (package.joinpath(*name.split("/")) for name in TALKING)
+    texts = (file.read_text("utf-8") for folder in folders for file in _files(folder))
+    return frozenset(word.lower() for text in texts for word in PARTS.findall(text)) | {"hidden", "pcmklog", "admin"}
+
+
+def _files(folder: Traversable) -> Iterator[Traversable]:
+    for entry in folder.iterdir():
+        if entry.is_dir():
+            yield from _files(entry)
+        elif entry.name.endswith((".py", ".toml")):
+            yield entry
+
+
+def _is_sign(letter: str) -> bool:
+    return not letter.isalnum()
+
+
+def _spellings(value: str) -> set[str]:
+    """The value as it stands in XML, in addresses and in quotes too."""
+    if value.isalnum():
+        return {value}
+    return {value, html.escape(value), quote(value, safe=""), value.replace("\\", "\\\\").replace('"', '\\"')}
+
+
+def _search_text(store: Store) -> Iterator[tuple[list[int], set[str]]]:
+    """Yield what each block of text shows as secrets, with the places of the blocks that it takes to see them."""
+    chunks = store.rows(CHUNKS, int(Sign.SECRET))
+    search = TextSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
+    for before, chunk in zip([None, *chunks], chunks, strict=False):
+        text = unpacked(store.frames.read(chunk.place, chunk.size))
+        if before and before.place + before.size == chunk.place:
+            yield [before.place, chunk.place], search.find_across(text)
+        yield [chunk.place], search.find(text)

@@ -1,0 +1,237 @@
+"""Passwords, keys and tokens in configuration and logs, made unreadable.
+
+<fencedevice agent="fence_ipmilan" login="admin" passwd="x"/>             an attribute
+<nvpair id="st1-passwd" name="passwd" value="x"/>                          an attribute beside its name
+nvpair[@id='st1-passwd']:  @value=x                                        a change of the CIB as Pacemaker logs it
+primitive st1 stonith:fence_ipmilan params passwd=x                       a parameter
+Executing: /usr/sbin/fence_ipmilan -l admin -p x                          an option of a command
+passwd: x                                                                 a line of a configuration file
+https://admin:x@192.0.2.9/redfish                                         an address
+Authorization: Bearer x                                                   a header of HTTP
+
+Each place is looked for in the text as it stands and with its encodings taken off, one after the other.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, lru_cache, reduce
+from itertools import accumulate
+
+import ahocorasick_rs
+
+from pcmklog.report.privacy import encodings, patterns
+from pcmklog.report.privacy.commands import PROGRAMS
+from pcmklog.report.privacy.known_values import KnownValues, fold_case
+from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, Span, compiled
+from pcmklog.report.privacy.web import COOKIES, WEB
+
+__all__ = ["HIDDEN", "Masker", "is_secret", "masked", "secrets"]
+
+MAX_LAYERS = 6  # of encodings within each other
+COVERED = "*" * len(HIDDEN)
+SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
+SETTING_PARTS = re.compile(r"[.\[\]]")
+
+
+class Masker:
+    """Hides secrets by their place, and the `known` values wherever they stand."""
+
+    def __init__(self, known: Iterable[str] = ()) -> None:
+        values = frozenset(known)
+        self._known = KnownValues(values) if values else None
+        self.hide = lru_cache(4096)(self._hide)
+        """Return the text without its secrets; what its collector hid by asterisks stays."""
+
+    def hide_all(self, texts: Sequence[str]) -> list[str]:
+        """The same for many texts: most have no word that stands beside a secret, which is found out at once."""
+        low = fold_case("\n".join(texts))
+        begins = [0, *accumulate(len(text) + 1 for text in texts)]
+        places = [*_find_words(low), *(begin for begin, _ in (self._known.find(low) if self._known else ()))]
+        cleaned = [*texts]
+        for number in {bisect_right(begins, place) - 1 for place in places}:
+            if (hidden := self.hide(texts[number])) != texts[number]:
+                cleaned[number] = hidden
+        return cleaned
+
+    def _hide(self, text: str) -> str:
+        low = fold_case(text)
+        if not _finder()[2].find_matches_as_indexes(low):  # as for most texts
+            return _hide_spans(text, self._known.find(low)) if self._known else text
+        return encodings.rewrite_audit_fields(text, lambda plain: _hide_spans(plain, _find_spans(plain, self._known)))
+
+
+masked = Masker().hide
+
+
+def secrets(text: str) -> set[str]:
+    """Return the values that `masked` hides, decoded, as far as they are secret in other places too."""
+    found: set[str] = set()
+
+    def collect(plain: str) -> str:
+        for layer, _ in _peel(plain):
+            for begin, end, is_certain in _match_places(layer):
+                found.update(_list_parts(layer[begin:end], is_certain=is_certain))
+        return plain
+
+    encodings.rewrite_audit_fields(text, collect)
+    return found
+
+
+def is_secret(name: str) -> bool:
+    """Return whether the value of a setting with this name or path is secret."""
+    if not SETTING_HINT.search(name.lower()):
+        return False
+    return name.lower() == "totem.key" or any(map(_is_secret_part, SETTING_PARTS.split(name)))
+
+
+@lru_cache(1 << 14)
+def _is_secret_part(part: str) -> bool:
+    """Paths hardly repeat in a large CIB, but their parts do."""
+    return SETTING_HINT.search(part.lower()) is not None and compiled(patterns.SETTING).search(part) is not None
+
+
+def _list_parts(value: str, *, is_certain: bool) -> list[str]:
+    """Return a value, and the words in it that may be repeated alone."""
+    if not is_certain:
+        return [*filter(patterns.is_random, re.split(r"""[\s;,="']+""", value))]
+    if COVERED in value:
+        return []
+    words = value.split()
+    return [value, *(word for word in words[:1] if not patterns.is_unlike_password(word))]
+
+
+def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.Decoded, ...]]]:
+    """Yield the text and each decoded form of it, with the layers that lead back to the text, the innermost first."""
+    text = encodings.blank_argument_names(text.replace(HIDDEN, COVERED))
+    layers: tuple[encodings.Decoded, ...] = ()
+    yield text, layers
+    is_url = False
+    while len(layers) < MAX_LAYERS and (decoded := encodings.decode(text, is_url=is_url)):
+        is_url = is_url or decoded.text.count("%") < text.count("%")
+        text, layers = decoded.text, (decoded, *layers)
+        yield text, layers
+
+
+def _find_spans(text: str, known: KnownValues | None) -> Iterator[tuple[int, int]]:
+    for plain, layers in _peel(text):
+        by_place = ((span.begin, span.end) for span in _match_places(plain))
+        for span in (*by_place, *(known.find(fold_case(plain)) if known else ())):
+            yield reduce(lambda inner, layer: layer.locate(*inner), layers, span)
+
+
+def _hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
+    """Return the text with HIDDEN in place of the spans; those that overlap are one."""
+    parts: list[str] = []
+    done = 0
+    for begin, end in sorted(spans):
+        if begin > done or not parts:
+            parts += [text[done:begin], HIDDEN]
+        done = max(done, end)
+    return "".join([*parts, text[done:]]) if parts else text
+
+
+def _find_words(low: str) -> list[int]:
+    """Return where the words and escapes begin of which one stands beside every secret."""
+    data = low.encode() if low.isascii() else low.encode("ascii", "replace")  # each character is one byte
+    for word in ORDINARY:
+        data = data.replace(word, b"." * len(word))
+    if b"op-secure-params" in data:
+        data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
+    found = [begin for _, begin, _ in _quick_finder().find_matches_as_indexes(data)]
+    if not low.isascii():
+        foreign = (word for word in patterns.IN_OTHER_LANGUAGES if not word.isascii() and word in low)
+        found += (each.start() for word in foreign for each in re.finditer(word, low))
+    return found
+
+
+# Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
+NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>]*"')
+ORDINARY = (b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_")
+"""Names in most lines of a detailed Pacemaker log that end, or go on, like those beside secrets, and are none."""
+FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
+PLACES = (*PROGRAMS, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
+
+
+@cache
+def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasick]:
+    """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
+    others = ("value=", HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS)
+    needing: dict[str, list[int]] = {word: [] for word in others}
+    for number, (_, way) in enumerate(PLACES):
+        for word in way.needs:
+            needing.setdefault(word, []).append(number)
+    words = sorted(needing.keys() - {ANY_NAME, ANY_WORD})
+    return words, needing, ahocorasick_rs.AhoCorasick(words)
+
+
+@cache
+def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
+    """The same for many texts, where it pays to build a faster one."""
+    words = [word.encode() for word in _finder()[0] if word.isascii()]
+    return ahocorasick_rs.BytesAhoCorasick(words, implementation=ahocorasick_rs.Implementation.DFA)
+
+
+def _match_places(text: str) -> list[Span]:
+    """Return the secrets that show by their place.  Each is covered by asterisks before the next place is tried."""
+    low = fold_case(text).replace(FEATURE, " " * len(FEATURE))
+    if "op-secure-params" in low:
+        low = NAMES_ONLY.sub(lambda names: " " * len(names[0]), low)
+    words, needing, finder = _finder()
+    hits = finder.find_matches_as_indexes(low, overlapping=True)
+    if not hits:
+        return []
+    found = {words[number] for number, _, _ in hits}
+    names = [] if found.isdisjoint(patterns.IN_NAMES) else _names(low, hits)
+    if names:
+        found.add(ANY_NAME)
+    if not found.isdisjoint(patterns.IN_WORDS) and compiled(patterns.WORDS).search(low):
+        found.add(ANY_WORD)
+    spans = [*_find_beside_names(text)] if "value=" in found and not found.isdisjoint((ANY_NAME, ANY_WORD)) else []
+    text = _cover(text, spans)
+    for number in sorted({number for word in found for number in needing[word]}):
+        program, way = PLACES[number]
+        if way.options and not any(option in low for option in way.options):
+            continue
+        if program:
+            new = [span for one in compiled(program).finditer(text) for span in way.find(one[0], one.start())]
+        else:
+            new = [*way.find(text)] if way.stands(text, names) else []
+        text = _cover(text, new)
+        spans += new
+    return spans
+
+
+def _cover(text: str, spans: list[Span]) -> str:
+    if not spans:
+        return text
+    characters = [*text]
+    for begin, end, _ in spans:
+        characters[begin:end] = "*" * (end - begin)
+    return "".join(characters)
+
+
+def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
+    """Where each of NAMES begins: around the words that were found, of which a long line of XML has few."""
+    words, _, _ = _finder()
+    search = compiled(patterns.NAMES).search
+    found: list[int] = []
+    for number, begin, end in hits:
+        if words[number] in patterns.IN_NAMES:
+            at, stop = max(begin - patterns.REACH, 0), end + patterns.REACH
+            while name := search(low, at, stop):
+                found.append(name.start())
+                at = name.start() + 1
+    return found
+
+
+def _find_beside_names(text: str) -> Iterator[Span]:
+    """Yield the values that stand beside their name: in elements of a CIB, and in its changes as they are logged."""
+    for element in patterns.ELEMENT.finditer(text):
+        if compiled(patterns.NAMED).search(element[0]):
+            yield from patterns.BESIDE.find(element[0], element.start())
+    for line in re.finditer(r".+", text):
+        if compiled(patterns.CHANGE).search(line[0]):
+            yield from patterns.CHANGED.find(line[0], line.start())

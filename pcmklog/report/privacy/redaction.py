@@ -1,0 +1,191 @@
+"""Replace the names and addresses of a bundle by stand-ins, and hide its secrets."""
+
+from __future__ import annotations
+
+import re
+from ipaddress import IPv4Address, IPv6Address
+from typing import Literal
+
+from pcmklog.report.privacy.encodings import rewrite_audit_fields, spell_audit_fields
+from pcmklog.report.privacy.known import known_secrets
+from pcmklog.report.privacy.masking import Masker
+from pcmklog.report.privacy.names import collect_names, find_bundle_labels
+from pcmklog.report.privacy.ordinary import is_ordinary
+from pcmklog.report.privacy.replace import Replacer
+from pcmklog.report.privacy.standins import StandIns
+from pcmklog.store import Store
+
+IPV4 = re.compile(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)(?!-(?!\d+\.\d+\.\d+\.\d)\d)")
+# `dpkg -l`, or "name version architecture" as crm_report and hb_report list packages.
+PACKAGE_LINE = re.compile(
+    rb"[ \t]*(?:(?P<dpkg>[uihrp][nicUFHWt]) +)?[a-z0-9][\w.+:-]* +(?P<version>\d\S*) +(?:- [^\n]{0,200} )?"
+    rb"(?:all|noarch|amd64|x86_64|i[36]86|arm64|armhf|aarch64|ppc64\w*|s390x)(?(dpkg)\b|[ \r]*$)",
+    re.MULTILINE,
+)
+MAX_PACKAGE_PREFIX = 200  # bytes of such a line before the version
+RING = re.compile(rb"(sequence id [0-9a-f]{1,16}\.)(\d{1,3}(?:\.\d{1,3}){3})(?![\d.]*\d)")  # as Corosync 1 logs it
+IPV6 = re.compile(rb"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w:])", re.IGNORECASE)
+MAC = re.compile(rb"(?<![\w:-])[0-9a-f]{2}([:-])(?:[0-9a-f]{2}\1){4}[0-9a-f]{2}(?![\w:-])", re.IGNORECASE)
+MAIL = re.compile(rb"(?<![\w.+-])[\w.+-]{1,64}@(?:[\w-]{1,63}\.){1,8}([a-z]{2,24})(?![\w-])", re.IGNORECASE)
+UNITS = frozenset(
+    (b"service", b"socket", b"target", b"mount", b"timer", b"scope", b"slice", b"device", b"path", b"conf")
+)
+SERIAL = re.compile(
+    rb"((?:serial(?:[ _-]?(?:number|no))?|service tag|asset tag|system uuid|product uuid)\.?[\"']?\s*[:=]\s*[\"']?)"
+    rb"([0-9a-z][\w./-]{3,63})",
+    re.IGNORECASE,
+)
+AUDIT_RECORD = re.compile(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
+NO_SERIALS = frozenset((b"none", b"unknown", b"null", b"specified", b"console", b"number"))
+HIGHEST = 255
+PRECEDENCE = ("share", "account", "id", "bundle", "serial", "user", "host", "resource", "cluster", "domain", "node")
+"""If a map has a name under several kinds, the last one applies."""
+CLUSTER_KINDS = ("node", "cluster", "resource")
+ByteOrder = Literal["big", "little"]
+BYTE_ORDERS: tuple[ByteOrder, ...] = ("big", "little")
+ALL_BITS, LOW_BITS, LOWEST_DERIVED_ID = 0xFFFFFFFF, 0x7FFFFFFF, 1 << 24
+CONFIGURED_ADDRESSES = "select distinct value from setting where value similar to '[0-9]+(\\.[0-9]+){3}'"
+RING_ADDRESSES = """
+select distinct json_extract_string(fields, '$.address') as a from raw_event where fields like '%"address"%'
+"""
+
+
+class Redaction:
+    """Replaces the names of a bundle; `kept` are those that stay because they are ordinary words."""
+
+    def __init__(self, store: Store, standins: StandIns, bundle: str = "") -> None:
+        self.store, self.standins = store, standins
+        names = collect_names(store)
+        self.kept = names.kept
+        mapped = {old.lower() for kind in PRECEDENCE for old in standins.known[kind]}
+        for label in find_bundle_labels(store, bundle):
+            standins.name("bundle", label)
+        for kind, every in names.by_kind.items():
+            for name in every:
+                # A name from an earlier run keeps its stand-in, unless it now proves to be part of the cluster.
+                if kind in CLUSTER_KINDS or name.lower() not in mapped:
+                    standins.name(kind, name)
+        known = {old: new for kind in PRECEDENCE for old, new in standins.known[kind].items()}
+        self._lower = {
+            kind: {old.lower() for old in standins.known[kind]} for kind in ("node", "resource", "cluster", "user")
+        }
+        known |= self._map_node_ids(store, names.node_ids)
+        self.masker = Masker(known_secrets(store))
+        self._names = Replacer(known, spelled=_match_case)
+        domains = sorted(standins.known["domain"], key=len, reverse=True)
+        ends = b"|".join(re.escape(domain.encode()) for domain in domains)
+        self._hosts = (
+            re.compile(rb"(?<![\w.-])([\w-]{1,63})(?=\.(?:%s)(?![\w-]))" % ends, re.IGNORECASE) if ends else None
+        )
+
+    def is_name(self, text: str) -> bool:
+        """Return whether the whole text is a name, even one that is not replaced."""
+        return text in self.kept or any(text.lower() in names for names in self._lower.values())
+
+    def text(self, text: str) -> str:
+        """Replace the names in a text whose secrets are already hidden."""
+        return rewrite_audit_fields(text, self._replace_in_text)
+
+    def lines(self, block: bytes) -> bytes:
+        """Hide the secrets and replace the names in a block of whole lines."""
+        lines = self.masker.hide_all(block.decode("utf-8", "surrogateescape").split("\n"))
+        if AUDIT_RECORD.search(block):
+            lines = [self._spell_names(line) for line in lines]
+        return self._replace_names("\n".join(lines).encode("utf-8", "surrogateescape"))
+
+    def _spell_names(self, line: str) -> str:
+        """Decode the hexadecimal fields of an audit record if there are names in them."""
+        plain = spell_audit_fields(line)
+        return line if plain == line or self._replace_in_text(plain) == plain else plain
+
+    def _replace_in_text(self, text: str) -> str:
+        return self._replace_names(text.encode("utf-8", "surrogatepass")).decode("utf-8", "surrogatepass")
+
+    def _replace_names(self, data: bytes) -> bytes:
+        if b"@" in data:
+            data = MAIL.sub(self._replace_mail, data)
+        data = SERIAL.sub(self._replace_serial, data)
+        if self._hosts:
+            data = self._hosts.sub(self._replace_host, data)
+        data = self._names.data(data)
+        data = RING.sub(lambda found: found[1] + IPV4.sub(self._replace_ipv4, found[2]), data)
+        data = IPV4.sub(self._replace_ipv4, data)
+        if b":" in data:
+            data = IPV6.sub(
+                self._replace_ipv6, MAC.sub(lambda found: self.standins.mac(found[0].decode()).encode(), data)
+            )
+        return data
+
+    def _replace_host(self, found: re.Match[bytes]) -> bytes:
+        """Replace a host that is known only by the domain that follows it."""
+        name = found[0].decode("utf-8", "replace").lower()
+        known = any(name in self._lower[kind] for kind in self._lower)
+        return found[0] if known or is_ordinary(name) else self.standins.name("host", name).encode()
+
+    def _replace_mail(self, found: re.Match[bytes]) -> bytes:
+        name, _, domain = found[0].decode("utf-8", "replace").partition("@")
+        hosts = self.standins.known["node"] | self.standins.known["host"]
+        if found[1].lower() in UNITS or domain.partition(".")[0] in hosts or domain.startswith("example."):
+            return found[0]
+        return self.standins.name("mail", f"{name}@{domain}".lower()).encode()
+
+    def _replace_serial(self, found: re.Match[bytes]) -> bytes:
+        value = found[2]
+        if value.lower() in NO_SERIALS or not re.search(rb"\d", value):
+            return found[0]
+        return found[1] + self.standins.name("serial", value.decode("utf-8", "replace")).encode()
+
+    def _replace_ipv4(self, found: re.Match[bytes]) -> bytes:
+        parts = found[0].split(b".")
+        if any(int(part) > HIGHEST or (len(part) > 1 and part[:1] == b"0") for part in parts):
+            return found[0]
+        return found[0] if _is_package_version(found) else self.standins.address(found[0].decode()).encode()
+
+    def _replace_ipv6(self, found: re.Match[bytes]) -> bytes:
+        try:
+            address = IPv6Address(found[0].decode())
+        except ValueError:
+            return found[0]
+        return found[0] if address.is_loopback or address.is_unspecified else self.standins.address6(address).encode()
+
+    def _map_node_ids(self, store: Store, node_ids: list[int]) -> dict[str, str]:
+        """Map the ids that Corosync derives from a node's IPv4 address to the ids of the stand-in address."""
+        ids: dict[str, str] = {}
+        for row in store.rows(RING_ADDRESSES):
+            if row.a and IPV4.fullmatch(row.a.encode()):
+                old, new = (bytes(map(int, text.split("."))) for text in (row.a, self.standins.address(row.a)))
+                for order in BYTE_ORDERS:
+                    for mask in (ALL_BITS, LOW_BITS):
+                        before, after = (int.from_bytes(each, order) & mask for each in (old, new))
+                        ids[str(before)] = str(after)
+        networks = {row.value.rpartition(".")[0] for row in store.rows(CONFIGURED_ADDRESSES)}
+        for node_id in node_ids:
+            if str(node_id) not in ids and LOWEST_DERIVED_ID <= node_id <= ALL_BITS:
+                address, order = _decode_node_id(node_id, networks)
+                after = int.from_bytes(IPv4Address(self.standins.address(str(address))).packed, order)
+                ids[str(node_id)] = str(after & LOW_BITS if node_id <= LOW_BITS else after)
+        return ids
+
+
+def _decode_node_id(node_id: int, networks: set[str]) -> tuple[IPv4Address, ByteOrder]:
+    """Return the most likely address behind a node id, whose highest bit `clear_node_high_bit` may have cleared."""
+    readings = [
+        (IPv4Address(number.to_bytes(4, order)), order)
+        for order in BYTE_ORDERS
+        for number in (node_id, node_id | (LOW_BITS + 1))
+    ]
+    return max(readings, key=lambda one: (str(one[0]).rpartition(".")[0] in networks, one[0].is_private))
+
+
+def _is_package_version(found: re.Match[bytes]) -> bool:
+    """Return whether four numbers with dots stand in the version column of a package list."""
+    text, earliest = found.string, max(found.start() - MAX_PACKAGE_PREFIX, 0)
+    line = PACKAGE_LINE.match(text, text.rfind(b"\n", earliest, found.start()) + 1 or earliest)
+    return line is not None and line.start("version") <= found.start() < line.end("version")
+
+
+def _match_case(found: bytes, new: bytes) -> bytes:
+    """Return the stand-in, capitalised like the name that it replaces."""
+    if found.isupper():
+        return new.upper()
+    return new[:1].upper() + new[1:] if found[:1].isupper() else new

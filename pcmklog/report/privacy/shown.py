@@ -1,0 +1,91 @@
+"""What outputs may show of a bundle."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import fields, is_dataclass, replace
+from operator import is_
+from typing import TYPE_CHECKING, Any
+
+from pcmklog.report.privacy.known import known_secrets
+from pcmklog.report.privacy.masking import HIDDEN, Masker, is_secret
+from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.report.privacy.redaction import Redaction
+
+VALUES = ("value", "values", "a", "b")
+NO_TEXT = frozenset({int, float, bool, type(None)})
+MANY = 200  # values of a list, from which on it pays to treat them as a column
+
+
+class Shown:
+    """Hides the secrets of a bundle in texts, and in everything that holds texts."""
+
+    def __init__(self, store: Store, redaction: Redaction | None = None) -> None:
+        self._redaction = redaction
+        self._masker = redaction.masker if redaction else Masker(known_secrets(store))
+
+    def text(self, text: str) -> str:
+        """The text without secrets."""
+        shown = self._masker.hide(text)
+        shown = self._redaction.text(shown) if self._redaction else shown
+        return text if shown == text else shown
+
+    def texts(self, many: Sequence[str]) -> list[str]:
+        """The same for many texts, in a fraction of the time."""
+        if self._redaction:
+            return [self.text(text) for text in many]
+        return self._masker.hide_all(many)
+
+    def report(self, told: dict[str, Any]) -> dict[str, Any]:
+        """A report without secrets; in the pages of its rules, which are texts of ours, there are none to look for."""
+        cleaned: dict[str, Any] = self(told if self._redaction else told | {"rules": {}})
+        return cleaned if self._redaction else cleaned | {"rules": told["rules"]}
+
+    def __call__(self, told: Any) -> Any:
+        """The same with all texts in it cleaned: a report or a part of it, a row, a value of a dataclass.
+
+        What has nothing to hide is returned itself: a report has a row for each of perhaps a million files.
+        """
+        if type(told) in NO_TEXT or isinstance(told, str):
+            return self.text(told) if isinstance(told, str) else told
+        if isinstance(told, dict):
+            secret = VALUES if "file" in told and is_secret(str(told.get("path", ""))) else ()
+            clean = told
+            for key, value in told.items():
+                if (kind := type(value)) not in NO_TEXT:
+                    shown = self._hidden(value) if key in secret else self.text(value) if kind is str else self(value)
+                    if shown is not value:
+                        clean = {**told} if clean is told else clean
+                        clean[key] = shown
+            return self._keys(clean)
+        if isinstance(told, list):
+            return self._list(told)
+        if isinstance(told, tuple):
+            values = [self(value) for value in told]
+            return told._make(values) if hasattr(told, "_make") else tuple(values)
+        if is_dataclass(told) and not isinstance(told, type):
+            return replace(told, **{each.name: self(getattr(told, each.name)) for each in fields(told) if each.init})
+        return told
+
+    def _list(self, told: list[Any]) -> list[Any]:
+        kinds = {*map(type, told)} if len(told) > MANY else {object}
+        if kinds <= NO_TEXT:
+            return told
+        cleaned = self.texts(told) if kinds == {str} else [self(value) for value in told]
+        return told if all(map(is_, cleaned, told)) else cleaned
+
+    def _keys(self, told: dict[Any, Any]) -> dict[Any, Any]:
+        """The same under other keys where these are names of nodes, and not those of the report itself."""
+        if self._redaction is None or not all(isinstance(key, str) and self._redaction.is_name(key) for key in told):
+            return told
+        return {self._redaction.text(key): value for key, value in told.items()}
+
+    def _hidden(self, told: Any) -> Any:
+        """Every text in it hidden, whatever it is."""
+        if isinstance(told, str):
+            return HIDDEN if told.strip("*") else told
+        if isinstance(told, dict):
+            return self._keys({key: self._hidden(value) for key, value in told.items()})
+        return [self._hidden(value) for value in told] if isinstance(told, list) else told

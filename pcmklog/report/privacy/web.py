@@ -1,0 +1,72 @@
+"""Secrets in URLs, connection strings and the headers of HTTP."""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog.report.privacy.patterns import NO_QUOTES, OPERATION, VALUE, is_plain, is_unlike_password, way
+
+PARAMETER_ENDINGS = ("key", "sid", "session", "sess", "auth", "ticket", "jwt", "assertion", "verifier", "hmac", "nonce")
+PARAMETER_NAMES = ("code", "samlresponse", "samlrequest", "samlart", "wresult", "authcode", "authorization_code")
+PARAMETER = (
+    rf"(?:[\w.-]{{0,40}}?(?:{'|'.join(PARAMETER_ENDINGS)}|session[_-]?id|signature)|{'|'.join(PARAMETER_NAMES)})"
+)
+"""Parameters of a URL that grant access, under names that mean harmless things elsewhere."""
+PARAMETER_VALUE = r"""[^\s&"'<>#]+"""
+HARMLESS_PARAMETER = re.compile(rf"\d{{1,6}}|[a-z]{{1,6}}|{OPERATION}")
+SCHEME = r"\b[a-z][a-z0-9+.-]{1,20}://"
+HEADER_VALUE = r"""(?:\\*["'])?\]?\s*(?::|=>)\s*\[?(?:\\*["'])?"""
+COOKIE = r"""[^\s=;"']+=(?:\\*"[^\s";]*"(?=[;\s"]|$)|[^\s;"'\\]*)"""
+AUTHORIZATION = rf"(?:\b|_)(?:proxy-)?authorization{HEADER_VALUE}"
+SCHEMES = r"(?:basic|bearer|digest|negotiate|ntlm|token|splunk|oauth|apikey)"
+
+
+def _is_harmless(value: str) -> bool:
+    return HARMLESS_PARAMETER.fullmatch(value) is not None or is_plain(value)
+
+
+def _is_user(value: str) -> bool:
+    """Return whether what stands before the host is the name of a user, and no token."""
+    return re.fullmatch(r"[A-Za-z._-]{1,19}\d{0,4}", value) is not None and is_unlike_password(value)
+
+
+COOKIES = way(
+    "cookie curl",
+    rf"""(?:(?<!set-)cookies?{HEADER_VALUE}|cookie[= ]["']?|\bcurl\s(?:[^|\n]{{0,300}}?\s)?-b ?["']?)""",
+    NO_QUOTES + rf"(?P<bare>{COOKIE}(?:; ?{COOKIE})*)",
+)._replace(options=("cookie", " -b"), is_certain=False)
+"""All cookies of a request.  Of an answer only the first counts, since the rest are its attributes."""
+WEB = (
+    way(
+        " ".join(f"{name}=" for name in (*PARAMETER_ENDINGS, *PARAMETER_NAMES, "sessionid", "n_id", "signature")),
+        rf"[?&]{PARAMETER}=",
+        NO_QUOTES + f"(?P<bare>{PARAMETER_VALUE})",
+        _is_harmless,
+    )._replace(is_certain=False),
+    # A password may have a slash or an @; digits before a slash are a port.
+    way(
+        "://",
+        rf"{SCHEME}(?:[^\s/:@\[]{{0,100}}|[\w.+-]{{1,64}}@[\w.-]{{1,100}}):",
+        NO_QUOTES + r"""(?P<bare>[^\s/]{1,200}(?=@)|(?!\d{1,5}/|[${%])[^\s@"',]{1,200}(?=@))""",
+    ),
+    way("://", r"\bhttps?://", NO_QUOTES + r"(?P<bare>[^\s/:@]{6,300})(?=(?::(?:x-oauth-basic)?)?@)", _is_user),
+    way(
+        "proxy",
+        r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+)["']?[\w.-]{1,64}:(?!//)""",
+        NO_QUOTES + r"(?P<bare>\S{1,200})(?=@\w)",
+    ),
+    way("@tcp( @unix(", r"(?<![\w.-])[\w.-]{1,64}:(?!//)", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?:tcp|unix)\()"),
+    way(
+        "authorization",
+        rf"""{AUTHORIZATION}[a-z][\w-]{{1,30}} (?=\w+=(?:\\*"|[^\s,]+, ?\w+=))""",
+        NO_QUOTES + r"""(?P<bare>(?:\w+=(?:\\*"[^"]*"|[^\s,"'\\]+)(?:, ?)?)+)""",
+    )._replace(is_certain=False),
+    way("authorization", rf"{AUTHORIZATION}[a-z][\w-]{{1,30}} +(?=[\w+/=.~-]{{20}})", VALUE),
+    way(
+        "authorization cookie x-",
+        r"\b(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]{0,40}(?:token|key|auth|secret|signature)[\w-]{0,20})"
+        rf"{HEADER_VALUE}(?:{SCHEMES}\s+)?+",
+    ),
+    way("bearer", r"""\bbearer\s+(?=[^\s"']*\d)"""),
+)
+"""The places of this kind, in the order in which they are tried."""

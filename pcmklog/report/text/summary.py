@@ -1,0 +1,349 @@
+"""The post-mortem for a terminal: what was down, why, and what to do, on one screen whatever was found.
+
+No sentence is cut.  What has no room is left out whole, the least important first, and the last line says so.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.build import find_postmortem
+from pcmklog.report.postmortem.scope import list_log_limits
+from pcmklog.report.postmortem.types import Entry, Incident, Note, Part, Postmortem
+from pcmklog.report.text.cells import padded, taken, wrap
+from pcmklog.report.text.commands import pasted
+from pcmklog.words import COMMAND, full_stop
+
+HEIGHT = 39
+"""A terminal of 40 lines keeps one for the prompt."""
+
+NARROWEST, WIDTH = 20, 80
+INDENT, LABEL_WIDTH = "   ", 9
+MAX_NODE_NAME = 24  # cells to which the names of nodes are padded
+
+ALWAYS, FIRST, SECOND, THIRD, FOURTH, LAST = range(6)
+"""The ranks of blocks: the order in which they get room."""
+
+PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
+    ("impact", "Impact", FIRST, SECOND),
+    ("trigger", "Trigger", FIRST, THIRD),
+    ("cause", "Cause", FIRST, SECOND),
+    ("evidence", "Evidence", FIRST, None),
+    ("nearby", "Nearby", FIRST, THIRD),
+    ("worse", "Worse", FIRST, FOURTH),
+    ("ruled_out", "Checked", THIRD, None),
+    ("state", "At end", SECOND, FOURTH),
+)
+"""Parts of an incident with their labels, and their ranks in the first incident and in the others."""
+
+LEFT_OUT = "(The report has more.)"
+BLANK = re.compile(r" (?![A-Z]+\d+\]|s\b)")  # where a line may break: not within [f1 ORD101] or 14 s
+PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
+STYLES = {
+    "critical": "1;31", "error": "31", "warning": "33", "info": "36",
+    "faulty": "1;31", "warned": "1;33", "healthy": "1;32", "head": "1", "quiet": "2",
+}  # fmt: skip
+"""Style -> parameters of the ANSI sequence (SGR)."""
+
+
+class Piece(NamedTuple):
+    """Some text of a line and how it looks."""
+
+    text: str
+    style: str = ""
+
+
+Line = tuple[Piece, ...]
+
+
+@dataclass(frozen=True, eq=False)
+class Block:
+    """Lines that are shown together or not at all, and only with the block that they continue."""
+
+    rank: int
+    lines: Sequence[Line]
+    continues: Block | None = None
+
+
+def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # noqa: FBT001, FBT002 - the views' common face
+    """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
+
+    It has at most 39 lines, unless the heading, the first incident's title and the next step alone need more.
+    """
+    screen = _Screen(report, max(width, NARROWEST))
+    blocks = [*screen.write_blocks()]
+    chosen = _choose(blocks, HEIGHT)
+    if len(chosen) < len(blocks):
+        chosen = _choose([*blocks, Block(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))], HEIGHT)
+    return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
+
+
+def _choose(blocks: Sequence[Block], room: int) -> list[Block]:
+    """Return the blocks that have room, in their order."""
+    chosen: set[Block] = set()
+    for block in sorted(blocks, key=_effective_rank):
+        is_possible = len(block.lines) <= room and (block.continues is None or block.continues in chosen)
+        if block.rank == ALWAYS or is_possible:
+            room -= len(block.lines)
+            chosen.add(block)
+    return [block for block in blocks if block in chosen]
+
+
+def _effective_rank(block: Block) -> int:
+    return max(block.rank, _effective_rank(block.continues)) if block.continues else block.rank
+
+
+def _chain(rank: int, paragraphs: Iterable[Sequence[Line]], heading: Sequence[Line] = ()) -> Iterator[Block]:
+    """Yield a block for each paragraph, the first with the heading; none is shown without those before it."""
+    before = None
+    for lines in paragraphs:
+        yield (before := Block(rank, [*(() if before else heading), *lines], before))
+
+
+class _Screen:
+    """Writes the blocks of one report for one width."""
+
+    def __init__(self, report: Report, width: int) -> None:
+        self.report, self.width = report, width
+        self.postmortem: Postmortem = find_postmortem(report)
+        self.by_id = {finding.get("id"): finding for finding in facts.rows(report, "findings")}
+        self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
+
+    def write_blocks(self) -> Iterator[Block]:
+        """Yield all that may be said."""
+        incidents, notes = self.postmortem["incidents"], self.postmortem["notes"]
+        yield Block(ALWAYS, [*self._write_head()])
+        findings = [] if incidents else [note for note in notes if note["severity"] != "info"]
+        yield from self._write_incidents()
+        yield from _chain(FIRST, map(self._write_note, findings), _heading("Findings"))
+        if not incidents:
+            checked = (self.wrap(text, Piece("- "), indent="  ") for text in self.postmortem["checked"])
+            yield from _chain(THIRD, checked, _heading("What was checked"))
+            yield from self._write_not_covered(FIRST)
+        yield from self._write_actions(incidents[0]["actions"] if incidents else self.postmortem["actions"])
+        if incidents:
+            yield from self._write_related(incidents[0]["related"])
+        yield from self._write_needed()
+        yield from _chain(LAST, map(self._write_note, notes[len(findings) :]), _heading("Also noted"))
+        if checks := self.postmortem["configuration"]:
+            yield Block(THIRD, [(), *self.wrap(f"{checks}; see `pcmklog check`.", Piece("Configuration: ", "head"))])
+        yield from _chain(FOURTH, self._write_nodes(), [()])
+        if incidents:
+            yield from self._write_not_covered(FOURTH)
+
+    def wrap(self, text: str, *start: Piece, indent: str = INDENT, style: str = "") -> list[Line]:
+        """Return text in lines; the first begins with `start`, the others with `indent`."""
+        lead = "".join(piece.text for piece in start)
+        first, *rest = wrap(BLANK.split(wording.one_line(text)), self.width - taken(lead), self.width - len(indent))
+        return [(*start, Piece(first, style)), *((Piece(indent + line, style),) for line in rest)]
+
+    def _write_head(self) -> Iterator[Line]:
+        """Yield whose logs these are, from when to when, and the result in a few words."""
+        bundle = facts.inner(self.report, "bundle")
+        first, last = bundle.get("span") or (None, None)
+        span = f", {wording.brief(first, last)} {wording.zone()}" if first and last else ""
+        yield from self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
+        alike = _list_releases(self.report)
+        runs = f"{alike.pop()}; " if len(alike) == 1 else ""
+        yield from self.wrap(f"{runs}{facts.stack(self.report)}", style="quiet")
+        if several := facts.rows(self.report, "clusters"):
+            named = (f"{one.get('name')} ({wording.count(len(one['findings']), 'finding')})" for one in several)
+            yield from self.wrap(f"{len(several)} clusters: {facts.enumerated(named)}", style="quiet")
+        if zones := wording.other_zones(self.report):
+            yield from self.wrap(f"Local time of the nodes: {zones}", style="quiet")
+        if assumed := self.postmortem["assumed"]:
+            yield from self.wrap(assumed, style="quiet")
+        if window := facts.window(self.report):
+            yield from self.wrap(window, style="head")
+        yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
+        for entry in self.postmortem["summary"]:
+            yield from self.wrap(entry["text"], indent="")
+
+    def _write_incidents(self) -> Iterator[Block]:
+        count = len(facts.rows(self.report, "incidents"))
+        heading = "What happened" if count == 1 else f"{count} incidents, the most severe and latest first"
+        title = None
+        for incident in self.postmortem["incidents"]:
+            is_first = title is None
+            date = f"{incident['date']}: " if incident["date"] not in ("", wording.only_day(self.report)) else ""
+            text = date + self._refer(incident["title"]["text"], incident["title"]["finding"])
+            lines = self._write_title(incident["number"], incident["severity"], text)
+            title = (
+                Block(ALWAYS, [(), *self.wrap(heading, style="head"), *lines])
+                if is_first
+                else Block(FIRST, lines, title)
+            )
+            yield title
+            yield from self._write_parts(incident, title, is_first=is_first)
+        for note in self.postmortem["further_incidents"]:
+            text = self._refer(note["text"], note["finding"])
+            lines = self._write_title(note["incident"], note["severity"], text)
+            yield (title := Block(FIRST if note["severity"] in ("critical", "error") else SECOND, lines, title))
+
+    def _write_title(self, number: int | None, severity: str, text: str) -> list[Line]:
+        if number is None:
+            return self.wrap(text, Piece(INDENT))
+        return self.wrap(text, Piece(f"{number}. "), Piece(f"{severity}: ", severity))
+
+    def _write_parts(self, incident: Incident, title: Block, *, is_first: bool) -> Iterator[Block]:
+        for part, label, *ranks in PARTS:
+            if (rank := ranks[not is_first]) is None:
+                continue
+            entries, before = incident[part], title
+            if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
+                entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
+            quoted = next(
+                (one for one in entries if part in ("cause", "nearby") and one["lines"] and not one["finding"]), None
+            )
+            # How many entries have the rank of their part: the first outages, and the cause up to its first line.
+            main = {
+                "impact": 1 + is_first,
+                "cause": len(entries) if is_first or not quoted else entries.index(quoted) + 1,
+            }
+            for at, entry in enumerate(entries):
+                lines = self._write_entry("" if at else label, entry, has_place=entry is quoted)
+                later = THIRD if is_first else FOURTH
+                yield (before := Block(rank if at < main.get(part, len(entries)) else later, lines, before))
+                if is_first and part in ("cause", "nearby") and entry["finding"]:
+                    yield from (Block(THIRD, self._write_log_line(line), before) for line in entry["lines"])
+        if not is_first and incident["actions"]:
+            yield Block(FOURTH, self._write_step(self._label("Fix"), incident["actions"][0], self.below_label), title)
+
+    def _label(self, label: str) -> Piece:
+        return Piece(f"{INDENT}{label} ".ljust(len(self.below_label)), "head")
+
+    def _write_entry(self, label: str, entry: Entry, *, has_place: bool) -> list[Line]:
+        if not entry["text"] and not entry["quote"]:  # the evidence of the title
+            line, indent = entry["lines"][0], self.below_label
+            place = self.wrap(facts.place(line), self._label(label), indent=indent, style="quiet")
+            return [*place, *self.wrap(wording.log_line(line["text"]), Piece(indent), indent=indent)]
+        text = f"{entry['text']} {wording.log_line(entry['quote'])}" if entry["quote"] else entry["text"]
+        lines = self.wrap(self._refer(text, entry["finding"]), self._label(label), indent=self.below_label)
+        return [*lines, *(self._write_place(entry["lines"][0]) if has_place else ())]
+
+    def _write_place(self, line: Row, indent: str | None = None) -> list[Line]:
+        indent = self.below_label if indent is None else indent
+        return self.wrap(facts.place(line), Piece(indent), indent=indent, style="quiet")
+
+    def _write_log_line(self, line: Row, indent: str | None = None) -> list[Line]:
+        indent = self.below_label if indent is None else indent
+        return [
+            *self._write_place(line, indent),
+            *self.wrap(wording.log_line(line["text"]), Piece(indent), indent=indent),
+        ]
+
+    def _refer(self, text: str, finding: str | None) -> str:
+        """Return a sentence with the id and code of its finding, by which other commands are asked about it."""
+        return f"{text} [{finding} {self.by_id[finding].get('code')}]" if finding in self.by_id else text
+
+    def _write_related(self, entries: Sequence[Entry]) -> Iterator[Block]:
+        """Yield the other findings of the first incident in order of time; critical ones get room first."""
+        title = "Related events" + " of incident 1" * (len(facts.rows(self.report, "incidents")) > 1)
+        first = None
+        for entry in entries:
+            lines = self.wrap(self._refer(entry["text"], entry["finding"]), Piece("- "), indent="  ")
+            if first is None:
+                yield (first := Block(THIRD, [(), *self.wrap(title, style="head"), *lines]))
+            else:
+                is_critical = self.by_id.get(entry["finding"], {}).get("severity") == "critical"
+                yield Block(THIRD if is_critical else FOURTH, lines, first)
+
+    def _write_note(self, note: Note) -> list[Line]:
+        start = Piece("- "), Piece(f"{note['severity']}: ", note["severity"])
+        return self.wrap(self._refer(note["text"], note["finding"]), *start, indent="  ")
+
+    def _write_actions(self, steps: Sequence[str]) -> Iterator[Block]:
+        if steps:
+            yield (before := Block(ALWAYS, [(), *self._write_step(Piece("Next: ", "head"), steps[0], "")]))
+            for step in steps[1:]:
+                yield (before := Block(SECOND, self._write_step(Piece("Also: ", "head"), step, ""), before))
+
+    def _write_step(self, label: Piece, step: str, indent: str) -> list[Line]:
+        """Return a step; a command stands on a line of its own."""
+        text, *rest = wording.tame(step).split("\n")
+        lines = self.wrap(text, label, indent=indent)
+        for line in rest:
+            if COMMAND.fullmatch(line.strip()):
+                lines += self._write_command(line.strip().strip("`"), indent)
+            else:
+                lines += self.wrap(line, Piece(indent), indent=indent)
+        return lines
+
+    def _write_command(self, command: str, indent: str = "") -> list[Line]:
+        return [(Piece(part),) for part in pasted(command, self.width, f"{indent}    ")]
+
+    def _write_needed(self) -> Iterator[Block]:
+        """Yield what the customer still has to send, and the commands that collect it."""
+        needed, requests = self.postmortem["needed"], self.postmortem["requests"]
+        if not needed:
+            return
+        more = f"; and {len(needed) - 2} more" if len(needed) > 2 else ""
+        text = full_stop("; ".join(needed[:2]) + more)
+        yield (before := Block(SECOND, [(), *self.wrap(text, Piece("Still needed: ", "head"))]))
+        for at, request in enumerate(requests):
+            commands = (line for command in request["commands"] for line in self._write_command(command))
+            lines = [*self.wrap(request["text"], indent=""), *commands]
+            yield (before := Block(THIRD if at else SECOND, lines, before))
+
+    def _write_not_covered(self, rank: int) -> Iterator[Block]:
+        before: Block | None = None
+        urgent = len(list_log_limits(self.report))  # these come first: they say why a cause may be missing
+        for number, entry in enumerate(self.postmortem["not_covered"]):
+            lines = self.wrap(entry["text"], Piece("- "), indent="  ", style="warning" if entry["lines"] else "")
+            lines += self._write_log_line(entry["lines"][0], "  ") if entry["lines"] else ()
+            own_rank = min(rank, SECOND) if number < urgent else rank
+            yield (before := Block(own_rank, [*(() if before else _heading("Not covered")), *lines], before))
+            yield from (Block(rank + 1, self._write_log_line(line, "  "), before) for line in entry["lines"][1:])
+
+    def _write_nodes(self) -> Iterator[list[Line]]:
+        """Yield a line for each node whose last startup or shutdown failed, whose clock was off, or that differs."""
+        nodes = facts.rows(self.report, "nodes")
+        remarks = [(node, said) for node in nodes if (said := _remark_on(self.report, node))]
+        widest = min(max((taken(str(node.get("name"))) for node, _ in remarks), default=0), MAX_NODE_NAME)
+        for node, said in remarks:
+            name = wording.one_line(str(node.get("name") or "?"))
+            if taken(name) > min(widest, self.width // 2):
+                yield self.wrap(f"{name}: {said}")
+            else:
+                yield self.wrap(said, Piece(f"{padded(name, min(widest, self.width // 2))}  ", "head"))
+
+
+def _heading(text: str) -> list[Line]:
+    return [(), (Piece(text, "head"),)]
+
+
+def _list_releases(report: Report) -> set[str]:
+    """Return what the nodes run, in words; one for all when they are alike."""
+    return {_name_releases(node) for node in facts.rows(report, "nodes")} - {""}
+
+
+def _name_releases(node: Row) -> str:
+    known = facts.versions(node)
+    runs = ", ".join(f"{facts.product(name)} {known[name]}" for name in PRODUCTS if known.get(name))
+    return runs.replace(facts.ESTIMATED, " (estimated)")
+
+
+def _remark_on(report: Report, node: Row) -> str:
+    nodes, lives, clock = facts.rows(report, "nodes"), facts.lives(report, node.get("name")), facts.inner(node, "clock")
+    offset = clock.get("offset_s")
+    parts = [_name_releases(node)] if len(_list_releases(report)) > 1 else []
+    if lives.last != wording.UNKNOWN and not lives.well:
+        parts.append(f"last {lives.last}{', but not without problems' * lives.last.endswith(' complete')}")
+    parts += [f"clock {offset:+.1f} s"] if offset and abs(offset) >= APART else []
+    parts += ["clock offset not known"] if offset is None and len(nodes) > 1 and clock.get("reference") else []
+    is_mixed = len({one["stack"] for one in nodes if one.get("stack")}) > 1
+    parts += [f"stack {node['stack']}"] if is_mixed and node.get("stack") else []
+    return "; ".join(filter(None, parts))
+
+
+def _paint(line: Line, *, colour: bool) -> str:
+    texts = (re.sub(r"[\n\t]", " ", wording.tame(piece.text)) for piece in line)
+    return "".join(
+        f"\x1b[{STYLES[piece.style]}m{text}\x1b[0m" if colour and text and piece.style in STYLES else text
+        for piece, text in zip(line, texts, strict=True)
+    )

@@ -1,0 +1,362 @@
+"""The page in a real browser: its log, its filters, what can be copied, its addresses, and who can use it."""
+
+from __future__ import annotations
+
+import re
+from importlib.resources import files
+
+import pytest
+from markupsafe import escape
+
+from pcmklog import report as reports
+from pcmklog.analyze import analyze
+from pcmklog.report import order
+from pcmklog.report.html import page as html
+from pcmklog.report.html import process_tree, repeats, settings, startup_comparison
+from pcmklog.report.markdown import ticket as markdown
+from pcmklog.report.picture import timeline
+from pcmklog.report.postmortem.build import choose_next_step
+from pcmklog.report.steps import walks
+from tests.support.page import ASKED, driven
+from tests.support.paths import ROOT
+from tests.support.report_large import many, vast
+from tests.support.report_samples import EVIL, evil, finding, rich
+from tests.support.reports import sample_report
+
+BUNDLES = ROOT / "sample_logs/bundles"
+SAMPLE = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
+
+
+@pytest.fixture(scope="module")
+def sample():
+    return sample_report(SAMPLE)
+
+
+def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
+    seen = driven(
+        browser,
+        html.render(sample),
+        ASKED
+        + """
+    document.querySelector('[data-view=events]').click();
+    seen.first = rows()[0]; seen.count = $('log-count').textContent;
+    set('log-text', 'lost CONNECTION cluster'); seen.text = rows(); set('log-text', '');
+    set('log-node', [...$('log-node').options].find((one) => one.text === 'pcmk-2').value);
+    seen.nodes = [...new Set(rows().map((row) => row[1]))]; set('log-node', '');
+    set('log-level', 'error'); seen.levels = [...new Set(rows().map((row) => row[3]))]; set('log-level', '');
+    $('log-at').value = '2026-11-22 07:00:00'; $('log-at').dispatchEvent(new Event('change'));
+    seen.here = document.querySelector('.here').cells[0].textContent;
+    $('log-at').value = 'yesterday'; $('log-at').dispatchEvent(new Event('change'));
+    seen.invalid = $('log-at').getAttribute('aria-invalid');
+    document.querySelector('.finding [data-around]').click();
+    seen.around = document.querySelector('.here').textContent;
+    """,
+    )
+    assert seen["count"].endswith(f"of {sample['events']['rows']:,} rows")
+    assert seen["first"][0] == "2026-11-22 06:59:22.000"
+    assert seen["text"]
+    assert all("Lost connection to cluster" in row[4] for row in seen["text"])
+    assert seen["nodes"] == ["pcmk-2"]
+    assert set(seen["levels"]) <= {"emerg", "alert", "crit", "error"}
+    assert seen["here"] >= "2026-11-22 07:00:00"
+    assert seen["invalid"] == "true"
+    assert "Connection to the CPG API failed" in seen["around"]
+
+
+def test_finding_is_copied_as_text_as_markdown_and_as_link(browser, sample):
+    key = sample["verdict"]["root_causes"][0]
+    root = next(row for row in sample["findings"] if row["id"] == key)
+    seen = driven(
+        browser,
+        html.render(sample),
+        f"""
+    navigator.clipboard.writeText = async (words) => {{ seen.copied.push(words); }}; seen.copied = [];
+    const tools = [...document.querySelectorAll('#{root["key"]} > .does [data-take]')];
+    for (const button of tools) {{ button.click(); await 0; }}
+    navigator.clipboard.writeText = () => Promise.reject(new Error('no'));
+    tools[1].click(); await new Promise((done) => setTimeout(done, 50));
+    const area = document.querySelector('#by-hand textarea');
+    seen.open = document.getElementById('by-hand').open;
+    seen.selected = area.value.slice(area.selectionStart, area.selectionEnd) === seen.copied[1];
+    """,
+    )
+    link, text, markdown = seen["copied"]
+    assert link.endswith(f"#{root['key']}")
+    proof = root["evidence"][0]
+    for said in (text, markdown):
+        assert root["title"] in said
+        assert proof["file"] in said
+        assert re.search(rf"(?m)^> +{proof['line']}  {re.escape(proof['text'].split(chr(9))[0])}", said)
+    assert "```text\n" in markdown
+    assert f"`{re.search('`([^`]+)`', root['advice'])[1]}`" in markdown
+    assert seen["open"]
+    assert seen["selected"]
+
+
+def test_address_of_a_folded_finding_opens_it(browser):
+    report = rich()
+    report["findings"] += [
+        finding(
+            number, "SYS956", "info", "pcmk-1", f"06:5{number % 10}:00.000", "The load was high", key=f"SYS956-{number}"
+        )
+        for number in (10, 11, 12)
+    ]
+    seen = driven(
+        browser,
+        html.render(report),
+        """
+    location.hash = 'SYS956-12'; await new Promise((done) => setTimeout(done, 100));
+    seen.active = document.activeElement.id; seen.open = document.activeElement.parentElement.open;
+    """,
+    )
+    assert seen == {"active": "SYS956-12", "open": True}
+
+
+def test_repetitions_are_folded_and_none_is_lost():
+    told = order.stories(vast())
+    chapters = repeats.chapters(told)
+    ids = [each.finding["id"] for c in chapters for f in c.folds for each in (f.entry, *f.repeats)]
+    assert sorted(ids) == sorted(entry.finding["id"] for story in told for entry in story.entries)
+
+
+def test_hostile_lines_change_nothing(browser, tmp_path):
+    nasty = f"{EVIL}\x1b[2J\u202e"
+    lines = [f"Nov 22 06:59:5{second} node1 crmd[81]:   notice: plain line {second}" for second in range(5)]
+    lines += [
+        f"Nov 22 07:00:0{second} node1 corosync[77]:   [MAIN  ] Corosync Cluster Engine ('{nasty}'): started and ready"
+        for second in range(3)
+    ]
+    lines.append("Nov 22 07:00:04 node1 pacemakerd[80]:    error: " + "<x>" * 350_000)
+    (tmp_path / "node1").mkdir()
+    (tmp_path / "node1" / "messages").write_text("\n".join(lines) + "\n", encoding="utf-8")
+    page = html.render(analyze([tmp_path / "node1"]))
+    assert len(page.encode()) < 3_000_000
+    seen = driven(
+        browser,
+        page,
+        "seen.hacked = String(window.hacked); seen.images = document.images.length;"
+        "seen.rows = document.getElementById('log-rows').textContent;",
+    )
+    assert (seen["hacked"], seen["images"]) == ("undefined", 0)
+    assert "<script>" in seen["rows"]
+    assert "\\u202e" in seen["rows"]
+    assert not set(seen["rows"]) & set("\x1b\u202e")
+
+
+@pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
+@pytest.mark.parametrize("make", ["sample", "rich", "evil"])
+def test_axe_finds_no_serious_fault(browser, sample, make, dark):
+    """The rules of axe-core for WCAG 2 at the levels A and AA, and its best practices, for all that can be opened.
+
+    In the dark only the colours are others.
+    """
+    axe = (files("axe_core_python") / "axe.min.js").read_text("utf-8")
+    page = html.render({"sample": sample, "rich": rich(), "evil": evil()}[make])
+    page = page.replace("script-src ", f"script-src 'sha256-{html.digest(axe)}' ", 1)
+    page = page.replace("</body>", f"<script>{axe}</script></body>")
+    seen = driven(
+        browser,
+        page,
+        """
+    document.querySelectorAll('details').forEach((one) => { one.open = true; });
+    const dark = matchMedia('(prefers-color-scheme: dark)').matches;
+    const only = dark ? { runOnly: ['color-contrast'] } : {};
+    const found = await axe.run(document, { resultTypes: ['violations'], ...only });
+    seen.dark = dark;
+    seen.faults = found.violations.filter((one) => ['serious', 'critical'].includes(one.impact))
+      .map((one) => [one.id, ...one.nodes.slice(0, 3).map((node) => node.target.join(' '))]);
+    """,
+        dark=dark,
+    )
+    assert (seen["faults"], seen["dark"]) == ([], dark)
+
+
+def test_settings_that_differ_stand_first_and_are_marked():
+    report = {
+        "settings": [
+            {
+                "file": "corosync.conf",
+                "path": "totem.token",
+                "values": {"node1": "1000", "node2": "1000"},
+                "differs": False,
+            },
+            {
+                "file": "corosync.conf",
+                "path": "service[0].ver",
+                "values": {"node1": "0", "node2": "1"},
+                "differs": True,
+            },
+        ]
+    }
+    (sheet,) = settings.sheets(report)
+    assert [line.path for line in sheet.lines] == ["service[0].ver", "totem.token"]
+    assert sheet.lines[0].cells == ("0", "1")
+    assert settings.sentence([sheet]) == "1 value not the same on all nodes."
+
+
+def test_tree_has_children_beneath_their_parent_and_incarnations_behind_each_other():
+    report = sample_report(BUNDLES / "plugin-v0-child-killed.tar.bz2")
+    children = [child for tree in process_tree.trees(report) for branch in tree.branches for child in branch.children]
+    assert children
+    assert any(child.again for child in children)
+
+
+def test_what_weakens_a_finding_is_told(sample):
+    against = [sentence for row in sample["findings"] for sentence in row["against"]]
+    assert against
+    page = html.render(sample)
+    assert "Evidence against it" in page
+    assert all(str(escape(sentence)) in page for sentence in against)
+    assert "a confidence of 90 %" in page
+
+
+def start(node, *steps):
+    """A start that got no further than its last step."""
+    at = "2026-11-22T07:00:{:02d}.000Z"
+    told = [{"step": step, "daemon": "corosync", "at": at.format(second)} for step, second in steps]
+    return {
+        "node": node,
+        "kind": "startup",
+        "stack": "corosync",
+        "began": told[0]["at"],
+        "outcome": "unknown",
+        "steps": told,
+    }
+
+
+def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is_not_seen():
+    log = {"began": "2026-11-22T06:00:00.000Z", "ended": "2026-11-22T08:00:00.000Z", "holes": []}
+    hole = {"began": "2026-11-22T07:00:02.000Z", "until": "2026-11-22T07:00:08.000Z", "files": 1}
+    report = {
+        "sequences": [
+            start("node1", ("one", 0), ("two", 5), ("three", 10)),
+            start("node2", ("one", 0), ("three", 10)),
+            start("node3", ("one", 0), ("three", 10)),
+            start("node4", ("one", 0), ("two", 5)),
+        ],
+        "logs": [log | {"node": f"node{n}", "holes": [hole] if n == 3 else []} for n in (1, 2, 3)]
+        + [log | {"node": "node4", "ended": "2026-11-22T07:00:06.000Z"}],
+    }
+    (table,) = startup_comparison.tables(walks(report), report)
+    marks = {step: [cell.mark for cell in cells] for step, cells in table.rows}
+    assert marks == {"one": ["✓"] * 4, "two": ["✓", "?", "▨", "✓"], "three": ["✓", "✓", "✓", "▨"]}
+
+
+NARROW = """
+const wide = (one) => one.getBoundingClientRect().right > innerWidth + 1 && !one.closest('.scroll, svg, nav');
+document.querySelectorAll('details').forEach((one) => { one.open = true; });
+seen.width = innerWidth; seen.scroll = document.documentElement.scrollWidth;
+const all = [...document.querySelectorAll('main section *')];
+seen.wide = all.filter(wide).map((one) => `${one.closest('section').id} ${one.tagName} ${one.className}`);
+seen.sections = document.querySelectorAll('main section').length;
+"""
+
+
+@pytest.mark.parametrize("make", ["sample", "rich", "evil"])
+def test_no_section_is_wider_than_a_narrow_screen(browser, sample, make):
+    page = html.render({"sample": sample, "rich": rich(), "evil": evil()}[make])
+    seen = driven(browser, page, NARROW, size=(500, 900))
+    assert seen["sections"] > 5
+    assert seen["wide"] == []
+    assert seen["scroll"] <= seen["width"] <= 500
+
+
+PAPER = """
+const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
+for (const rule of rules) if (rule.media?.mediaText === 'print') rule.media.mediaText = 'all';
+"""
+
+
+def test_only_the_postmortem_prints_until_the_reader_opens_more(browser, sample):
+    script = f"""
+    const printed = () => [...document.querySelectorAll('main section')].filter((one) => one.checkVisibility());
+    seen.screen = printed().map((one) => one.id);
+    {PAPER}
+    seen.paper = printed().map((one) => one.id);
+    for (const id of ['findings', 'timeline']) {{ location.hash = id; dispatchEvent(new Event('hashchange')); }}
+    seen.opened = printed().map((one) => one.id);
+    """
+    assert driven(browser, html.render(sample), script) == {
+        "screen": ["verdict", "timeline", "log"],
+        "paper": ["verdict"],
+        "opened": ["verdict", "timeline", "findings"],
+    }
+
+
+def test_no_column_is_a_few_letters_wide_on_paper(browser, sample):
+    script = """
+    document.querySelectorAll('details').forEach((one) => { one.open = true; one.classList.remove('unasked'); });
+    const high = (cell) => cell.textContent.trim() && cell.offsetHeight > 80;
+    seen.heads = document.querySelectorAll('main thead th').length;
+    seen.high = [...document.querySelectorAll('main thead th')].filter(high).map((cell) => cell.textContent);
+    """
+    seen = driven(browser, html.render(sample), PAPER + script, size=(720, 1000))
+    assert seen["heads"] > 10
+    assert seen["high"] == []
+
+
+def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
+    script = """
+    const shown = (one) => one.checkVisibility();
+    document.getElementById('findings').parentElement.open = true;
+    seen.open = [...document.querySelectorAll('#findings > .incident')].map((one) => one.open);
+    seen.nodes = [...document.querySelectorAll('.card b')].map((one) => one.textContent);
+    seen.height = document.documentElement.scrollHeight;
+    seen.findings = document.querySelectorAll('article.finding').length;
+    seen.visible = [...document.querySelectorAll('article.finding')].filter(shown).length;
+    seen.back = getComputedStyle(document.querySelector('nav.bar')).position;
+    """
+    seen = driven(browser, html.render(many(16)), script)
+    assert seen["open"] == [True] + [False] * 15
+    assert seen["nodes"] == [f"pcmk-{number}" for number in range(1, 17)]
+    assert (seen["findings"], seen["visible"]) == (144, 8)
+    assert seen["height"] < 20_000
+    assert seen["back"] == "sticky"
+
+
+def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
+    for zone, first in (("Asia/Tokyo", "2026-11-22 15:59:22.000"), ("UTC-03:30", "2026-11-22 03:29:22.000")):
+        page = reports.render(sample | {"display_timezone": zone}, "html")
+        seen = driven(
+            browser,
+            page,
+            f"""{ASKED}
+    document.querySelector('[data-view=events]').click();
+    seen.first = rows()[0][0]; seen.head = $('log-clock').textContent;
+    $('log-at').value = seen.first; $('log-at').dispatchEvent(new Event('change'));
+    seen.here = document.querySelector('.here').cells[0].textContent;
+    """,
+        )
+        assert seen == {"first": first, "head": f"Time ({zone})", "here": first}
+
+
+def test_next_step_names_the_bundle_where_no_finding_has_one():
+    report = {"nodes": [{"name": "node1"}], "bundle": {"name": "my logs.tar"}}
+    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '<time>'`")
+    report["open_lines"] = [{"at": "2026-11-22T07:00:04.248Z"}]
+    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
+    report["bundle"] = {"name": "`reboot`"}
+    assert "reboot" not in choose_next_step(report)
+    assert choose_next_step(report | {"verdict": {"next": "Mend it."}}) == "Mend it."
+
+
+def test_page_lists_configuration_changes_and_marks_them_on_the_timeline():
+    page = html.render(rich())
+    assert "<td>node pcmk-2: standby = on</td><td>root on pcmk-3 with cibadmin</td>" in page
+    figure = timeline.figure(rich())
+    (mark,) = [mark for mark in figure["marks"] if mark[4] == "edit"]
+    assert figure["lanes"][mark[0]]["kind"] == "edits"
+    assert mark[5] == "node pcmk-2: standby = on, changed by root on pcmk-3 with cibadmin"
+
+
+def test_causes_from_before_the_time_range_are_marked():
+    asked = {"since": "2026-11-22T06:46:38.000Z", "until": "2026-11-22T06:50:00.000Z", "causes": ["f1"], "outside": {}}
+    page = html.render(rich() | {"window": asked})
+    assert page.count(" · before the time range") == 1
+    assert "Time range 2026-11-22 06:46:38" in page
+
+
+@pytest.mark.parametrize("view", [html.render, markdown.render])
+def test_no_incident_is_left_out_of_the_beginning(view):
+    said = view(many(16)).partition('id="timeline"' if view is html.render else "# Details")[0]
+    assert all(f"pcmk-{number} was fenced at" in said for number in range(1, 17))
