@@ -19,8 +19,8 @@ from statistics import median
 from benchmarks.measure import PYTHON, ROUNDS, bundles, middle, run, show
 from pcmklog.analyze import load
 from pcmklog.database.saved import is_kept
+from pcmklog.query.timeline import rawlines
 from pcmklog.store import Store
-from pcmklog.timeline import rawlines
 
 AROUND = 60.0
 SCREEN = 1000

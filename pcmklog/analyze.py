@@ -14,21 +14,21 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
-from pcmklog.options import Options, warn_of_unknown
+from pcmklog.query.options import Options, warn_of_unknown
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
-    from pcmklog.examined import Examined
-    from pcmklog.export import Case
-    from pcmklog.query import Answers
+    from pcmklog.query.examined import Examined
+    from pcmklog.query.export import Case
     from pcmklog.query.quick_open import SavedAnalysis
-    from pcmklog.query.transitions import Plan
+    from pcmklog.query.sql import Answers
+    from pcmklog.query.timeline import Timeline, Wanted
+    from pcmklog.query.timeline.rawlines import RawLine
+    from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
     from pcmklog.report.privacy.shown import Shown
     from pcmklog.report.privacy.standins import StandIns
     from pcmklog.store import Store
-    from pcmklog.timeline import Timeline, Wanted
-    from pcmklog.timeline.rawlines import RawLine
 
 __all__ = [
     "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
@@ -58,7 +58,7 @@ def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
 
 def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
     """Return the events of all nodes side by side, on one clock."""
-    from pcmklog import timeline as timelines
+    from pcmklog.query import timeline as timelines
 
     done = _open_or_examine(paths, options)
     found = timelines.timeline(done.store, done.bundle.name, done.findings, wanted)
@@ -91,7 +91,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     """Draw the timeline of some nodes and a time range as `svg` or `png`."""
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
-    from pcmklog import timeline as timelines
+    from pcmklog.query import timeline as timelines
     from pcmklog.report import drawn
     from pcmklog.report.picture import svg
 
@@ -104,7 +104,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
 
 def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Iterator[RawLine]:
     """Iterate over all log lines of a time range in order of time, whether recognised or not."""
-    from pcmklog.timeline import rawlines
+    from pcmklog.query.timeline import rawlines
 
     done = _open_or_examine(paths, options, shows_findings=False)
     found = rawlines.chosen(done.store, done.findings, wanted)
@@ -114,8 +114,8 @@ def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> 
 
 def answers(paths: Sequence[Path], **options: Unpack[Options]) -> Answers:
     """Open a bundle for SQL queries on its views."""
-    from pcmklog.query import Answers
     from pcmklog.query.quick_open import open_if_current
+    from pcmklog.query.sql import Answers
 
     done = open_if_current(paths, options, shows_findings=False)
     if done is None:
@@ -135,8 +135,8 @@ def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
 def case(paths: Sequence[Path], **options: Unpack[Options]) -> Case:
     """Analyse a bundle for an export, which needs both its views and its report."""
     from pcmklog import pipeline
-    from pcmklog.export import Case
-    from pcmklog.query import Answers
+    from pcmklog.query.export import Case
+    from pcmklog.query.sql import Answers
 
     done = _run_pipeline(paths, **options)
     done.write_tables()
@@ -168,12 +168,12 @@ def why(
     paths: Sequence[Path], name: str | None = None, at: str | None = None, **options: Unpack[Options]
 ) -> dict[str, Any]:
     """Explain why a resource is stopped or was moved, or a node fenced; `at` is a time as typed on the command line."""
-    from pcmklog.why.lone import ask_file, find_lone_cib
+    from pcmklog.query.why.lone import ask_file, find_lone_cib
 
     if at is None and (text := find_lone_cib(paths, options)):
         warn_of_unknown(options)
         return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False))
-    from pcmklog.why.bundle import ask_bundle
+    from pcmklog.query.why.bundle import ask_bundle
 
     with _open_for_question(paths, options) as done:
         found = ask_bundle(done.store, done.findings, name, at)
@@ -183,7 +183,7 @@ def why(
 
 def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> list[Plan]:
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
-    from pcmklog.query.differences import asked
+    from pcmklog.query.transitions.differences import asked
 
     with _open_for_question(paths, options, shows_findings=False) as done:
         found = asked(done.store, done.findings, wanted)
@@ -193,8 +193,8 @@ def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) 
 
 def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> str:
     """Return the XML from which the scheduler calculated a transition, for `crm_simulate`."""
-    from pcmklog.query.differences import asked
-    from pcmklog.query.scores import content
+    from pcmklog.query.transitions.differences import asked
+    from pcmklog.query.transitions.scores import content
 
     with _open_for_question(paths, options, shows_findings=False) as done:
         found = asked(done.store, done.findings, wanted or "last")

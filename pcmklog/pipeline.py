@@ -14,7 +14,6 @@ from typing import Unpack, cast
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
-from pcmklog.examined import Examined
 from pcmklog.incidents import baseline
 from pcmklog.incidents.clusters import Cluster, all_findings, numbered, together
 from pcmklog.incidents.grouping import known_incidents, renumbered
@@ -25,7 +24,8 @@ from pcmklog.ingest.files.read import Progress, read
 from pcmklog.ingest.identity import clusters, facts, names, nodes, parts, releases
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
-from pcmklog.options import Options, list_message_folders, warn_of_unknown
+from pcmklog.query.examined import Examined
+from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.report.data import assemble
 from pcmklog.report.data.application_lines import leave_out_of_context
 from pcmklog.report.data.types import Report

@@ -11,7 +11,7 @@ from pathlib import Path
 from PIL import Image
 
 from pcmklog.analyze import picture
-from pcmklog.timeline import Wanted
+from pcmklog.query.timeline import Wanted
 
 ROOT = Path(__file__).parent.parent
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"

@@ -19,8 +19,8 @@ from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
     from pcmklog.analyze import Options
+    from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.standins import StandIns
-    from pcmklog.timeline import Wanted
 
 FINE, FAULTS, FAILED, INTERRUPTED = 0, 1, 2, 130
 OUT_OF_MEMORY = (
@@ -121,7 +121,7 @@ def keep_names(reading: Reading, known: StandIns | None) -> None:
 
 def chosen_lines(chosen: Chosen, names: Sequence[str] = (), *, origins: bool = False) -> Wanted:
     """The time range, the nodes and the filters that the options name; `names` are what it is to be about."""
-    from pcmklog.timeline import Wanted
+    from pcmklog.query.timeline import Wanted
 
     return Wanted(
         chosen.since, chosen.until, chosen.around, chosen.within, chosen.node, chosen.daemon, chosen.min_severity,
@@ -133,7 +133,7 @@ def chosen_range(window: TimeRange) -> Wanted | None:
     """The time range that the options name; None for the whole of the logs."""
     if window == TimeRange():
         return None
-    from pcmklog.timeline import Wanted
+    from pcmklog.query.timeline import Wanted
 
     if window.within and not window.around:
         message = "--within needs --around with a time or a finding."

@@ -9,7 +9,7 @@ from textwrap import fill
 
 from pcmklog.cli.terminal import columns, out
 from pcmklog.model import PcmklogError
-from pcmklog.query import Questions, write
+from pcmklog.query.sql import Questions, write
 
 PROMPT, MORE = "pcmklog> ", "    ...> "
 HELLO = (

@@ -36,19 +36,15 @@ AFTERWARDS = JUDGING | frozenset(
         "database/upgrade.py",
         "database/views",
         "detectors",
-        "examined.py",
-        "export",
         "fleet",
         "notebook.py",
-        "options.py",
         "pipeline.py",
         "privacy",
         "process.py",
         "query",
         "report",
-        "timeline",
+        "timeline.py",
         "watch",
-        "why",
     ]
 )
 # What derives the tables from the raw events.

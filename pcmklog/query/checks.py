@@ -7,8 +7,8 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from pcmklog.examined import Examined
 from pcmklog.model import Finding, PcmklogError
+from pcmklog.query.examined import Examined
 from pcmklog.report import wording
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment

@@ -10,7 +10,7 @@ from pcmklog.database import saved
 from pcmklog.incidents.saved_findings import kept
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
-from pcmklog.options import find_unknown
+from pcmklog.query.options import find_unknown
 from pcmklog.store import Store
 
 SAME_FINDINGS = frozenset(("given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))

@@ -11,7 +11,7 @@ from typing import Protocol
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.ingest.scanner.lines import Reader
 from pcmklog.model import PcmklogError
-from pcmklog.options import list_message_folders
+from pcmklog.query.options import list_message_folders
 from pcmklog.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
 from pcmklog.watch.history import Event, History
 from pcmklog.watch.logfile import Log

@@ -6,9 +6,9 @@ import shutil
 
 import pytest
 
-from pcmklog import export
 from pcmklog.cli.outputs import is_input
 from pcmklog.model import PcmklogError
+from pcmklog.query import export
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"

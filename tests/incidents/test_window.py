@@ -7,7 +7,7 @@ import json
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.timeline import Wanted
+from pcmklog.query.timeline import Wanted
 
 FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 

@@ -17,7 +17,7 @@ import pytest
 from pcmklog.analyze import analyze, answers
 from pcmklog.database import views
 from pcmklog.fleet.archive import Archive
-from pcmklog.query import write
+from pcmklog.query.sql import write
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"

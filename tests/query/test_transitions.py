@@ -9,8 +9,9 @@ import pytest
 
 from pcmklog.analyze import build_report, examine, scheduler_input, transitions
 from pcmklog.model import PcmklogError
-from pcmklog.query import differences, transitions_text
-from pcmklog.query.scores import Score, read
+from pcmklog.query.transitions import differences
+from pcmklog.query.transitions import text as transitions_text
+from pcmklog.query.transitions.scores import Score, read
 from pcmklog.report import render
 from tests.support.paths import ROOT
 

@@ -8,9 +8,9 @@ import re
 import pytest
 
 from pcmklog import analyze
+from pcmklog.query.timeline import Wanted, timeline
+from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
-from pcmklog.timeline import Wanted, timeline
-from pcmklog.timeline import render as laid_out
 
 ARTICLE = re.compile(r'<article [^>]*data-finding="(f\d+)".*?Finding </span>(\d+)<.*?<h3>(.*?)</h3>', re.DOTALL)
 

@@ -65,7 +65,7 @@ def export(
         from shlex import quote
 
         from pcmklog.analyze import case
-        from pcmklog.export import contents, save
+        from pcmklog.query.export import contents, save
 
         _check(target, output)
         inputs = input_paths(bundles, reading)

@@ -35,10 +35,10 @@ def lines(
     """
     with sentences(debug=reading.debug):
         from pcmklog.analyze import lines as found
-        from pcmklog.timeline.rawlines import render as shown
+        from pcmklog.query.timeline.rawlines import render as shown
 
         if count:
-            from pcmklog.timeline.counts import counted
+            from pcmklog.query.timeline.counts import counted
 
             shown = partial(counted, span=count)
         bundles, chosen, names = words.wanted(bundles, chosen)

@@ -20,7 +20,7 @@ from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
     from pcmklog.fleet.archive import Archive
-    from pcmklog.query import Questions
+    from pcmklog.query.sql import Questions
 
 
 class Rows(StrEnum):
@@ -57,7 +57,7 @@ def sql(
     """
     with sentences(debug=reading.debug):
         from pcmklog.analyze import answers
-        from pcmklog.query import Questions
+        from pcmklog.query.sql import Questions
 
         bundles, question = _parted(words)
         if fmt is Rows.PARQUET and output is None:
@@ -109,7 +109,7 @@ def _is_bundle(word: str) -> bool:
 
 def _write(known: Questions, question: str, fmt: str, output: Path | None, mode: int | None) -> None:
     from pcmklog.database import atomic_write
-    from pcmklog.query import write
+    from pcmklog.query.sql import write
 
     if output is None:
         width = columns(0) or None

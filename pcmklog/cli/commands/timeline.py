@@ -51,7 +51,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     with sentences(debug=reading.debug):
         from pcmklog.analyze import picture
         from pcmklog.analyze import timeline as laid_out
-        from pcmklog.timeline import render
+        from pcmklog.query.timeline import render
 
         bundles, chosen, names = words.wanted(bundles, chosen)
         wanted = chosen_lines(chosen, names)

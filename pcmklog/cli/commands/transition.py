@@ -56,7 +56,7 @@ def transition(
     with sentences(debug=reading.debug):
         from pcmklog.analyze import scheduler_input
         from pcmklog.analyze import transitions as found
-        from pcmklog.query import transitions_text
+        from pcmklog.query.transitions import text
 
         bundles, rest = parted(words, INPUT)
         rest = [word for word in rest if word not in NOUNS]
@@ -69,7 +69,7 @@ def transition(
             plans = found(bundles, wanted, **options)
         with paged():
             if fmt is Form.JSON:
-                out(transitions_text.as_json(plans))
+                out(text.as_json(plans))
             else:
-                out(transitions_text.as_asked(plans, wanted, columns(100), join(map(str, bundles))))
+                out(text.as_asked(plans, wanted, columns(100), join(map(str, bundles))))
         return FINE

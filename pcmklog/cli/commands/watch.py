@@ -73,7 +73,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.incidents.baseline import load
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import given
-        from pcmklog.timeline.moments import Known, moment
+        from pcmklog.query.timeline.moments import Known, moment
         from pcmklog.watch.history import History
         from pcmklog.watch.loop import Watch
         from pcmklog.watch.sources import default_state_file, detect_local_zone, open_sources

@@ -56,7 +56,7 @@ def why(
             rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
         name, at = _split_words(rest, at)
         from pcmklog.analyze import why as ask
-        from pcmklog.why.text import render_json, render_text
+        from pcmklog.query.why.text import render_json, render_text
 
         with reader(reading) as options:
             answer = ask(bundles, name, at, **options)

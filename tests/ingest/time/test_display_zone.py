@@ -9,12 +9,14 @@ from threading import Barrier
 
 import pytest
 
-from pcmklog import timeline as timelines
 from pcmklog.analyze import analyze, answers, examine, lines, timeline, told, transitions, whois
 from pcmklog.model import Given
-from pcmklog.query import profiles, transitions_text, write
+from pcmklog.query import profiles
+from pcmklog.query import timeline as timelines
+from pcmklog.query.sql import write
+from pcmklog.query.timeline import Wanted, rawlines
+from pcmklog.query.transitions import text as transitions_text
 from pcmklog.report import render
-from pcmklog.timeline import Wanted, rawlines
 from pcmklog.words import clock
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 

@@ -8,8 +8,8 @@ import pytest
 from pcmklog.analyze import analyze, examine, why
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib import document as cib_module
-from pcmklog.why.bundle import ask_bundle
-from pcmklog.why.text import render_json, render_text
+from pcmklog.query.why.bundle import ask_bundle
+from pcmklog.query.why.text import render_json, render_text
 from tests.state.placement.cibs import DOWN, LOST, NOW, QUORATE, ban, cib, history, node, pairs, primitive, wrap
 from tests.support.paths import ROOT
 

@@ -1,0 +1,66 @@
+"""The result of the pipeline, and the filters that reduce its findings to those that a report is about."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from time import time
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.incidents import baseline, tables
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
+from pcmklog.incidents.diagnosis.table import has_diagnoses, write_diagnoses
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.saved_findings import kept
+from pcmklog.incidents.window import Window, narrowed
+from pcmklog.model import Bundle, Finding
+from pcmklog.rule import Rule
+from pcmklog.store import Store
+from pcmklog.words import shown_in
+
+if TYPE_CHECKING:
+    from pcmklog.query.timeline import Wanted
+
+
+class Examined(NamedTuple):
+    """An analysed bundle: its tables, the rules that were applied (`checks`), and what they found.
+
+    `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.
+    """
+
+    store: Store
+    bundle: Bundle
+    checks: list[Rule]
+    findings: list[Finding]
+    parts: tuple[Cluster, ...] = ()
+    incidents: Sequence[Incident] = ()
+    window: Window | None = None
+    accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
+
+    def write_tables(self) -> None:
+        """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases."""
+        with shown_in(self.store.zone):
+            is_saved = has_diagnoses(self.store) and kept(self.store) == self.findings
+            tables.note(self.store, self.findings, self.incidents, [part.name for part in self.parts])
+            if not is_saved:
+                write_diagnoses(self.store, diagnose_incidents(self.store, self.incidents, self.findings, self.parts))
+
+    def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
+        """Move the findings that a baseline accepts to `accepted`."""
+        findings, incidents, accepted = baseline.apart(self.findings, self.incidents, entries, time())
+        return _keep_findings(self, findings)._replace(incidents=incidents, accepted=accepted)
+
+    def apply_time_range(self, wanted: Wanted) -> Examined:
+        """Keep the findings of a time range, and earlier ones that caused them."""
+        from pcmklog.query.timeline import time_range  # noqa: PLC0415 - only reports on a time range need it
+
+        since, until = time_range(self.store, self.findings, wanted)
+        findings, incidents, window = narrowed(self.findings, self.incidents, since, until)
+        return _keep_findings(self, findings)._replace(incidents=incidents, window=window)
+
+
+def _keep_findings(done: Examined, findings: list[Finding]) -> Examined:
+    ids = {finding.id for finding in findings}
+    parts = (replace(part, findings=tuple(f for f in part.findings if f.id in ids)) for part in done.parts)
+    return done._replace(findings=findings, parts=tuple(parts))

@@ -1,0 +1,11 @@
+"""Parquet: a file for each view of `pcmklog sql`, for DuckDB, pandas, Spark and everything that reads tables."""
+
+from __future__ import annotations
+
+from pcmklog.query.export import Case, Files
+
+
+def files(case: Case) -> Files:
+    """A file for each view."""
+    for view in case.answers.about():
+        yield f"{view}.parquet", case.answers.parquet(f"from {view}")

@@ -1,0 +1,201 @@
+"""The views of a bundle in a database of their own, where people ask what they like.
+
+Nothing can be harmed there: it knows no file but its own, no network and no variable of Python, and it holds no secret
+that is hidden elsewhere.  The rows of a view are put there when it is asked for first.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, partial
+from itertools import count
+from pathlib import Path
+
+import duckdb
+import numpy as np
+
+from pcmklog.database import views
+from pcmklog.database.tuning import allow_sparse_arrays
+from pcmklog.query.sql.bounds import needed
+from pcmklog.query.sql.questions import BATCH, Questions, quoted
+from pcmklog.report.privacy.json_values import clean_json
+from pcmklog.report.privacy.masking import HIDDEN, is_secret
+from pcmklog.store import Store
+from pcmklog.words import Zone
+
+Clean = Callable[[Sequence[str]], list[str]]
+TEXTS = {
+    "VARCHAR": ('"{}"', "new"),
+    "JSON": ('"{}"::varchar', "new"),
+    "VARCHAR[]": ('to_json("{}")::varchar', "from_json(new, '[\"VARCHAR\"]')"),
+}
+"""Kinds of columns that hold texts, with how these are read and written."""
+WORDED = frozenset({"findings", "incidents"})
+SHAPES = "shapes"
+CATALOG = re.compile(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", re.IGNORECASE)
+"""In questions about the views themselves."""
+MANY = 200_000  # lines
+SLACK = 0.001  # seconds, for times that are rounded
+ZONE = """
+select name from pg_timezone_names() where utc_offset = to_seconds(?) and not is_dst
+order by name not like 'Etc/%', name
+"""
+
+
+class Answers(Questions):
+    """Answers questions about the bundle in `store`.
+
+    `clean` takes out of texts what is not to be shown: secrets, and names where they are wanted otherwise.  `worded`
+    gives the store that has the texts of findings, where `store` has them in another zone of display.
+    """
+
+    def __init__(self, store: Store, clean: Clean | None, worded: Callable[[], Store] | None = None) -> None:
+        super().__init__(_open_database(store.zone), zone=store.zone)
+        self._worded = worded
+        self._store, self._clean = store, clean
+        self._tables = store.connection.cursor()
+        self._sources: dict[str, str] = {}  # which of our files has the rows of a view
+        self._listed = False
+        self._lines = np.inf, -np.inf
+        self._numbers = count(1)
+        self.lines_read = 0
+
+    def about(self) -> dict[str, str]:
+        """What each view has, the most wanted first."""
+        self._list()
+        known = super().about()
+        return {name: known.get(name, "") for name in views.scripts()}
+
+    def _prepare(self, query: str) -> None:
+        """Fills the views that the question names."""
+        try:
+            names = {name.lower() for name in self._open.get_table_names(query)}
+        except duckdb.Error:  # it does not understand every join, and none of what is wrong
+            names = {*re.findall(r"\w+", query.lower())}
+        known = names & views.scripts().keys()
+        if not known or names > known or CATALOG.search(query):
+            self._list()
+        for name in known - {views.LOG}:
+            self._fill(name)
+        if views.LOG in known:
+            self._fill_log(*needed(self._open, query))
+
+    # ------------------------------------------------------------------ rows
+
+    def _list(self) -> None:
+        """Lists all views with their columns and what these are; those that were not asked for have no rows."""
+        if self._listed:
+            return
+        self._listed = True
+        self._tables.execute(f"attach '{quoted(self._path(SHAPES))}' as {SHAPES}")
+        for name in views.scripts():
+            self._tables.execute(f"create table {SHAPES}.{name} as {views.query(name)} limit 0")
+        self._tables.execute(f"detach {SHAPES}")
+        for name in views.scripts():
+            self._show(name, self._sources.get(name, SHAPES))
+
+    def _show(self, name: str, source: str) -> None:
+        """Gives the view the rows of one of our files."""
+        self._sources[name] = source
+        self._open.execute(f"attach if not exists '{quoted(self._path(source))}' as {source}_rows (read_only)")
+        self._open.execute(f"create or replace view main.{name} as from {source}_rows.{name}")
+        if self._listed:
+            views.describe(self._open, name)
+
+    def _fill(self, name: str) -> None:
+        if self._sources.get(name, SHAPES) != SHAPES:
+            return
+        if self._worded and name in WORDED:
+            self._store, self._worded = self._worded(), None
+            self._tables = self._store.connection.cursor()
+        self._tables.execute(f"attach '{quoted(self._path(name))}' as filled")
+        try:
+            self._tables.execute(f"create or replace table filled.{name} as {views.query(name)}")
+            if self._clean:
+                self._clean_view(name, self._clean)
+        finally:
+            self._tables.execute("detach filled")
+        self._show(name, name)
+
+    def _fill_log(self, first: float, last: float) -> None:
+        """Puts the lines of a time range into the log, if they are not there."""
+        if self._lines[0] <= first and last <= self._lines[1]:
+            return
+        self._lines = first, last
+        source = f"{views.LOG}{next(self._numbers)}"
+        self._tables.execute(f"attach '{quoted(self._path(source))}' as filled")
+        try:
+            self._tables.execute(f"create or replace table filled.log as {views.query(views.LOG)}")
+            self._unpack(first - SLACK, last + SLACK)
+        finally:
+            # To compress few lines takes longer than to write them.
+            self._tables.execute(f"set force_compression = '{'auto' if self.lines_read > MANY else 'uncompressed'}'")
+            self._tables.execute("detach filled")
+            self._tables.execute("reset force_compression")
+        self._show(views.LOG, source)
+
+    def _unpack(self, first: float, last: float) -> None:
+        """The lines of all logs between two times."""
+        from pcmklog.state.host.logs.all_lines import read_all_lines  # noqa: PLC0415 - few questions are about lines
+
+        clean = self._clean or list
+        name = cache(lambda text: text and clean([text])[0])  # of nodes and files, of which there are few
+        for some in read_all_lines(self._store, first, last):
+            self.lines_read += len(some.ts)
+            node, file = ([*map(name, column.tolist())] for column in (some.node, some.file))
+            columns = {"node": _texts(node), "file": _texts(file), "text": _texts(clean(some.text.tolist()))}
+            self._tables.register("batch", columns | {"ts": some.ts, "line": some.line})
+            self._tables.execute("insert into filled.log select to_timestamp(ts), node, file, line, text from batch")
+            self._tables.unregister("batch")
+
+    def _clean_view(self, name: str, clean: Clean) -> None:
+        """Apply `clean` to every text column of a view. Each distinct value is cleaned once."""
+        table = f"filled.{name}"
+        if name == "settings":
+            paths = self._tables.execute(f"select distinct path from {table}").fetchall()
+            secret = [path for (path,) in paths if is_secret(path)]
+            self._tables.execute(
+                f"update {table} set value = ? where path in (select unnest(?::varchar[])) and trim(value, '*') <> ''",
+                [HIDDEN, secret],
+            )
+        for column, kind, *_ in self._tables.execute(f"describe {table}").fetchall():
+            if kind in TEXTS:
+                old, new = TEXTS[kind][0].format(column), TEXTS[kind][1]
+                cleaner = clean if kind == "VARCHAR" else partial(clean_json, clean=clean)
+                changed = list(self._find_changes(table, old, cleaner))
+                if changed:
+                    self._tables.execute("create or replace temp table hidden (old varchar, new varchar)")
+                    self._tables.executemany("insert into hidden values (?, ?)", changed)
+                    self._tables.execute(f'update {table} set "{column}" = {new} from hidden where {old} = old')
+
+    def _find_changes(self, table: str, text: str, clean: Clean) -> Iterator[Sequence[str]]:
+        """Yield (old, new) for the distinct values of the SQL expression `text` that `clean` changes."""
+        with self._tables.cursor() as reader:
+            reader.execute(f"select distinct {text} from {table} where {text} is not null")
+            while some := reader.fetchmany(BATCH):
+                texts = [text for (text,) in some]
+                yield from ((old, new) for old, new in zip(texts, clean(texts), strict=True) if new != old)
+
+    def _path(self, name: str) -> Path:
+        return self._folder / f"{name}.duckdb"
+
+
+def _texts(values: Sequence[str | None]) -> np.ndarray:
+    array = np.empty(len(values), object)
+    array[:] = values
+    return array
+
+
+def _open_database(zone: Zone) -> duckdb.DuckDBPyConnection:
+    """Open a database in memory that shows its times in `zone`."""
+    opened = duckdb.connect(":memory:", config={"memory_limit": "400MB", "threads": 2})
+    allow_sparse_arrays(opened)
+    east, name = zone.rules.utcoffset(None), zone.name
+    if zone.is_utc:
+        name = "UTC"
+    elif east is not None:  # an offset; DuckDB knows zones by names only
+        found = opened.execute(ZONE, [east.total_seconds()]).fetchone()
+        name = found[0] if found else "UTC"
+    opened.execute("set timezone = ?", [name])
+    return opened

@@ -1,0 +1,165 @@
+"""Questions in SQL to a database that reaches no file but its own, no network and no variable of Python."""
+
+from __future__ import annotations
+
+import shutil
+import weakref
+from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import duckdb
+
+from pcmklog.database import atomic_write
+from pcmklog.model import PcmklogError
+from pcmklog.query.sql.errors import sentence
+from pcmklog.words import IN_UTC, Zone
+
+BATCH = 20_000
+PIECE = 1 << 20
+CLOSED = """
+set autoinstall_known_extensions = false;
+set autoload_known_extensions = false;
+set python_enable_replacements = false;
+set enable_external_access = false;
+set lock_configuration = true;
+"""
+TABLES = """
+select table_name, comment from duckdb_tables() where schema_name = 'main' and database_name = 'memory' and not internal
+union all
+select view_name, comment from duckdb_views() where schema_name = 'main' and database_name = 'memory' and not internal
+"""
+COLUMNS = """
+select table_name, column_name, comment from duckdb_columns()
+where database_name = 'memory' and schema_name = 'main' and not internal order by table_name, column_index
+"""
+
+
+TIME = "TIMESTAMP WITH TIME ZONE"
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+
+
+class Answer(NamedTuple):
+    """The rows that answer a question, batch by batch, with the names and the types of their columns."""
+
+    names: tuple[str, ...]
+    types: tuple[str, ...]
+    batches: Iterator[list[tuple[Any, ...]]]
+    zone: Zone = IN_UTC  # in which times are shown
+
+
+class Questions:
+    """Takes questions to a connection, which is closed off here; `folders` are those whose files it reads."""
+
+    def __init__(self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = (), zone: Zone = IN_UTC) -> None:
+        self._zone = zone
+        self._open = opened
+        self._folder = Path(atomic_write.make_temporary_folder())
+        weakref.finalize(self, shutil.rmtree, self._folder, ignore_errors=True)
+        opened.execute(f"set temp_directory = '{quoted(self._folder)}'")
+        allowed = ", ".join(f"'{quoted(folder)}'" for folder in (self._folder, *folders))
+        opened.execute(f"set allowed_directories = [{allowed}]")
+        opened.execute(CLOSED)
+
+    def columns(self) -> dict[str, dict[str, str]]:
+        """The columns of each table with what they are."""
+        found: dict[str, dict[str, str]] = {name: {} for name in self.about()}
+        for table, column, comment in self._open.execute(COLUMNS).fetchall():
+            found[table][column] = comment or ""
+        return found
+
+    def about(self) -> dict[str, str]:
+        """What each table has."""
+        return {name: comment or "" for name, comment in self._open.execute(TABLES).fetchall()}
+
+    def ask(self, question: str) -> Iterator[Answer]:
+        """The answers to one or several questions, each before the next is asked; PcmklogError for what is none."""
+        for query in self._parsed(question):
+            self._prepare(query)
+            if answer := self._timed(query):
+                yield answer
+                continue
+            try:
+                told = self._open.execute(query)
+            except duckdb.Error as error:
+                raise self._error(error) from error
+            described = told.description or []
+            yield Answer(
+                tuple(column[0] for column in described),
+                tuple(str(column[1]) for column in described),
+                self._rows(told),
+                self._zone,
+            )
+
+    def parquet(self, question: str) -> Iterator[bytes]:
+        """The answer to one question as a Parquet file has it, in pieces."""
+        queries = self._parsed(question)
+        if len(queries) != 1:
+            raise PcmklogError("A Parquet file takes the answer to one question.")
+        self._prepare(queries[0])
+        part = self._folder / "answer.parquet"
+        try:
+            self._open.execute(
+                f"copy (from ({queries[0].rstrip().rstrip(';')}\n)) to '{quoted(part)}' (format parquet)"
+            )
+        except duckdb.Error as error:
+            raise self._error(error) from error
+        with part.open("rb") as written:
+            while piece := written.read(PIECE):
+                yield piece
+        part.unlink()
+
+    # ------------------------------------------------------------------ questions
+
+    def _parsed(self, question: str) -> list[str]:
+        try:
+            return [statement.query for statement in self._open.extract_statements(question)]
+        except duckdb.Error as error:
+            raise self._error(error) from error
+
+    def _timed(self, query: str) -> Answer | None:
+        """The answer to a question with times; None for any other, and for what cannot be asked in this way.
+
+        DuckDB takes longer to make a time for Python than to find its row, and many lines are logged in one moment.
+        """
+        inner = f"({query.rstrip().rstrip(';')}\n)"
+        try:
+            described = [row[:2] for row in self._open.execute(f"describe {inner}").fetchall()]
+            times = {place for place, (_, kind) in enumerate(described) if kind == TIME}
+            if not times:
+                return None
+            columns = ", ".join(f"epoch_us(#{n + 1})" if n in times else f"#{n + 1}" for n in range(len(described)))
+            told = self._open.execute(f"select {columns} from {inner}")  # noqa: S608 - it is a question of the user
+        except duckdb.Error:
+            return None
+        names, kinds = zip(*described, strict=True)
+        return Answer(names, kinds, self._with_times(told, times), self._zone)
+
+    def _with_times(self, told: duckdb.DuckDBPyConnection, places: set[int]) -> Iterator[list[tuple[Any, ...]]]:
+        rules = self._zone.rules
+        for rows in self._rows(told):
+            columns = [*zip(*rows, strict=True)]
+            for place in places:
+                moments = {*columns[place]} - {None}
+                known = {at: (EPOCH + timedelta(microseconds=at)).astimezone(rules) for at in moments}
+                columns[place] = tuple(map(known.get, columns[place]))
+            yield [*zip(*columns, strict=True)]
+
+    def _prepare(self, query: str) -> None:
+        """Does what a question needs before it is asked."""
+
+    def _rows(self, told: duckdb.DuckDBPyConnection) -> Iterator[list[tuple[Any, ...]]]:
+        try:
+            while rows := told.fetchmany(BATCH):
+                yield rows
+        except duckdb.Error as error:
+            raise self._error(error) from error
+
+    def _error(self, error: duckdb.Error) -> PcmklogError:
+        return PcmklogError(sentence(str(error), {name: [*known] for name, known in self.columns().items()}))
+
+
+def quoted(path: Path) -> str:
+    """A path as a literal of SQL has it."""
+    return str(path).replace("'", "''")

@@ -1,0 +1,81 @@
+"""All lines of all nodes in the order of time, for a terminal or a pager; `state/host/logs/all_lines.py` finds them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import cache
+from itertools import islice
+from math import inf
+
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.origins import with_origins
+from pcmklog.ingest.time.raw_lines import CHUNKS, RawLine, between, ends, iterate_rows
+from pcmklog.model import Finding
+from pcmklog.query.timeline.entries import Wanted, stretch
+from pcmklog.query.timeline.rawfilter import condition, fitting
+from pcmklog.report.wording import one_line, tame
+from pcmklog.state.host.logs.all_lines import read_all_lines
+from pcmklog.store import Store
+from pcmklog.words import local
+
+__all__ = ["CHUNKS", "RawLine", "between", "chosen", "ends", "render"]
+
+SOME = 500
+
+
+def chosen(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterator[RawLine]:
+    """The lines that the user asks for."""
+    nodes, since, until = stretch(store, findings, wanted)
+    if not wanted.around:  # lines may stand before the first event and behind the last
+        since, until = since if wanted.since else -inf, until if wanted.until else inf
+    batches = read_all_lines(store, since, until, nodes if wanted.nodes else ())
+    found: Iterator[RawLine] = (line for some in batches for line in iterate_rows(some, store.zone))
+    if wanted.about:
+        found, wanted = _about(found, wanted.about), replace(wanted, about=())
+    if (asked := condition(wanted)) is not None:
+        found = fitting(store, found, asked)
+    return with_origins(store, Catalog.load(), found) if wanted.origins else found
+
+
+def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:
+    """The lines of nodes with such a name, and those that have one as `fields.named` finds it.
+
+    What stands before a name is looked at last: an expression that begins with letters is found ten times as fast.
+    """
+    low = [name.lower() for name in names]
+    some = (rf"{name}(?<![\w.-]{name})(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)" for name in map(re.escape, low))
+    search = re.compile("|".join(some)).search
+    for line in lines:
+        if (line.node or "").lower() in low or search(line.text.lower()):
+            yield line
+
+
+def cleaned(lines: Iterable[RawLine], clean: Callable[[Sequence[str]], list[str]]) -> Iterator[RawLine]:
+    """The lines without what `clean` takes out of texts, some hundred at a time."""
+    rest, name = iter(lines), cache(lambda text: clean([text])[0])
+    while some := list(islice(rest, SOME)):
+        for line, text in zip(some, clean([line.text for line in some]), strict=True):
+            node, file = line.node and name(line.node), name(line.file)
+            same = text is line.text and node == line.node and file == line.file
+            yield line if same else line._replace(node=node, file=file, text=text)
+
+
+def render(lines: Iterable[RawLine]) -> Iterator[str]:
+    """The lines for a terminal or a pager, some hundred at a time."""
+    rest = iter(lines)
+    while some := list(islice(rest, SOME)):
+        yield "".join(
+            f"{_time(line)} {one_line(line.node or '-')} {one_line(line.file)}:{line.line}: {tame(line.text)}\n"
+            f"{_origin(line)}"
+            for line in some
+        )
+
+
+def _origin(line: RawLine) -> str:
+    return f"    {one_line(line.origin)}\n" if line.origin else ""
+
+
+def _time(line: RawLine) -> str:
+    return local(round(line.ts, 3), line.zone).isoformat(timespec="milliseconds").replace("+00:00", "Z")

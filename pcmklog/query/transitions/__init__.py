@@ -1,0 +1,1 @@
+"""`pcmklog transition`: what the scheduler planned, and what differs between two plans."""

@@ -1,0 +1,83 @@
+"""What changed between two transitions: the configuration, what the cluster did, and the state of its members."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import product
+
+from pcmklog.model import Finding, PcmklogError
+from pcmklog.query.transitions.scores import scores
+from pcmklog.query.transitions.select import Plan, Step, named, plans
+from pcmklog.state.config.changes import changes
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+# What one node saw of the cluster, and what was asked of each, at two moments.
+STATES = """
+select aspect, node, arg_max(value, since) filter (since <= $1) as before, arg_max(value, since) as after
+from state
+where since <= $2 and (aspect in ('members', 'quorum', 'dc') and node = $3 or aspect in ('standby', 'maintenance'))
+group by all order by aspect, node
+"""
+PARTS = "select resource from service where parent in (select unnest(?::varchar[]))"
+NAMED = re.compile(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
+"""How a transition is called: by its number, or by the input of the scheduler."""
+PLANNED = re.compile(r"(?:shut down|\S+) ([^\s:]+)")
+OPERATION = re.compile(r"\S+_\d+ ")
+OF_THE_CLUSTER = ("members", "quorum", "dc")
+
+
+def asked(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
+    """The transitions that are meant, by number, time or name; of two the later, with what changed since the other."""
+    words = wanted.split()
+    if wanted.startswith("around ") or not words:
+        return plans(store, findings, wanted)
+    every = plans(store, findings, "")
+    if is_name(wanted):
+        return about(store, every, words)
+    if len(words) < 2:
+        return plans(store, findings, wanted)
+    pairs = product(*(named(every, word) for word in words))  # a new scheduler counts from 0 again: one's own go first
+    first, *_, last = sorted(min(pairs, key=lambda pair: pair[0].node != pair[1].node), key=lambda plan: plan.ts)
+    since = tuple(_between(store, every, first, last))
+    return [replace(last, earlier=first.name, since=since, scores=scores(store, last.source))]
+
+
+def is_name(wanted: str) -> bool:
+    """Whether a resource or a node is meant, and no transition."""
+    return not wanted.startswith("around ") and not all(NAMED.fullmatch(word) for word in wanted.split())
+
+
+def about(store: Store, every: Sequence[Plan], names: Sequence[str]) -> list[Plan]:
+    """The transitions that planned something for a resource, a group or a node, with that and its reasons only."""
+    whole = {*names, *(row.resource for row in store.rows(PARTS, [*names]))}
+    pattern = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, whole))})(?![\w.-])", re.IGNORECASE)
+    found = []
+    for plan in every:
+        if actions := tuple(step for step in plan.actions if pattern.search(step.text)):
+            others = tuple(step for step in plan.why if OPERATION.match(step.text) and not pattern.search(step.text))
+            why = tuple(step for step in plan.why if step not in others)
+            found.append(replace(plan, actions=actions, why=why))
+    if not found:
+        planned = (PLANNED.match(step.text) for plan in every for step in plan.actions)
+        known = listing(dict.fromkeys(action[1] for action in planned if action))
+        raise PcmklogError(f"Nothing was planned for {' '.join(names)}{f', but for {known}' if known else ''}.")
+    return found
+
+
+def _between(store: Store, every: Sequence[Plan], first: Plan, last: Plan) -> list[Step]:
+    found = [
+        Step(each.ts, f"{edit} (changed by {each.user or each.tool or 'an unknown user'})")
+        for each in changes(store)
+        if first.ts < each.ts <= last.ts
+        for edit in each.edits
+    ]
+    found += [step for plan in every if first.ts <= plan.ts < last.ts for step in plan.actions]
+    found.sort(key=lambda step: step.ts or first.ts)
+    for row in store.rows(STATES, first.ts, last.ts, last.node):
+        if (before := row.before or "not known") != row.after:
+            whose = "" if row.aspect in OF_THE_CLUSTER else f" of {row.node}"
+            found.append(Step(None, f"{row.aspect}{whose}: {before} -> {row.after}"))
+    return found

@@ -1,0 +1,60 @@
+"""Choose transitions by number, input or time: `pcmklog transition`."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.model import Finding, PcmklogError
+from pcmklog.query.timeline import moments
+from pcmklog.query.transitions.scores import scores
+from pcmklog.store import Store
+
+__all__ = ["NOTHING", "Plan", "Step", "named", "plans"]
+
+SPAN = "select min(ts) as first, max(ts) as last from event"
+
+
+def plans(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
+    """All transitions in order of time, those with a number, or those `around` a moment with their scores.
+
+    Raises PcmklogError where there is none.
+    """
+    found = list_plans(store)
+    if not found:
+        raise PcmklogError("No scheduler planned anything in these logs: the logs of the DC may be missing.")
+    if not wanted:
+        return found
+    if wanted.startswith("around "):
+        span = store.one(SPAN)
+        assert span is not None
+        known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
+        chosen = _around(found, moments.moment(wanted.removeprefix("around ").strip(), known))
+    else:
+        chosen = named(found, wanted)
+    return [replace(add_placement_reasons(store, plan), scores=scores(store, plan.source)) for plan in chosen]
+
+
+def named(found: Sequence[Plan], wanted: str) -> list[Plan]:
+    """Those with a number, or else an input of that path, name or number; the `last` one.  PcmklogError for none."""
+    name = re.sub(r"\.(?:bz2|gz|xml|raw)\b.*", "", wanted.rpartition("/")[2])
+    chosen = (
+        [*found[-1:]]
+        if wanted == "last"
+        else [plan for plan in found if plan.number == wanted]
+        or [plan for plan in found if "/" in wanted and f"/{plan.input}".endswith(f"/{wanted.lstrip('/')}")]
+        or [plan for plan in found if plan.saved and name in (plan.saved, plan.saved.rpartition("-")[2])]
+    )
+    if not chosen:
+        numbers = ", ".join(dict.fromkeys(plan.number for plan in found[:12]))
+        raise PcmklogError(f"There is no transition {wanted}; there are {numbers}{' ...' if len(found) > 12 else ''}.")
+    return chosen
+
+
+def _around(found: Sequence[Plan], moment: float) -> list[Plan]:
+    """The last plan before the moment and the first after it."""
+    at = bisect_right([plan.ts for plan in found], moment)
+    return [*found[max(at - 1, 0) : at + 1]]

@@ -1,0 +1,121 @@
+"""Transitions for a terminal and as JSON."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from math import ceil, floor
+from textwrap import wrap
+from typing import Any
+
+from pcmklog.query.transitions.differences import is_name
+from pcmklog.query.transitions.select import NOTHING, Plan, Step
+from pcmklog.report.text.cells import cut
+from pcmklog.report.text.commands import pasted
+from pcmklog.report.wording import count, one_line, tame_json
+from pcmklog.words import Zone, format_iso, local
+
+MOST = 60  # steps of a list on a terminal
+
+
+def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
+    """A line for each."""
+    room = max(len(plan.node) for plan in plans)
+    lines = [
+        cut(
+            f"{_stamp(plan.ts, plan.zone)}  {plan.number:>4}  {plan.node:{room}}  "
+            f"{'; '.join(one_line(step.text) for step in plan.actions) or NOTHING}",
+            width,
+        )
+        for plan in plans
+    ]
+    told = f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}."
+    more = f"`pcmklog transition {one_line(bundle)} N` explains one, `around f3` those around a finding."
+    return "\n".join([*lines, "", f"{told}  {more}"]) + "\n"
+
+
+def as_asked(plans: Sequence[Plan], wanted: str, width: int, bundle: str) -> str:
+    """All as a list, those for a name with their reasons, others in full."""
+    if wanted and is_name(wanted):
+        return _as_reasons(plans, width, bundle)
+    return (as_text if wanted else as_list)(plans, width, bundle)
+
+
+def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
+    """What was planned for a name, and why."""
+    lines = []
+    for plan in plans:
+        lines += [f"{_stamp(plan.ts, plan.zone)}  transition {plan.name} of {plan.node}"]
+        lines += [f"    {one_line(step.text)}" for step in plan.actions]
+        why = "; ".join(dict.fromkeys(one_line(step.text) for step in plan.why)) or "not in these logs"
+        lines += [*wrap(f"because: {why}", width, initial_indent="      ", subsequent_indent="      "), ""]
+    more = f"`pcmklog transition {one_line(bundle)} N` has all of one."
+    return "\n".join([*lines, f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}.  {more}"]) + "\n"
+
+
+def as_text(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
+    """All about some; `bundle` is what commands call the logs."""
+    return "\n".join(_text(plan, width, bundle) for plan in plans) + f"\nTimes are in {plans[0].zone.name}.\n"
+
+
+def as_json(plans: Sequence[Plan]) -> str:
+    """All of it, uncut."""
+    return tame_json(json.dumps([_document(plan) for plan in plans], indent=1, ensure_ascii=False)) + "\n"
+
+
+def _text(plan: Plan, width: int, bundle: str) -> str:
+    at = _stamp(plan.ts, plan.zone)
+    lines = [f"Transition {plan.name}, planned by the scheduler on {plan.node} at {at}: {plan.result}"]
+    for head, steps, otherwise in (
+        *([(f"Since transition {plan.earlier}", plan.since, "nothing changed")] if plan.earlier else []),
+        ("Why", plan.why, "not in these logs"),
+        ("Planned", plan.actions, NOTHING),
+        ("Operations", plan.operations, ""),
+    ):
+        if not steps and not otherwise:
+            continue
+        lines += ["", head]
+        for step in steps[:MOST]:
+            begin = f"  {_stamp(step.ts, plan.zone).partition(' ')[2] if step.ts else '':12}  "
+            lines += wrap(one_line(step.text), width, initial_indent=begin, subsequent_indent=" " * 16)
+        lines += [f"  ... and {len(steps) - MOST:,} more: --format json has all"] if len(steps) > MOST else []
+        lines += [] if steps else [f"  {otherwise}"]
+    if plan.scores:
+        lines += ["", "Scores (crm_simulate)"]
+        for resource in dict.fromkeys(score.resource for score in plan.scores):
+            mine = [f"{score.node} {score.score}" for score in plan.scores if score.resource == resource]
+            lines.append(f"  {one_line(resource)}: {one_line(', '.join(mine))}")
+    lines += ["", f"Input: {one_line(plan.input)}"] if plan.input else []
+    lines += wrap(one_line(plan.note), width, break_long_words=False, break_on_hyphens=False)
+    since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
+    command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
+    lines += ["", "Its log:", *pasted(one_line(command), width)]
+    return "\n".join(lines) + "\n"
+
+
+def _second(ts: float, zone: Zone) -> str:
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
+
+
+def _stamp(ts: float, zone: Zone) -> str:
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S.%f")[:-3]
+
+
+def _steps(steps: Sequence[Step]) -> list[dict[str, Any]]:
+    return [{"at": format_iso(step.ts), "text": step.text} for step in steps]
+
+
+def _document(plan: Plan) -> dict[str, Any]:
+    return {
+        "number": plan.number,
+        "node": plan.node,
+        "at": format_iso(plan.ts),
+        "result": plan.result,
+        "why": _steps(plan.why),
+        "planned": _steps(plan.actions),
+        "operations": _steps(plan.operations),
+        "scores": [score._asdict() for score in plan.scores],
+        "input": plan.input,
+        **({"note": plan.note} if plan.note else {}),
+        **({"compared_with": plan.earlier, "since": _steps(plan.since)} if plan.earlier else {}),
+    }

@@ -1,0 +1,155 @@
+"""Answer from an analysed bundle: choose its CIB for a time, and add what the logs know."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import inf
+
+from pcmklog.model import Finding, PcmklogError
+from pcmklog.query.timeline import moments
+from pcmklog.query.why.chains import Chains, Json, format_time
+from pcmklog.query.why.past import explain_past
+from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
+from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.history import (
+    CIB_FILE,
+    Input,
+    describe_omissions,
+    describe_problem,
+    find_input,
+    list_inputs,
+    load_placement,
+)
+from pcmklog.state.resources.places import find_places
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+MAX_FINDINGS = 6
+MAX_TRIED = 8  # CIBs, where the newest are damaged or lack the name
+SPAN = "select min(ts) as first, max(ts) as last from event"
+NO_CIB = (
+    "The bundle has no CIB{when}, so constraints, meta attributes and node attributes are not known. Send the output "
+    "of `cibadmin --query` and the files in /var/lib/pacemaker/pengine of the DC."
+)
+
+
+def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: str | None) -> Json:
+    """Return the answer for a resource, a node or, without a name, the whole cluster; `at` is a time as typed."""
+    ts = _parse_time(store, findings, at) if at else None
+    answer = make_answer(None, store.zone.name)
+    chosen, placement = _choose_input(store, ts, name, answer["notes"])
+    services, nodes = store.table("service"), [row.name for row in store.table("node")]
+    known = [*(list_names(placement) if placement else ()), *nodes]
+    known += [each for row in services for each in (row.resource, row.parent) if each]
+    known += list_shown_names(store)
+    answer["notes"] = [*dict.fromkeys([*answer["notes"], *describe_omissions(store, chosen)])]
+    subject = answer["subject"] = resolve_name(name, dict.fromkeys(known)) if name else None
+    if placement is None and answer["notes"] and subject is None and (name or not known):
+        raise PcmklogError(answer["notes"][0])  # the CIB that cannot be read may have the name
+    if name and subject is None:
+        refusal = refuse_name(name, dict.fromkeys(known))
+        raise PcmklogError(f"{refusal} {NO_GROUPS}") if placement is None and store.has("snapshot") else refusal
+    units = [row.resource for row in services if subject and subject in (row.resource, row.parent)]
+    if chosen and placement:
+        answer["input"] = _describe_input(store, chosen)
+        explain_present(answer, Chains(placement, store, chosen.ts if chosen.is_exact else None, store.zone))
+        units = [*placement.cib.units(subject or "")] or units
+        if subject and subject not in list_names(placement):
+            answer["notes"].append(f"This CIB does not have {subject}; only the logs name it.")
+    elif not answer["notes"]:
+        when = " of that time or before" if ts and list_inputs(store) else ""
+        answer["notes"].append(NO_CIB.format(when=when) if store.has("event") or when else NEEDS_CIB)
+    if ts is None and not (placement and placement.cib.has_status):
+        answer["explanations"] += _describe_services(store, units if subject else None)
+        explain_shown(answer, store, units)
+    elif ts is None and chosen and chosen.is_exact:
+        answer["explanations"] += _describe_later_starts(store, answer["resources"], chosen.ts or 0)
+        if newer := [each for each in list_inputs(store) if each.version[:2] > chosen.version[:2]]:
+            answer["notes"].append(f"The configuration was changed after this input: {newer[-1].path} is newer.")
+    node = subject if subject in nodes or (placement and subject in placement.nodes) else None
+    explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
+    answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
+    return answer
+
+
+def _parse_time(store: Store, findings: Sequence[Finding], text: str) -> float:
+    times = [each.ts for each in list_inputs(store) if each.ts and each.is_exact]
+    times += [ts for row in store.rows(SPAN) for ts in (row.first, row.last) if ts]
+    if not times:
+        raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
+    known = moments.Known(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
+    ts = moments.moment(text, known)
+    if ts < int(known.first):
+        raise PcmklogError(f"The bundle begins later, at {moments.shown(known.first, store.zone)} {store.zone.name}.")
+    return ts
+
+
+def _choose_input(
+    store: Store, ts: float | None, name: str | None, notes: list[str]
+) -> tuple[Input | None, Placement | None]:
+    """Return the CIB for a time; an older one if that is damaged, or that of another cluster if it has the name."""
+    first = find_input(store, ts)
+    others = [each for each in reversed(list_inputs(store)) if ts is None or (each.ts or inf) <= ts]
+    others.sort(key=lambda each: not each.has_status)
+    fallback: tuple[Input | None, Placement | None] = None, None
+    for each in [*dict.fromkeys([first, *others])][:MAX_TRIED] if first else ():
+        if each is None or (fallback[1] and each.kind != CIB_FILE):
+            continue
+        placement = load_placement(store, each.source)
+        if placement is None:
+            notes.append(f"{each.path}: {describe_problem(store, each.source)}")
+        elif not name or resolve_name(name, list_names(placement)):
+            return each, placement
+        elif fallback[1] is None:
+            fallback = each, placement
+    return fallback
+
+
+def _describe_input(store: Store, chosen: Input) -> Json:
+    return {
+        "file": chosen.path,
+        "kind": chosen.kind,
+        "node": chosen.node,
+        "time": format_time(chosen.ts, store.zone) if chosen.is_exact else None,
+        "has_status": chosen.has_status,
+    }
+
+
+def _describe_services(store: Store, units: Sequence[str] | None) -> list[Json]:
+    """Return where the logs leave some resources; without `units`, those that they leave stopped."""
+    found = []
+    for row in store.table("service"):
+        if row.nodes is None or (row.nodes if units is None else row.resource not in units):
+            continue
+        since = f" since {moments.shown(row.since, store.zone)}" if row.since else ""
+        if row.nodes:
+            state, summary = "running", f"At the end of the logs {row.resource} runs on {listing(row.nodes)}{since}."
+        elif find_places(store)[row.resource].may_run:
+            state, summary = "unknown", f"These logs have no start of {row.resource}{since}, and may lack one."
+        else:
+            state, summary = "stopped", f"At the end of the logs {row.resource} runs nowhere{since}."
+        found.append({"name": row.resource, "state": state, "summary": summary, "chain": []})
+    return found
+
+
+def _describe_later_starts(store: Store, resources: Sequence[Json], since: float) -> list[Json]:
+    """Return the resources that the logs show elsewhere, or running again, after the last scheduler input."""
+    before = {each["id"]: set() if each["failed"] else set(each["running_on"]) for each in resources}
+    later = [row for row in store.table("service") if row.resource in before and (row.since or 0) >= since]
+    changed = [row.resource for row in later if row.nodes and not before[row.resource].issuperset(row.nodes)]
+    return _describe_services(store, changed)
+
+
+def _list_findings(
+    store: Store, findings: Sequence[Finding], names: set[str], node: str | None, ts: float | None
+) -> list[Json]:
+    """Return the last findings about a resource or node, with those that caused them."""
+    own = [each for each in findings if names.intersection(each.resources) or (node and each.node == node)]
+    own = [each for each in own if each.severity != "info" and (ts is None or (each.at or 0) <= ts)][-MAX_FINDINGS:]
+    ids = {name for each in own for name in (each.id, *each.caused_by)}
+    return [
+        {"id": each.id, "code": each.code, "time": format_time(each.at, store.zone), "title": each.title}
+        for each in findings
+        if each.id in ids
+    ]

@@ -1,0 +1,240 @@
+"""Explain what happened: moves, restarts and stops that the scheduler planned, and fencing."""
+
+from __future__ import annotations
+
+from collections import defaultdict, deque
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
+from typing import NamedTuple
+
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
+from pcmklog.query.transitions.select import Plan, plans
+from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
+from pcmklog.state.placement.explain import Placement
+from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
+from pcmklog.state.placement.propagation import Dependency, list_dependencies
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.state.placement.roots import list_node_reasons
+from pcmklog.state.resources.transitions import Move, transitions
+from pcmklog.store import Row, Store
+
+MAX_EVENTS = 5
+MAX_COMPARED = 30  # scheduler inputs that are searched for a move where no log tells of one
+MAX_LOGGED = 6
+MAX_FOLLOWED = 50  # resources around one that moves, in search of the cause
+REPLANNED_S = 60.0  # within which the same action is taken to be planned again, not anew
+ACTIONS = frozenset({"stop", "move", "recover", "restart", "demote"})
+NO_INPUT = "The bundle lacks the scheduler input of this transition, so only the log shows why."
+BY_SCORES = "Nothing found forbade the node: scores decided, such as preferences, stickiness or an even spread."
+NO_CAUSE = "The CIB shows no failure; a changed parameter, or a request, restarts a resource too."
+
+
+class Departure(NamedTuple):
+    """The moves of one transition that concern the subject, and the input that it was calculated from."""
+
+    ts: float
+    moves: list[Move]
+    source: int | None
+    plan: Plan | None = None
+    all_moves: Sequence[Move] = ()
+
+
+def explain_past(answer: Json, store: Store, units: Collection[str] | None, node: str | None, until: float) -> None:
+    """Add the last events up to a time: of some primitives, of a node, or without both of everything."""
+    planned = _list_plans(store)
+    departures = _list_departures(store, planned, units, node, until)
+    if not planned and units:
+        departures = [*_compare_inputs(store, units, until)]
+    fencings = [row for row in store.table("fencing") if units is None or node] if store.has("fencing") else []
+    fencings = [row for row in fencings if node in (None, row.target) and _get_start(row) <= until]
+    if node:  # what left a node must not push its fencing out of the list
+        departures = departures[max(len(departures) + min(len(fencings), MAX_EVENTS) - MAX_EVENTS, 0) :]
+    times = [(_get_start(row), row) for row in fencings] + [(each.ts, each) for each in departures]
+    times.sort(key=lambda pair: pair[0])
+    answer["events"] = [
+        _explain_departure(store, each) if isinstance(each, Departure) else _explain_fencing(store, each, planned)
+        for _, each in times[-MAX_EVENTS:]
+    ]
+    if len(times) > MAX_EVENTS:
+        answer["notes"].append(f"Earlier events are left out ({len(times) - MAX_EVENTS}); --at TIME shows them.")
+
+
+def _get_start(fencing: Row) -> float:
+    return float(fencing.wanted or fencing.tried or fencing.ended or 0)
+
+
+def _list_plans(store: Store) -> list[Plan]:
+    return plans(store, (), "") if any(each.number is not None for each in transitions(store)) else []
+
+
+def _list_departures(
+    store: Store, planned: Sequence[Plan], units: Collection[str] | None, node: str | None, until: float
+) -> list[Departure]:
+    by_time = {(plan.node, plan.ts): plan for plan in planned}
+    last_planned: dict[tuple[str, str | None], float] = {}
+    found = []
+    for transition in transitions(store, until=until):
+        plan, moves = by_time.get((transition.scheduler, transition.ts)), []
+        for move in transition.moves:
+            name = move.resource.partition(":")[0]
+            if move.action in ACTIONS and (node == move.source if node else units is None or name in units):
+                key = f"{move.action} {name}", move.source
+                moves += [move._replace(resource=name)] if move.ts - last_planned.get(key, 0) > REPLANNED_S else []
+                last_planned[key] = move.ts
+        if moves:
+            found.append(Departure(transition.ts, moves, plan.source if plan else None, plan, transition.moves))
+    return found
+
+
+def _compare_inputs(store: Store, units: Collection[str], until: float) -> Iterator[Departure]:
+    """Yield the last time that one of the units left a node, as two successive scheduler inputs show it."""
+    inputs = [each for each in list_inputs(store) if each.kind == SCHEDULER_INPUT and each.ts and each.ts <= until]
+    for later, earlier in pairwise(reversed(inputs[-MAX_COMPARED:])):
+        after, before = load_placement(store, later.source), load_placement(store, earlier.source)
+        moves = [*_compare_states(before, after, units, earlier.ts or 0)] if before and after else []
+        if moves:
+            yield Departure(earlier.ts or 0, moves, earlier.source)
+            return
+
+
+def _compare_states(before: Placement, after: Placement, units: Collection[str], ts: float) -> Iterator[Move]:
+    for unit in units:
+        old, new = before.resources.get(unit), after.resources.get(unit)
+        if old and new:
+            target = next((node for node in new.running_on if node not in old.running_on), None)
+            for node in old.running_on:
+                if node not in new.running_on:
+                    yield Move(unit, "move" if target else "stop", node, target, ts, 0)
+                elif node in old.promoted_on and node not in new.promoted_on:
+                    yield Move(unit, "demote", node, None, ts, 0)
+
+
+def _describe_moves(moves: Sequence[Move]) -> str:
+    names: dict[tuple[str, str], dict[str, None]] = {}
+    for move in moves:
+        place = (
+            f" from {move.source} to {move.target}" if move.target not in (None, move.source) else f" on {move.source}"
+        )
+        names.setdefault((move.action, place if move.source else ""), {})[move.resource] = None
+    return "; ".join(f"{action} {', '.join(each)}{place}" for (action, place), each in names.items())
+
+
+def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | None) -> Json:
+    return {
+        "time": format_time(ts or None, store.zone),
+        "kind": kind,
+        "summary": summary,
+        "transition": plan.name if plan else None,
+        "chain": [],
+        "logged": [step.text for step in plan.why][:MAX_LOGGED] if plan else [],
+        "note": None,
+    }
+
+
+def _explain_departure(store: Store, departure: Departure) -> Json:
+    moves = departure.moves
+    summary = f"{'Planned' if departure.plan else 'By the next scheduler input'}: {_describe_moves(moves)}."
+    event = _make_event(store, departure.ts, moves[0].action, summary, departure.plan)
+    placement = None if departure.source is None else load_placement(store, departure.source)
+    if placement is None:
+        return event | {"note": NO_INPUT}
+    causes = _Causes(placement, departure.all_moves or moves)
+    reasons = [reason for move in moves for reason in causes.find(move)]
+    event["chain"] = Chains(placement, store, departure.ts, store.zone).build(reasons, with_lifts=False)
+    if not reasons:
+        event["note"] = NO_CAUSE if moves[0].action in ("restart", "recover") else BY_SCORES
+    return event
+
+
+class _Causes:
+    """Finds in the input of a transition why it takes a resource from a node."""
+
+    def __init__(self, placement: Placement, moves: Sequence[Move]) -> None:
+        self.placement = placement
+        self.moves = {move.resource.partition(":")[0]: move for move in moves if move.action in ACTIONS}
+        self.explained: set[str] = set()
+        self.primaries: dict[str, list[Dependency]] = defaultdict(list)
+        self.dependents: dict[str, list[Dependency]] = defaultdict(list)
+        for each in list_dependencies(placement.cib):
+            self.primaries[each.resource].append(each)
+            if each.attribute and each.kind != "order" and each.influence:
+                self.dependents[each.primaries[0]].append(each)
+
+    def find(self, move: Move) -> list[Reason]:
+        """Return the cause of a move, or the cause of the nearest one that it follows from, and the links between."""
+        queue: deque[tuple[str, Move, tuple[Reason, ...]]] = deque([(move.resource, move, ())])
+        seen = {move.resource}
+        while queue and len(seen) < MAX_FOLLOWED:
+            unit, own, links = queue.popleft()
+            if unit not in self.placement.resources:
+                continue
+            if reasons := self._find_own(unit, own):
+                self.explained.add(move.resource)
+                return [*reasons, *links]
+            for other, link in self._list_links(unit, own):
+                if other in self.explained:  # its cause is in the chain already
+                    self.explained.add(move.resource)
+                    return [link, *links]
+                if other not in seen:
+                    seen.add(other)
+                    queue.append((other, self.moves.get(other, own), (link, *links)))
+        return []
+
+    def _list_links(self, unit: str, move: Move) -> Iterator[tuple[str, Reason]]:
+        """Yield what can take a resource along: what it depends on, and what it moves to stay with."""
+        for each in self.primaries.get(unit, ()):
+            if each.primaries[0] in self.moves:
+                yield each.primaries[0], Reason(each.kind, unit, None, each.ids, each.text, after=each.primaries)
+        for each in self.dependents.get(unit, ()) if move.action == "move" else ():
+            text = f"{unit} moves to stay with {each.resource}: {each.text}"
+            yield each.resource, Reason(each.kind, unit, None, each.ids, text, after=(each.resource,))
+
+    def _find_own(self, unit: str, move: Move) -> list[Reason]:
+        placement, role = self.placement, PROMOTED if move.action == "demote" else STARTED
+        barred = placement.chain(unit, role, move.source) if move.source in placement.nodes else ()
+        failures = [each for each in list_failures(placement, unit) if not any(each.text in b.text for b in barred)]
+        if barred or failures:
+            return [*failures, *barred]
+        return [
+            Reason(
+                "preference",
+                unit,
+                move.target,
+                (each.id,),
+                f"the constraint {each.id} puts {each.resource} on {move.target}",
+            )
+            for each in placement.cib.locations
+            if each.scores.get(move.target or "") == INFINITY and unit in placement.cib.units(each.resource)
+        ]
+
+
+def _find_fencing_input(store: Store, target: str, ts: float, plan: Plan | None) -> Placement | None:
+    """Return the input in which a node is unclean: that of the plan, or else the one of that moment."""
+    nearest = find_input(store, ts + 1)
+    source = nearest.source if nearest and ts - (nearest.ts or 0) <= REPLANNED_S else None
+    source = plan.source if plan and plan.source is not None else source
+    placement = None if source is None else load_placement(store, source)
+    node = placement.nodes.get(target) if placement else None
+    return placement if node and (node.unclean_because or node.is_guest_lost) else None
+
+
+def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
+    ts = _get_start(row)
+    step = f"fence {row.target}"
+    near = (plan for plan in planned if abs(plan.ts - ts) <= REPLANNED_S)
+    plan = next((plan for plan in near if any(each.text.partition(":")[0] == step for each in plan.actions)), None)
+    asked = (
+        f", asked for by {row.client or 'a client'} on {row.origin}" if row.origin and not (plan or row.reason) else ""
+    )
+    summary = f"Fencing of {row.target}{f' ({row.action})' if row.action else ''}{asked}: {row.outcome}."
+    event = _make_event(store, ts, "fence", summary, plan)
+    event["logged"] = event["logged"] or [text for text in (row.reason, row.said) if text]
+    placement = _find_fencing_input(store, row.target, ts, plan)
+    if placement is None:
+        return event | {"note": NO_INPUT if plan or row.reason else "No scheduler in these logs planned it."}
+    failed = [unit for unit, state in placement.resources.items() if row.target in state.failed_on]
+    reasons = [each for unit in failed for each in list_failures(placement, unit) if each.node == row.target]
+    reasons += [
+        each for each in list_node_reasons(placement.cib, placement.status, row.target) if each.kind == "unclean"
+    ]
+    return event | {"chain": Chains(placement, store, ts, store.zone).build(reasons, with_lifts=False)}

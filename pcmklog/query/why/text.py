@@ -1,0 +1,130 @@
+"""Write an answer for a terminal, or as JSON."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from textwrap import wrap
+
+from pcmklog.query.why.chains import Json
+from pcmklog.report.wording import one_line, tame_json
+from pcmklog.words import COMMAND, full_stop
+
+MAX_STEPS = 40  # of a chain on a terminal
+MIN_WIDTH = 60
+
+
+def render_json(answer: Json) -> str:
+    """Return the answer as JSON, with each item of its lists on one line."""
+
+    def dump(value: object) -> str:
+        return json.dumps(value, ensure_ascii=False)
+
+    def dump_member(value: object) -> str:
+        return "[\n  " + ",\n  ".join(map(dump, value)) + "\n ]" if value and isinstance(value, list) else dump(value)
+
+    return tame_json(
+        "{\n" + ",\n".join(f" {dump(key)}: {dump_member(value)}" for key, value in answer.items()) + "\n}\n"
+    )
+
+
+def render_text(answer: Json, width: int) -> str:
+    """Return the answer as text: the present state, then what happened, then what is not known."""
+    writer = _Writer(max(width, MIN_WIDTH))
+    blocks = [[*writer.write_explanation(each)] for each in answer["explanations"]]
+    if answer["subject"] is None and answer["input"]:
+        blocks.append(writer.wrap(_count(answer)))
+    if answer["events"]:
+        blocks.append(["What happened", *(line for each in answer["events"] for line in writer.write_event(each))])
+    if answer["findings"]:
+        lines = (writer.wrap(each["title"], f"  {each['id']} {each['code']}  ") for each in answer["findings"])
+        blocks.append(["Findings", *(line for each in lines for line in each)])
+    blocks.append([line for note in (*answer["notes"], _describe_input(answer)) for line in writer.wrap(note)])
+    return "\n\n".join("\n".join(lines) for lines in blocks if lines) + "\n"
+
+
+def _count(answer: Json) -> str:
+    resources, nodes = answer["resources"], answer["nodes"]
+    if not answer["input"]["has_status"]:
+        blocked = sum(each["blocked"] for each in resources)
+        return f"Resources that the configuration leaves no node: {blocked} of {len(resources)}."
+    running = sum(bool(each["running_on"]) and not each["failed"] for each in resources)
+    online = sum(each["state"] == "online" for each in nodes)
+    return f"Resources running: {running} of {len(resources)}. Nodes online: {online} of {len(nodes)}."
+
+
+def _describe_input(answer: Json) -> str:
+    given, zone = answer["input"], f"Times are in {answer['zone']}."
+    if given is None:
+        return zone
+    when = f", the state before the transition of {_shorten_time(given['time'])}" if given["time"] else ""
+    return f"From {given['file']}{when}. {zone}"
+
+
+def _shorten_time(iso: str | None) -> str:
+    return iso[:19].replace("T", " ") if iso else "an unknown time"
+
+
+def _describe_origin(origin: Json) -> str:
+    parts = (("by", origin["user"]), ("on", origin["node"]), ("with", not origin["command"] and origin["tool"]))
+    text = " ".join([f"Set at {_shorten_time(origin['time'])}", *(f"{word} {value}" for word, value in parts if value)])
+    return f"{text}: {origin['command']}" if origin["command"] else f"{text}."
+
+
+class _Writer:
+    def __init__(self, width: int) -> None:
+        self.width = width
+        self.lifts: set[str] = set()  # each is shown once, and so is what is logged of a transition
+        self.logged: list[str] = []
+
+    def wrap(self, text: str, head: str = "") -> list[str]:
+        indent = " " * len(head)
+        return wrap(
+            one_line(text), self.width, initial_indent=head, subsequent_indent=indent, break_on_hyphens=False,
+            break_long_words=False,
+        )  # fmt: skip
+
+    def write_explanation(self, explanation: Json) -> Iterator[str]:
+        summary, chain = explanation["summary"], explanation["chain"]
+        yield from self.wrap(summary)
+        if len(chain) == 1 and summary.startswith(full_stop(chain[0]["text"])):
+            yield from self._write_details(chain[0], "  ")
+        else:
+            yield from self.write_chain(chain)
+
+    def write_chain(self, chain: list[Json], margin: str = "  ") -> Iterator[str]:
+        for number, step in enumerate(chain[:MAX_STEPS], 1):
+            head = f"{margin}{number}. "
+            yield from self.wrap(full_stop(step["text"] if step["is_root"] else f"so: {step['text']}"), head)
+            yield from self._write_details(step, " " * len(head))
+        if len(chain) > MAX_STEPS:
+            yield f"{margin}... and {len(chain) - MAX_STEPS:,} more: --format json has all"
+
+    def _write_details(self, step: Json, indent: str) -> Iterator[str]:
+        if step["is_root"] and step["ids"]:
+            line = f" (line {step['line']})" if step["line"] else ""
+            yield from self.wrap(f"CIB: {', '.join(step['ids'])}{line}", indent)
+        elif step["is_root"] and step["line"]:
+            yield from self.wrap(f"CIB: line {step['line']}", indent)
+        if step["failed_at"]:
+            yield from self.wrap(f"Failed at {_shorten_time(step['failed_at'])}.", indent)
+        if step["set_by"]:
+            yield from self.wrap(_describe_origin(step["set_by"]), indent)
+        if step["lift"] and step["lift"] not in self.lifts:
+            self.lifts.add(step["lift"])
+            yield from self._write_lift(step["lift"], indent)
+
+    def _write_lift(self, lift: str, indent: str) -> Iterator[str]:
+        for line in map(one_line, lift.split("\n")):
+            yield from [f"{indent}  {line[1:-1]}"] if COMMAND.fullmatch(line) else self.wrap(line, indent)
+
+    def write_event(self, event: Json) -> Iterator[str]:
+        number = f" Transition {event['transition']}." if event["transition"] else ""
+        yield from self.wrap(event["summary"] + number, f"  {_shorten_time(event['time'])}  ")
+        yield from self.write_chain(event["chain"], "    ")
+        if not event["chain"] and event["logged"]:
+            if event["logged"] == self.logged:
+                return
+            self.logged = event["logged"]
+            yield from (line for text in self.logged for line in self.wrap(text, "    Log: "))
+        yield from self.wrap(event["note"] or "", "    ")
