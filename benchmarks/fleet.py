@@ -25,8 +25,8 @@ from statistics import median
 from distributed import Client
 
 from benchmarks.measure import PYTHON, run
-from pcmklog.fleet.archive import Archive, rows
-from pcmklog.fleet.page import figures
+from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.page import figures
 from tests.support.restamp import Clock, rewritten
 
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
@@ -143,7 +143,7 @@ def main() -> None:
 def _like(archive: Archive) -> None:
     with archive.connect() as database:
         bundle = rows(database, "select bundle from incidents where id = 'i1' order by bundle limit 1")[0]["bundle"]
-    question = files("pcmklog.fleet").joinpath("like.sql").read_text("utf-8")
+    question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     with archive.connect() as database:
         rows(database, question, {"bundle": bundle, "incident": "i1", "most": 10})
 

@@ -10,11 +10,12 @@ import sys
 import tempfile
 from pathlib import Path
 
+from pcmklog.process import raise_mmap_threshold
+
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.read import read
-from pcmklog.process import raise_mmap_threshold
 from pcmklog.store import Store
 
 

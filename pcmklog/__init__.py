@@ -1,6 +1,6 @@
 """pcmklog reads the logs of Corosync / CMAN / Pacemaker clusters and says what went wrong."""
 
-from pcmklog.processor import prepare_libraries
+from pcmklog.database.processor import prepare_libraries
 
 __version__ = "0.3.0.dev0"
 

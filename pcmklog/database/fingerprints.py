@@ -36,15 +36,12 @@ AFTERWARDS = JUDGING | frozenset(
         "database/upgrade.py",
         "database/views",
         "detectors",
-        "fleet",
         "notebook.py",
         "pipeline.py",
         "privacy",
-        "process.py",
         "query",
         "report",
         "timeline.py",
-        "watch",
     ]
 )
 # What derives the tables from the raw events.

@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.analyze import build_report, examine
-from pcmklog.fleet.rows import Tables, rows
+from pcmklog.cli.fleet.rows import Tables, rows
 from pcmklog.report.text import summary as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions

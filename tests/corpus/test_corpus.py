@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.fleet.archive import Archive
-from pcmklog.fleet.like import alike
-from pcmklog.fleet.rows import owned
+from pcmklog.cli.fleet.archive import Archive
+from pcmklog.cli.fleet.like import alike
+from pcmklog.cli.fleet.rows import owned
 from tests.corpus import scoring
 from tests.support.paths import corpus_folder
 

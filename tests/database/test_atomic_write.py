@@ -16,9 +16,9 @@ from contextlib import contextmanager
 import pytest
 
 from pcmklog.bundle import Bundle
+from pcmklog.cli.fleet.archive import Archive
 from pcmklog.database import atomic_write, saved
 from pcmklog.database.store import Store
-from pcmklog.fleet.archive import Archive
 from pcmklog.model import PcmklogError
 from pcmklog.report import write
 from tests.support.paths import ROOT

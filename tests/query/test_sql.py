@@ -15,8 +15,8 @@ import duckdb
 import pytest
 
 from pcmklog.analyze import analyze, answers
+from pcmklog.cli.fleet.archive import Archive
 from pcmklog.database import views
-from pcmklog.fleet.archive import Archive
 from pcmklog.query.sql import write
 from tests.support.paths import ROOT
 

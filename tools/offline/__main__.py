@@ -19,7 +19,7 @@ from pathlib import Path
 import conda_pack
 
 import pcmklog
-from pcmklog.processor import OLD_CPU_FOLDER
+from pcmklog.database.processor import OLD_CPU_FOLDER
 from tools.offline.licences import list_conda_packages, list_wheels, write_licences
 from tools.offline.symbols import find_unmet_needs
 

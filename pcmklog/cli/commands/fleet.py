@@ -75,10 +75,10 @@ def add(
     with sentences(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
-        from pcmklog.fleet.archive import Archive
-        from pcmklog.fleet.sources import sources
-        from pcmklog.fleet.work import AddOptions
-        from pcmklog.fleet.work import add as added
+        from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.sources import sources
+        from pcmklog.cli.fleet.work import AddOptions
+        from pcmklog.cli.fleet.work import add as added
 
         found, others = sources(bundles, by_folder=adding.by_folder)
         options = AddOptions(
@@ -121,10 +121,10 @@ def like(
     """
     with sentences(debug=debug):
         from pcmklog.analyze import analyze
-        from pcmklog.fleet.archive import Archive
-        from pcmklog.fleet.digest import digest
-        from pcmklog.fleet.like import alike, text
-        from pcmklog.fleet.rows import owned, rows
+        from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.digest import digest
+        from pcmklog.cli.fleet.like import alike, text
+        from pcmklog.cli.fleet.rows import owned, rows
 
         known = Archive(archive)
         number = digest(bundles)
@@ -149,9 +149,9 @@ def report(
     Exit status: 0 done, 2 not done.
     """
     with sentences(debug=debug):
+        from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.page import page
         from pcmklog.database import atomic_write
-        from pcmklog.fleet.archive import Archive
-        from pcmklog.fleet.page import page
 
         found = page(Archive(archive))
         target = output or archive.resolve().with_name(f"{archive.resolve().name}.html")

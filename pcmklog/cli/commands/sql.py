@@ -19,7 +19,7 @@ from pcmklog.cli.terminal import columns, out, paged
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
-    from pcmklog.fleet.archive import Archive
+    from pcmklog.cli.fleet.archive import Archive
     from pcmklog.query.sql import Questions
 
 
@@ -84,7 +84,7 @@ def _archive(folder: Path) -> Archive | None:
     """Return the fleet archive in a folder, or None if there is none."""
     if not folder.is_dir():
         return None
-    from pcmklog.fleet.archive import Archive, is_archive
+    from pcmklog.cli.fleet.archive import Archive, is_archive
 
     return Archive(folder.absolute()) if is_archive(folder) else None
 

@@ -19,8 +19,8 @@ from pcmklog.cli.terminal import colour, out
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pcmklog.watch.analysis import DetectedIncident
-    from pcmklog.watch.history import Event
+    from pcmklog.cli.watch.analysis import DetectedIncident
+    from pcmklog.cli.watch.history import Event
 
 
 class Form(StrEnum):
@@ -70,13 +70,13 @@ def watch(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
     """
     with sentences(debug=debug):
+        from pcmklog.cli.watch.history import History
+        from pcmklog.cli.watch.loop import Watch
+        from pcmklog.cli.watch.sources import default_state_file, detect_local_zone, open_sources
         from pcmklog.incidents.baseline import load
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import given
         from pcmklog.query.timeline.moments import Known, moment
-        from pcmklog.watch.history import History
-        from pcmklog.watch.loop import Watch
-        from pcmklog.watch.sources import default_state_file, detect_local_zone, open_sources
         from pcmklog.words import shown_in
 
         # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
@@ -109,7 +109,7 @@ class _ConsoleReporter:
     """Writes incidents to standard output, gives them to the user's command, and all else to standard error."""
 
     def __init__(self, fmt: Form, command: str | None, color: When, *, quiet: bool) -> None:
-        from pcmklog.watch.notify import Command
+        from pcmklog.cli.watch.notify import Command
 
         self._fmt = fmt
         self._colour = colour(color)
@@ -118,14 +118,14 @@ class _ConsoleReporter:
 
     def announce_start(self, names: Sequence[str], before: Sequence[DetectedIncident]) -> None:
         """Says what is watched, and what was there before."""
-        from pcmklog.watch.notify import describe_start
+        from pcmklog.cli.watch.notify import describe_start
 
         if not self._quiet:
             self.warn(describe_start(names, before))
 
     def report(self, event: Event) -> bool:
         """Writes an event at once; False where nobody reads."""
-        from pcmklog.watch.notify import format_json, format_text
+        from pcmklog.cli.watch.notify import format_json, format_text
 
         read = out(format_json(event) if self._fmt is Form.JSON else format_text(event, colour=self._colour))
         if self._command:

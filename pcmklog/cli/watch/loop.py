@@ -9,14 +9,14 @@ from time import monotonic, sleep, time
 from typing import Protocol
 
 from pcmklog.analyze import load_messages, load_rules
+from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
+from pcmklog.cli.watch.history import Event, History
+from pcmklog.cli.watch.logfile import Log
+from pcmklog.cli.watch.recent import RecentLines, Urgency
+from pcmklog.cli.watch.sources import WatchConfig
 from pcmklog.ingest.scanner.lines import Reader
 from pcmklog.model import PcmklogError
 from pcmklog.query.options import list_message_folders
-from pcmklog.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
-from pcmklog.watch.history import Event, History
-from pcmklog.watch.logfile import Log
-from pcmklog.watch.recent import RecentLines, Urgency
-from pcmklog.watch.sources import WatchConfig
 
 POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
 MAX_SETTLE_FACTOR = 6  # times the settling time that a first line waits while more follow

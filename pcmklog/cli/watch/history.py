@@ -19,9 +19,9 @@ from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
 
+from pcmklog.cli.watch.analysis import Details, DetectedIncident, Mark
 from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
-from pcmklog.watch.analysis import Details, DetectedIncident, Mark
 
 FORMAT = "pcmklog.watch/1"
 NEAR_S = 30.0  # seconds between findings of the same nodes that are one incident, as `findings.incidents` has it

@@ -21,8 +21,8 @@ from uuid import uuid4
 
 import duckdb
 
+from pcmklog.cli.fleet.rows import Tables
 from pcmklog.database import atomic_write
-from pcmklog.fleet.rows import Tables
 from pcmklog.model import PcmklogError
 
 FORMAT = 1
@@ -57,7 +57,7 @@ def _new_part(month: str, bundles: int) -> Part:
 @cache
 def shape() -> str:
     """The statements that make the tables."""
-    return files("pcmklog.fleet").joinpath("tables.sql").read_text("utf-8")
+    return files("pcmklog.cli.fleet").joinpath("tables.sql").read_text("utf-8")
 
 
 def is_archive(path: Path) -> bool:

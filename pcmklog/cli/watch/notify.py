@@ -12,11 +12,11 @@ from collections.abc import Callable, Sequence
 from time import monotonic
 from typing import IO, Any
 
+from pcmklog.cli.watch.analysis import Details, DetectedIncident
+from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, Event
 from pcmklog.model import PcmklogError
 from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.wording import moment, one_line, shown, tame_json
-from pcmklog.watch.analysis import Details, DetectedIncident
-from pcmklog.watch.history import REPEATED, RESOLVED, UPDATE, Event
 from pcmklog.words import listing
 
 Say = Callable[[str], None]

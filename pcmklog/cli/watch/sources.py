@@ -14,10 +14,10 @@ from typing import Protocol
 
 from pcmklog.analyze import Options
 from pcmklog.bundle import pipes
+from pcmklog.cli.watch.folders import Folder, list_machine_folders
+from pcmklog.cli.watch.logfile import Log
+from pcmklog.cli.watch.pipes import Journal, Pipe, journals
 from pcmklog.model import PcmklogError
-from pcmklog.watch.folders import Folder, list_machine_folders
-from pcmklog.watch.logfile import Log
-from pcmklog.watch.pipes import Journal, Pipe, journals
 
 LOGS = Path("/var/log")
 ZONES = "zoneinfo/"

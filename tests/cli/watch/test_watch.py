@@ -17,11 +17,11 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pcmklog.analyze import load_messages, load_rules
+from pcmklog.cli.watch.analysis import DetectedIncident, Mark
+from pcmklog.cli.watch.folders import list_machine_folders
+from pcmklog.cli.watch.history import History
+from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.ingest.scanner.lines import Reader
-from pcmklog.watch.analysis import DetectedIncident, Mark
-from pcmklog.watch.folders import list_machine_folders
-from pcmklog.watch.history import History
-from pcmklog.watch.recent import RecentLines, Urgency
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs"

@@ -10,12 +10,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Self
 
-from pcmklog.fleet import cluster
-from pcmklog.fleet.archive import Archive, rows
-from pcmklog.fleet.digest import EMPTY, digest
-from pcmklog.fleet.rows import Row, Tables, owned
-from pcmklog.fleet.rows import rows as rows_of
-from pcmklog.fleet.sources import Source, check_visible, here
+from pcmklog.cli.fleet import cluster
+from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.digest import EMPTY, digest
+from pcmklog.cli.fleet.rows import Row, Tables, owned
+from pcmklog.cli.fleet.rows import rows as rows_of
+from pcmklog.cli.fleet.sources import Source, check_visible, here
 from pcmklog.model import PcmklogError, interrupted
 
 BATCH_SIZE, BATCH_AGE_S = 200, 60.0  # bundles, and seconds, after which what was found is written

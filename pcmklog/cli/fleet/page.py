@@ -9,7 +9,7 @@ from typing import Any, TypedDict
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
-from pcmklog.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.archive import Archive, rows
 
 OVERVIEW = """
 select count(*) filter (failure is null) as bundles, count(*) filter (failure is not null) as failed,
@@ -32,7 +32,9 @@ class Section(TypedDict):
 @cache
 def sections() -> tuple[Section, ...]:
     """The parts of the page in their order."""
-    found: list[Section] = tomllib.loads(files("pcmklog.fleet").joinpath("sections.toml").read_text("utf-8"))["section"]
+    found: list[Section] = tomllib.loads(files("pcmklog.cli.fleet").joinpath("sections.toml").read_text("utf-8"))[
+        "section"
+    ]
     return tuple(found)
 
 
@@ -46,7 +48,7 @@ def figures(archive: Archive) -> dict[str, Any]:
 def page(archive: Archive) -> str:
     """The page as HTML, in one file that needs no network."""
     environment = Environment(
-        loader=PackageLoader("pcmklog.fleet", "."), autoescape=True, undefined=StrictUndefined, trim_blocks=True
+        loader=PackageLoader("pcmklog.cli.fleet", "."), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )
     assets = files("pcmklog.report.html").joinpath("assets")
     style = "\n".join(assets.joinpath(name).read_text("utf-8") for name in ("report.css", "sections.css"))

@@ -9,9 +9,9 @@ import psutil
 import pytest
 from distributed import LocalCluster
 
-from pcmklog.fleet.archive import Archive, rows
-from pcmklog.fleet.sources import sources
-from pcmklog.fleet.work import AddOptions, add
+from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.sources import sources
+from pcmklog.cli.fleet.work import AddOptions, add
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
 

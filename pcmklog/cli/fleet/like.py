@@ -7,8 +7,8 @@ from importlib.resources import files
 from textwrap import wrap
 from typing import Any, NamedTuple
 
-from pcmklog.fleet.archive import Archive, rows
-from pcmklog.fleet.rows import Tables
+from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.rows import Tables
 from pcmklog.model import PcmklogError
 
 SAID = 6  # traits that are told of each kind
@@ -35,7 +35,7 @@ def alike(archive: Archive, given: Tables, bundle: str, incident: str = "i1", mo
     if incident not in known:
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
-    question = files("pcmklog.fleet").joinpath("like.sql").read_text("utf-8")
+    question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     with archive.reporting_damage(), archive.connect(given) as database:
         found = rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
     return [_alike(row) for row in found]

@@ -11,9 +11,9 @@ import time
 import psutil
 import pytest
 
-from pcmklog.fleet.archive import MANY, Archive, rows
-from pcmklog.fleet.sources import sources
-from pcmklog.fleet.work import add
+from pcmklog.cli.fleet.archive import MANY, Archive, rows
+from pcmklog.cli.fleet.sources import sources
+from pcmklog.cli.fleet.work import add
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
 
