@@ -10,8 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from pcmklog.process import raise_mmap_threshold
-
+from pcmklog.__main__ import raise_mmap_threshold
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import IO, NamedTuple, Protocol
+from typing import IO, Any, NamedTuple, Protocol
 
 
 class PcmklogError(Exception):
@@ -236,6 +236,10 @@ class Finding:
     quote: str = ""
 
 
+Section = dict[str, Any]
+"""An object of the JSON report."""
+STATUS_FORMAT = "status output"
+"""The format of a source that has the output of commands and no log lines."""
 SEVERITIES = ("info", "warning", "error", "critical")
 
 

@@ -36,6 +36,7 @@ AFTERWARDS = JUDGING | frozenset(
         "database/upgrade.py",
         "database/views",
         "detectors",
+        "ingest/origins.py",
         "notebook.py",
         "pipeline.py",
         "privacy",

@@ -9,8 +9,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pcmklog.model import Finding
-from pcmklog.report.data.types import Section
+from pcmklog.model import Finding, Section
 from pcmklog.rules.engine.causes import is_about_bundle
 from pcmklog.state.sequences.coverage import coverage
 from pcmklog.store import Row, Store

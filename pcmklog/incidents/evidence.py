@@ -7,8 +7,7 @@ from hashlib import sha256
 
 from pcmklog.incidents.caveats import Caveats, confidence
 from pcmklog.ingest.time.local_time import LocalTimes
-from pcmklog.model import Evidence, Finding, Line
-from pcmklog.report.data.types import Section
+from pcmklog.model import Evidence, Finding, Line, Section
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import wording
-from pcmklog.report.data.types import Report  # noqa: PLC0414 - the views import it from here
+from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
 
 Row = Mapping[str, Any]
 

@@ -61,7 +61,7 @@ class Added:
 
 def analyze_source(source: Source, known: Collection[str], options: AddOptions) -> Result:
     """Analyse one bundle unless its content is that of a known one; runs in a process of Dask."""
-    from pcmklog.analyze import analyze  # noqa: PLC0415 - the process that hands out the work does not need it
+    from pcmklog.analyze import analyze
 
     number = ""
     try:

@@ -32,7 +32,7 @@ from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.data.incidents import incidents
 from pcmklog.report.data.types import IncidentRow
-from pcmklog.state.questions.lost import unplanned
+from pcmklog.state.nodes.node_losses import unplanned
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 

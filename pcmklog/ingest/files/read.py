@@ -18,10 +18,9 @@ from pcmklog.ingest.files.journal import Journal, is_journal
 from pcmklog.ingest.files.signs import Sign
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE, Scanner, Summary
-from pcmklog.model import ConfigResult, Member, Note, PcmklogError, Setting
+from pcmklog.model import STATUS_FORMAT, ConfigResult, Member, Note, PcmklogError, Setting
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
-from pcmklog.state.status.output import FORMAT as STATUS_FORMAT
 from pcmklog.store import Store
 
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log

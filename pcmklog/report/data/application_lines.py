@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Section
 from pcmklog.parsers import daemons, tidy
-from pcmklog.report.data.types import Section
 from pcmklog.state.host.logs.records import split_cut_header, split_known_header
 from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs
 from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT

@@ -21,7 +21,7 @@ from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import origins
 from pcmklog.ingest.time import dates
-from pcmklog.model import Bundle, Finding
+from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import in_report_zone
 from pcmklog.report.data.application_lines import list_application_logs, list_evidence
 from pcmklog.report.data.changes import told_changes
@@ -42,7 +42,7 @@ from pcmklog.report.data.services import services
 from pcmklog.report.data.settings_matrix import settings
 from pcmklog.report.data.snapshots import snapshots
 from pcmklog.report.data.transitions import collect_transitions
-from pcmklog.report.data.types import Report, Section
+from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.environment import detect_environment

@@ -6,9 +6,8 @@ from collections.abc import Sequence
 
 from pcmklog.database.rows import ordered
 from pcmklog.incidents.evidence import shown
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Section
 from pcmklog.report.data.sections import MARKED_KINDS
-from pcmklog.report.data.types import Section
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import format_iso, natural
 

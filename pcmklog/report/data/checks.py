@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pcmklog.report.data.types import Section
+from pcmklog.model import Section
 from pcmklog.store import Store
 from pcmklog.words import listing
 

@@ -9,11 +9,10 @@ from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.verdict import Verdict, summarize, verdict
-from pcmklog.model import SEVERITIES
+from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.chart import memberships
 from pcmklog.report.data.incidents import describe_causes
 from pcmklog.report.data.sections import sections
-from pcmklog.report.data.types import Section
 from pcmklog.words import listing
 
 GRAVE = ("critical", "error")

@@ -6,8 +6,7 @@ from pcmklog.database.rows import ordered
 from pcmklog.incidents.evidence import shown
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import words
-from pcmklog.model import Line
-from pcmklog.report.data.types import Section
+from pcmklog.model import Line, Section
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
 

@@ -10,10 +10,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Section
 from pcmklog.report.data.application_lines import name_application
 from pcmklog.report.data.sections import MARKED_KINDS
-from pcmklog.report.data.types import Section
 from pcmklog.store import Row, Store
 
 MOST_BYTES = 1_100_000  # of the texts, and of the columns as they are written

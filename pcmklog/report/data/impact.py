@@ -8,9 +8,8 @@ from pcmklog.database.rows import grouped
 from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.downtime import describe_outage, describe_parts, merge_outages
 from pcmklog.incidents.grouping import Incident
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Section
 from pcmklog.report.data.services import outage
-from pcmklog.report.data.types import Section
 from pcmklog.state.nodes.presence import NodeState, describe_return, find_node_states
 from pcmklog.state.resources.places import Place, find_end_of_logs, find_places, find_requested_stops
 from pcmklog.store import Store

@@ -8,9 +8,9 @@ from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.evidence import shown
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.verdict import account
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Section
 from pcmklog.report.data.services import list_outages
-from pcmklog.report.data.types import IncidentRow, Section
+from pcmklog.report.data.types import IncidentRow
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, format_iso, full_stop, natural
 

@@ -6,8 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.ingest.time.assumed import is_year_assumed
-from pcmklog.model import Finding
-from pcmklog.report.data.types import Section
+from pcmklog.model import Finding, Section
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request

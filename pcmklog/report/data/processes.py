@@ -8,7 +8,7 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import coalesce, extended
-from pcmklog.report.data.types import Section
+from pcmklog.model import Section
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 

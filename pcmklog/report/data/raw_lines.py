@@ -15,10 +15,9 @@ import numpy as np
 
 from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
 from pcmklog.incidents.grouping import Incident
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Section
 from pcmklog.report.data.application_lines import find_application_logs
 from pcmklog.report.data.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
-from pcmklog.report.data.types import Section
 from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store

@@ -6,8 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import ordered
 from pcmklog.incidents.evidence import shown
-from pcmklog.model import Finding, Line
-from pcmklog.report.data.types import Section
+from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import failed_resources
 from pcmklog.state.questions.lost import lost_nodes, proofs_of

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pcmklog.database.rows import grouped
 from pcmklog.incidents.downtime import describe_length, merge_outages, split_into_parts
 from pcmklog.incidents.evidence import shown
-from pcmklog.report.data.types import Section
+from pcmklog.model import Section
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso, natural

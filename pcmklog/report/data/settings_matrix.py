@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.report.data.types import Section
+from pcmklog.model import Section
 from pcmklog.store import Store
 
 MOST = 400  # values; those that differ stand first

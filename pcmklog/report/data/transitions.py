@@ -7,8 +7,7 @@ from collections.abc import Iterable, Sequence
 from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.grouping import Incident
-from pcmklog.model import Finding
-from pcmklog.report.data.types import Section
+from pcmklog.model import Finding, Section
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 

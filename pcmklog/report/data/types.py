@@ -5,9 +5,10 @@ Times are ISO 8601 strings in UTC.
 
 from __future__ import annotations
 
-from typing import Any, TypedDict
+from typing import TypedDict
 
-Section = dict[str, Any]
+from pcmklog.model import Section
+
 """A part or row of the report that has no type of its own."""
 
 

@@ -39,6 +39,8 @@ GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z
 PARTS = re.compile(r"[A-Za-z]{4,}")
 TALKING = ("rules", "parsers/messages", "incidents", "report", "state", "bundle", "cli")
 """Folders whose texts users read."""
+SILENT = frozenset({"checks", "diagnosis", "fleet", "host", "placement", "privacy", "sequences", "watch"})
+"""Folders in those that add no words: a password that is such a word is hidden only where its place shows it."""
 
 
 def known_secrets(store: Store) -> frozenset[str]:
@@ -112,7 +114,7 @@ def vocabulary() -> frozenset[str]:
 def _files(folder: Traversable) -> Iterator[Traversable]:
     for entry in folder.iterdir():
         if entry.is_dir():
-            yield from _files(entry)
+            yield from () if entry.name in SILENT else _files(entry)
         elif entry.name.endswith((".py", ".toml")):
             yield entry
 

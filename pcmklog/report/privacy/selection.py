@@ -14,17 +14,16 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.ingest.identity.nodes import NODE_FILE
-from pcmklog.model import Line
+from pcmklog.model import STATUS_FORMAT, Line
 from pcmklog.report.privacy.known import SECRET_PATH
 from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
 from pcmklog.state.host.files import find_current_logs, find_named_outputs
-from pcmklog.state.status.output import FORMAT as STATUS_OUTPUT
 from pcmklog.store import Row, Store
 
 AUTHKEY = re.compile(r"(?:^|/)authkey$")
 PCSD_LOG = re.compile(r"(?:^|[/!])pcsd\.log[^/!]*$")
 RECOGNISED_ROLES = ("log", "config", "extract")
-RECOGNISED_FORMATS = (STATUS_OUTPUT, "older CIB")
+RECOGNISED_FORMATS = (STATUS_FORMAT, "older CIB")
 MAX_FILLER_LINES = 100
 """More lines than any excerpt has."""
 

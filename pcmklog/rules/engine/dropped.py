@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
-from pcmklog.model import Finding, Line
-from pcmklog.report.data.types import Section
+from pcmklog.model import Finding, Line, Section
 from pcmklog.store import Query, Store
 from pcmklog.words import format_iso
 

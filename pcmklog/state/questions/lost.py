@@ -12,7 +12,7 @@ from math import inf
 
 from pcmklog.model import Line
 from pcmklog.state.config.properties import fencing_disabled
-from pcmklog.state.nodes.node_losses import unplanned  # noqa: PLC0414 - others import it from here
+from pcmklog.state.nodes.node_losses import unplanned
 from pcmklog.state.nodes.presence import describe_return, find_absence, find_absences
 from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
 from pcmklog.state.questions.answers import (

@@ -15,15 +15,13 @@ from pcmklog.database.rawtext import unpacked
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.signs import Sign
 from pcmklog.ingest.recovery.skipped import describe_skipped
-from pcmklog.model import UNREAD_CIB
+from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.store import Row, Store
 
 if TYPE_CHECKING:
     from pcmklog.parsers.status import Moment, Snapshot
 
-FORMAT = "status output"
-"""How a source is called that has such output and no log lines."""
 SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
 MAX_SNAPSHOTS = 400
 TOO_MANY = (
@@ -55,7 +53,7 @@ NOTE = "insert into note select ?, ?, ? except select * from note"
 def read(store: Store) -> None:
     """Fill both tables; times and nodes follow when they are known."""
     store.script("snapshot")
-    sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, FORMAT)
+    sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, STATUS_FORMAT)
     found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]
     for source, left_out in found[MAX_SNAPSHOTS:]:
         store.execute(NOTE, "", source.path, TOO_MANY.format(left_out.line))
