@@ -13,7 +13,7 @@ CHANGE = re.compile(
 JSON_FIELD = re.compile(r"""--[^\n]*|'[^']*'|"[^"]*"|([\w.]+\s*->>\s*'[^']*')""")
 """A comment, a string, a quoted name, or (in the group) the access to a field of JSON."""
 IS_DUCKDB_1 = duckdb.__version__.startswith("1.")
-"""Processors without AVX2 run only that; see `pcmklog.processor`."""
+"""Processors without AVX2 run only that; see `pcmklog.database.processor`."""
 MAX_CACHED_TEXTS = 2000
 _cache: dict[str, list[duckdb.Statement]] = {}
 

@@ -1,6 +1,5 @@
 """A database of an earlier release stays as it is until it is upgraded, which keeps all that the user added."""
 
-import gzip
 import json
 import resource
 import shutil
@@ -12,6 +11,7 @@ from pcmklog.analyze import analyze
 from pcmklog.database.saved import HEADERS
 from pcmklog.model import Given, PcmklogError
 from pcmklog.notebook import Analysis
+from tests.support.databases import unpack_database
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
@@ -48,16 +48,6 @@ def fresh():
     return analyze([BUNDLE])
 
 
-def released(name, folder, script=""):
-    """A database that an earlier release wrote, after its user ran a script in it."""
-    path = folder / "case.db"
-    path.write_bytes(gzip.decompress((ROOT / f"sample_logs/databases/format1/{name}.gz").read_bytes()))
-    if script:
-        with duckdb.connect(path) as shell:
-            shell.execute(script)
-    return path
-
-
 def ask(path, *questions):
     with duckdb.connect(path, read_only=True) as shell:
         return [shell.execute(question).fetchall() for question in questions]
@@ -65,7 +55,7 @@ def ask(path, *questions):
 
 @pytest.mark.parametrize("name", RELEASED)
 def test_an_old_database_is_only_read_and_one_line_says_how_to_upgrade_it(run, fresh, tmp_path, name):
-    path = released(name, tmp_path, ADDITIONS)
+    path = unpack_database(name, tmp_path, ADDITIONS)
     before = path.read_bytes()
     done = run("sql", path, "select id, title from findings", "--format", "json")
     assert json.loads(done.stdout) == [{"id": one["id"], "title": one["title"]} for one in fresh["findings"]] != []
@@ -78,7 +68,7 @@ def test_an_old_database_is_only_read_and_one_line_says_how_to_upgrade_it(run, f
 @pytest.mark.parametrize("name", RELEASED)
 @pytest.mark.parametrize("target", ["case.db", "new.db"])
 def test_an_upgrade_keeps_what_the_user_added(fresh, tmp_path, name, target):
-    path, new, said = released(name, tmp_path, ADDITIONS), tmp_path / target, []
+    path, new, said = unpack_database(name, tmp_path, ADDITIONS), tmp_path / target, []
     before, added = path.read_bytes(), ask(path, *ADDED)
     analyze([path], database=new, say=said.append)
     assert ask(new, *ADDED) == added
@@ -100,7 +90,7 @@ def test_tables_of_the_user_keep_names_that_later_releases_use(fresh, tmp_path):
     create table "Outage" as select 5 as minutes;
     create view change as from incident;
     """
-    path = released("fencing", tmp_path, script)
+    path = unpack_database("fencing", tmp_path, script)
     for given in (Given(), Given(), Given(year=2026)):  # from the text, as it stands, and from the events
         analyze([path], database=path, given=given)
         assert ask(path, "from incident", "from outage", "from change") == [[("INC-1",)], [(5,)], [("INC-1",)]]
@@ -109,7 +99,7 @@ def test_tables_of_the_user_keep_names_that_later_releases_use(fresh, tmp_path):
 
 
 def test_a_table_of_the_user_can_be_asked_for_in_a_notebook(tmp_path):
-    path = released("findings", tmp_path, ADDITIONS)
+    path = unpack_database("findings", tmp_path, ADDITIONS)
     analyze([path], database=path)
     assert [*Analysis(path).frame("from mine").note] == ["checked"]
 
@@ -124,20 +114,20 @@ def test_a_table_of_the_user_can_be_asked_for_in_a_notebook(tmp_path):
     ids=["its row is gone", "its name is taken"],
 )  # fmt: skip
 def test_a_value_that_has_no_place_in_the_new_table_is_kept_beside_it(tmp_path, name, script, table, value):
-    path, said = released(name, tmp_path, script), []
+    path, said = unpack_database(name, tmp_path, script), []
     analyze([path], database=path, say=said.append)
     assert ask(path, f"from before_upgrade.{table} select distinct {value}") == [[("true",)]]
     assert [f"before_upgrade.{table}" in sentence for sentence in said] == [True]
 
 
 def test_a_view_of_the_user_is_not_replaced_by_one_of_ours(tmp_path):
-    path = released("fencing", tmp_path, "create schema pcmklog; create view pcmklog.nodes as select 7")
+    path = unpack_database("fencing", tmp_path, "create schema pcmklog; create view pcmklog.nodes as select 7")
     analyze([path], database=path)
     assert ask(path, "from pcmklog.nodes", "select id from pcmklog.incidents") == [[(7,)], [("i1",)]]
 
 
 def test_the_command_upgrades_through_a_link_and_keeps_the_rights_of_a_group(run, tmp_path):
-    path, link = released("findings", tmp_path), tmp_path / "link"
+    path, link = unpack_database("findings", tmp_path), tmp_path / "link"
     path.chmod(0o640)
     link.symlink_to(path)
     done = run("analyze", path, "--database", link, "-o", "-")
@@ -147,7 +137,7 @@ def test_the_command_upgrades_through_a_link_and_keeps_the_rights_of_a_group(run
 
 
 def test_a_protected_database_and_another_one_are_not_replaced(tmp_path):
-    path = released("findings", tmp_path)
+    path = unpack_database("findings", tmp_path)
     other, before = shutil.copy(path, tmp_path / "other.db"), path.read_bytes()
     path.chmod(0o444)
     for source, target, why in ((path, path, "write-protected"), (path, other, "exists"), (BUNDLE, other, "exists")):
@@ -157,7 +147,7 @@ def test_a_protected_database_and_another_one_are_not_replaced(tmp_path):
 
 
 def test_an_upgrade_on_a_full_disk_changes_nothing(run, tmp_path):
-    path = released("findings", tmp_path, "create table large as select random() from range(1000000)")
+    path = unpack_database("findings", tmp_path, "create table large as select random() from range(1000000)")
     before = path.read_bytes()
 
     def no_room():

@@ -3,7 +3,6 @@
 A new release adds its files to `sample_logs/` and a row to `RELEASES`.
 """
 
-import gzip
 import json
 import re
 import shutil
@@ -20,6 +19,7 @@ from pcmklog.notebook import Analysis
 from pcmklog.query.timeline import Wanted
 from pcmklog.report.privacy import standins
 from pcmklog.store import Store
+from tests.support.databases import unpack_database
 from tests.support.paths import ROOT, SAMPLES
 
 pytestmark = pytest.mark.slow
@@ -88,19 +88,11 @@ CALLS = {
 USE_SCHEDULER_INPUTS = {"analyze", "why", "check", "scheduler_input", "answers"}
 
 
-def unpack_database(release, folder, script=""):
-    """Return the database that a release saved of `BUNDLE`, after its user ran a script in it."""
-    path = folder / "case.db"
-    path.write_bytes(gzip.decompress((SAMPLES / f"databases/format1/certificate-{release}.gz").read_bytes()))
-    if script:
-        with duckdb.connect(path) as shell:
-            shell.execute(script)
-    return path
-
-
 @pytest.fixture(scope="module")
 def databases(tmp_path_factory):
-    return {release: unpack_database(release, tmp_path_factory.mktemp(release)) for release in RELEASES}
+    return {
+        release: unpack_database(f"certificate-{release}", tmp_path_factory.mktemp(release)) for release in RELEASES
+    }
 
 
 @pytest.fixture(scope="module")
@@ -144,7 +136,9 @@ def test_the_documented_tables_answer_with_every_column_that_the_release_had(dat
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_a_script_reads_its_own_tables_beside_the_findings(tmp_path, release):
-    path = unpack_database(release, tmp_path, "create table tickets as select 'RSC802' as code, 4711 as number")
+    path = unpack_database(
+        f"certificate-{release}", tmp_path, "create table tickets as select 'RSC802' as code, 4711 as number"
+    )
     before = path.read_bytes()
     store = analyze.examine([path]).store
     assert store.rows("select distinct number from finding join tickets using (code)") == [(4711,)]

@@ -67,7 +67,7 @@ def test_a_message_gets_its_meaning_in_words():
 def test_every_kind_has_a_meaning_and_every_meaning_a_kind():
     kinds = {template.kind for template in CATALOG.templates}
     assert [kind for kind in kinds if not describe_kind(kind)] == []
-    written = table("pcmklog.query.sql", "meanings.toml")["kinds"]
+    written = table("pcmklog.query", "meanings.toml")["kinds"]
     assert {f"{subject}.{event}" for subject in written for event in written[subject]} <= kinds
 
 

@@ -13,11 +13,11 @@ from pcmklog.model import SEVERITIES
 from pcmklog.rule import REMEDY, WHAT, WHY, rules
 from pcmklog.store import Store
 from tests.support.catalog import KINDS, kinds_named_in
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, list_rule_files
 
 SAMPLES = ROOT / "sample_logs/rules"
 RULES = {rule.code: rule for rule in rules()}
-SOURCES = sorted((ROOT / "pcmklog/rules").rglob("*.py"))
+SOURCES = list_rule_files("*.py")
 FAULTY = sorted(f"{path.parent.name}/{path.name}" for path in SAMPLES.glob("*/bad*"))
 INNOCENT = sorted(
     f"{path.parent.name}/{path.name}" for pattern in ("good", "innocent") for path in SAMPLES.glob(f"*/{pattern}*")

@@ -3,6 +3,8 @@
 import os
 from pathlib import Path
 
+from pcmklog.rules import NO_FAMILIES
+
 ROOT = Path(__file__).resolve().parents[2]
 SAMPLES = ROOT / "sample_logs"
 RULE_SAMPLES = SAMPLES / "rules"
@@ -18,3 +20,8 @@ def slow_tests() -> list[str]:
     """Return the entries of tests/slow.txt, each `file` or `file::function`."""
     lines = (ROOT / "tests/slow.txt").read_text("utf-8").splitlines()
     return [line for line in lines if line and not line.startswith("#")]
+
+
+def list_rule_files(pattern):
+    """The files in the families of rules."""
+    return sorted(path for path in (ROOT / "pcmklog/rules").glob(f"*/{pattern}") if path.parent.name not in NO_FAMILIES)

@@ -17,7 +17,7 @@ from pcmklog.model import PcmklogError
 
 
 class Target(StrEnum):
-    """What a bundle can be written for: modules of `pcmklog.export`."""
+    """What a bundle can be written for: modules of `pcmklog.query.export`."""
 
     PERFETTO = "perfetto"
     TIMESKETCH = "timesketch"

@@ -22,7 +22,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.verdict import urgent
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes
-from pcmklog.state.questions.lost import unplanned
+from pcmklog.state.nodes.node_losses import unplanned
 from pcmklog.store import Store
 
 MAX_INCIDENTS = 10

@@ -314,7 +314,7 @@ def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterato
     except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
     if user and "code" in data and "message" not in data:
-        return  # a rule table, which `pcmklog.detectors.tables` reads
+        return  # a rule table, which `pcmklog.rules.engine.tables` reads
     entries, emitter = data.get("message", []), data.get("emitter", [])
     tables = isinstance(entries, list) and all(isinstance(entry, dict) for entry in entries)
     if not tables or set(data) - {"message", "emitter"}:

@@ -5,7 +5,7 @@ stamps    other files of the node, or of its peers, or the dates of failed opera
 near      the other files of the node, or of all nodes, are of that year; this one was copied long after
 part      the same log, rotated, goes on in a file whose year is proved
 written   the file was last written, or has a date in its name, within days of its last line
-files     nothing but that it is no younger than the file (`pcmklog.dating.rotation`)
+files     nothing but that it is no younger than the file (`rotation.py`)
 
 `near` and `files` are assumptions.
 """

@@ -12,8 +12,8 @@ from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
+from pcmklog.state.nodes.node_losses import unplanned
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
-from pcmklog.state.questions.lost import unplanned
 from pcmklog.state.resources.failures import failures
 from pcmklog.state.resources.transitions import Results
 from pcmklog.state.status.status_facts import by_snapshot, has_dated_logs

@@ -11,7 +11,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.rule import rules
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.logs import bundle
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, list_rule_files
 
 LINE = 'code = "RSC803"\n[[line]]\nkinds = ["log.unexplained"]\ntitle = "The frobnicator of {node} broke"\n'
 EXAMPLE_FILE = re.compile(r"^`([\w/.]+)`[^\n]*:\n\n```\w*\n(.*?)^```", re.MULTILINE | re.DOTALL)
@@ -25,7 +25,7 @@ def _forget_the_rules_of_the_user():
 
 def test_each_table_is_valid_and_lies_beside_its_module_or_declares_its_rule():
     tables = packaged_tables(thorough=True)
-    paths = sorted((ROOT / "pcmklog/rules").rglob("*.toml"))
+    paths = list_rule_files("*.toml")
     with_module = {path.name[:6].upper() for path in paths if path.with_suffix(".py").exists()}
     assert with_module == {code for code, table in tables.items() if not table.declaration}
     assert len(paths) == len(tables)
