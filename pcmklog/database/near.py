@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from math import inf, nextafter
 
 from pcmklog.database.once import once
+from pcmklog.database.requirements import Query
 from pcmklog.database.store import Row, Store
 
 
@@ -57,7 +58,7 @@ def within(times: Sequence[float], low: float, high: float) -> bool:
     return at < len(times) and times[at] <= high
 
 
-def near(query: str) -> Callable[[Store], Near]:
+def near(query: str | Query) -> Callable[[Store], Near]:
     """What gives the rows of a query, which is run once for each store, and when they are first wanted."""
     return once(lambda store: Near(store.rows(query)))
 

@@ -12,25 +12,29 @@ from typing import Any, NamedTuple
 from pcmklog.model import Finding, Section
 from pcmklog.rules.engine.causes import is_about_bundle
 from pcmklog.state.sequences.coverage import coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 NEAR = 60.0  # seconds around a finding in which a hole or an unexplained line may concern it
 END = 5.0  # seconds between the last line of a node and what was found, in which it is the end of the log
 MOST = 5
 LEAST, SUREST = 0.2, 0.98  # of confidence: logs never prove more, and what was found never is nothing
-LOST = """
--- needs syslog.rate_limited, journal.suppressed, log.dropped, corosync.log_lost
+LOST = Query(
+    requires="syslog.rate_limited | journal.suppressed | log.dropped | corosync.log_lost",
+    sql="""
 select node, ts, daemon from event
 where kind in ('syslog.rate_limited', 'journal.suppressed', 'log.dropped', 'corosync.log_lost') and ts is not null
 order by node, ts, id
-"""
-STRANGE = """
--- needs log.unexplained
+""",
+)
+STRANGE = Query(
+    requires="log.unexplained",
+    sql="""
 select node, list(ts order by ts) as ts from event
 where kind = 'log.unexplained' and level <> 'warning' and ts is not null and node is not null
 group by node order by node
-"""
+""",
+)
 NODES = """
 select n.name, n.has_logs, coalesce(c.anchors, 0) as anchors, coalesce(c.given, false) as given
 from node n left join clock c on c.node = n.name
@@ -51,7 +55,7 @@ class Caveats:
         self.nodes = {row.name: row for row in store.rows(NODES)}
         self.covered = coverage(store)
         self.holes: dict[str, list[Row]] = {}
-        for hole in store.rows("-- needs rotation\nselect * from log_hole order by began"):
+        for hole in store.rows(Query("select * from log_hole order by began", requires="rotation")):
             self.holes.setdefault(hole.node, []).append(hole)
         self.lost: dict[str, list[Row]] = {}
         for row in store.rows(LOST):

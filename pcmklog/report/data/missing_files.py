@@ -10,7 +10,7 @@ from pcmklog.model import Finding, Section
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
@@ -89,8 +89,11 @@ def _format_day(store: Store, ts: float) -> str:
 
 def _holes(store: Store) -> Iterator[Section]:
     for row in store.rows(
-        "-- needs rotation\nselect h.*, o.path as older_path, n.path as newer_path from log_hole h "
-        "join source o on o.id = h.older join source n on n.id = h.newer order by h.began, h.older"
+        Query(
+            "select h.*, o.path as older_path, n.path as newer_path from log_hole h "
+            "join source o on o.id = h.older join source n on n.id = h.newer order by h.began, h.older",
+            requires="rotation",
+        )
     ):
         files = "the rotated file" if row.missing == 1 else f"{row.missing} rotated files"
         since = f"{_format_day(store, row.began)} {clock(row.began)}"

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pcmklog.model import Finding
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, has_pacemaker, stack_of
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
 
 Conditions = Mapping[str, str | Sequence[str]]
@@ -41,18 +41,24 @@ STACK_RELEASES: Mapping[str, Mapping[str, Bounds]] = {
     "proxmox": {"corosync": ((2, 0, 0), OPEN)},
 }
 """The releases that a stack implies where no line names one."""
-STATUS_TOOLS = """
--- needs snapshot_fact
+STATUS_TOOLS = Query(
+    requires="snapshot_fact",
+    sql="""
 select distinct tool from snapshot
-"""
-PACKAGES = """
--- needs setting:packages
+""",
+)
+PACKAGES = Query(
+    requires="setting:packages",
+    sql="""
 select distinct path as name, value as version from setting where file = 'packages' order by all
-"""
-NEW_PROPERTIES = """
--- needs setting:cib.xml
+""",
+)
+NEW_PROPERTIES = Query(
+    requires="setting:cib.xml",
+    sql="""
 select 1 from setting where file = 'cib.xml' and path in ('property.fencing-enabled', 'property.fencing-timeout')
-"""
+""",
+)
 PACKAGING = {
     "deb": re.compile(r"(?i)debian|ubuntu|\+deb\d|~bpo|-pve\d"),
     "zypper": re.compile(r"(?i)suse|sles|-1[25]0\d{3}\."),

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 LEAST = 2.0
@@ -32,10 +32,12 @@ SECONDS = 1.0
 ROUND = 30.0  # seconds that a round of Proxmox VE's HA daemons may take by itself
 DAY = 86400.0
 ORDERLY = 3  # times that a log may go back; what does so more often is not in the order of time
-STEPS = """
--- needs clock_step
+STEPS = Query(
+    requires="clock_step",
+    sql="""
 select s.*, e.ts, e.kind from clock_step s join event e on e.id = s.event order by e.ts, s.node
-"""
+""",
+)
 AROUND = """
 select e.id from (
   select w.source, arg_max(e.id, (e.ts, e.id)) filter (e.ts < ?) as before,

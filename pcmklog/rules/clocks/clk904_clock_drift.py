@@ -20,10 +20,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
-DRIFTS = """
--- needs clock_anchor
+DRIFTS = Query(
+    requires="clock_anchor",
+    sql="""
 select c.node, c.reference, c.drift_ppm, min(a.ahead_s) as least, max(a.ahead_s) as most,
   list(a.event order by a.event) as events,
   list(a.peer_event order by a.peer_event) as peers
@@ -31,7 +32,8 @@ from clock c join clock_anchor a on a.node = c.node
 where c.drift_ppm is not null
 group by all having max(a.ahead_s) - min(a.ahead_s) >= ?
 order by c.node
-"""
+""",
+)
 LEAST = 0.5  # seconds; what a clock gains in days on its own is no fault
 PPM = 1e6
 

@@ -31,7 +31,7 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.recoveries import add_recovery
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
 REFUSALS = (
@@ -62,13 +62,15 @@ order by ts, id
 """
 _echoes = near(ECHOES)
 MOST_ECHOES = 4
-BROKEN = """
--- needs config_error
+BROKEN = Query(
+    requires="config_error",
+    sql="""
 select c.source, c.node, c.line, c.line + s.first_line - 1 as shown, c.text, s.path, n.corosync
 from config_error c join source s on s.id = c.source left join node n on n.name = c.node
 where regexp_matches(s.path, '(corosync|openais|cluster)\\.conf|/(service|uidgid)\\.d/') and s.same_as is null
 order by c.node nulls first, c.source, c.line
-"""
+""",
+)
 NOT_YET = "The cluster may still run, but this node will not come back after its next restart or fencing."
 NO_KEY = """1. Copy /etc/corosync/authkey to <node> from a node that has it (owner root, mode 0400).
 2. If no node has one, make it on one of them and copy it to all others:

@@ -39,11 +39,12 @@ from pcmklog.rule import rule
 from pcmklog.rules.config._ids import shared_ids
 from pcmklog.state.config import config_files
 from pcmklog.state.nodes.process_index import started
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-SAID = """
--- needs node.name_mismatch, cman.config_error
+SAID = Query(
+    requires="node.name_mismatch | cman.config_error",
+    sql="""
 select id, ts, node, text from event
 where kind = 'node.name_mismatch'
   or (
@@ -51,7 +52,8 @@ where kind = 'node.name_mismatch'
     and regexp_matches(text, 'node ?name|no nodeid in cluster.conf|resolves to localhost', 'i')
   )
 order by node, ts nulls first, id
-"""
+""",
+)
 LOOPBACK = ("16777343", "2130706433")  # 127.0.0.1 as a number, in either order of bytes
 MEMBER = {"messaging", "mcp", "fenced", "controller", "cib"}
 WITNESSES = """
@@ -62,13 +64,15 @@ where node = ? and ts between ? and ? + 5
 order by ts, id limit 6
 """
 # The name that CMAN gives the host itself; `for <id>` behind it would name any node.
-CALLED = """
--- needs cman.node_name
+CALLED = Query(
+    requires="cman.node_name",
+    sql="""
 select node, fields->>'node' as name, min(ts) as began, list(id order by ts, id) as ids from event
 where kind = 'cman.node_name' and node is not null and coalesce(fields->>'node', '') <> '' and fields->>'nodeid' is null
 group by node, fields->>'node'
 order by began nulls first, node
-"""
+""",
+)
 INVOKED = """
 select id from event where node = ? and kind in ('pacemakerd.invoked', 'daemon.core_directory') order by ts, id limit 3
 """

@@ -28,21 +28,25 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import SharedId, shared_ids
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing, times
 
-REFUSED = """
--- needs corosync.config_error
+REFUSED = Query(
+    requires="corosync.config_error",
+    sql="""
 select id, ts, node, text, regexp_extract(text, 'Nodeid (\\S+) appears twice', 1) as nodeid from event
 where kind = 'corosync.config_error' and regexp_matches(text, 'Nodeid \\S+ appears twice')
 order by node, ts nulls first, id
-"""
-SAID = """
--- needs node.id_shared, plugin.message_invalid
+""",
+)
+SAID = Query(
+    requires="node.id_shared | plugin.message_invalid",
+    sql="""
 select id, ts, node, text, trim(fields->>'nodeid', '''"!. ') as nodeid from event
 where kind = 'node.id_shared' or (kind = 'plugin.message_invalid' and text like '%claimed to be node%')
 order by node, ts nulls first, id
-"""
+""",
+)
 CONFLICTS = (
     "select id, ts from event where kind = 'node.conflict_removed' and node = ? and ts >= ? order by ts, id limit 6"
 )

@@ -32,7 +32,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 MATTERS = re.compile(
@@ -61,27 +61,33 @@ where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_inval
 order by ts nulls first, id
 limit 6
 """
-SAID = """
--- needs totem.config_differs, cman.node_conflict, cman.config_version_differs, corosync.config_version_differs,
---   totem.crypto_differs
+SAID = Query(
+    requires="totem.config_differs | cman.node_conflict | cman.config_version_differs | "
+    "corosync.config_version_differs | totem.crypto_differs",
+    sql="""
 select id, ts, node, text, kind from event
 where node is not null and kind in ('totem.config_differs', 'cman.node_conflict', 'cman.config_version_differs',
                                     'corosync.config_version_differs', 'totem.crypto_differs')
 order by ts nulls first, id
-"""
+""",
+)
 # A packet that is too short for the checksum that every packet of this node has, or for its encryption.
-PLAIN = """
--- needs knet.packet_invalid, knet.decrypt_failed
+PLAIN = Query(
+    requires="knet.packet_invalid | knet.decrypt_failed",
+    sql="""
 select node, min(ts) as ts, max(ts) as until, list(id order by ts, id) as ids from event
 where kind = 'knet.packet_invalid' or (kind = 'knet.decrypt_failed' and try_cast(fields->>'size' as integer) <= 40)
 group by node order by ts nulls first, node
-"""
-MODES = """
--- needs corosync.sync_mode
+""",
+)
+MODES = Query(
+    requires="corosync.sync_mode",
+    sql="""
 select node, arg_max(fields->>'mode', id) as mode, max(ts) as at, max(id) as id from event
 where kind = 'corosync.sync_mode' and node is not null
 group by node order by node
-"""
+""",
+)
 Facts = dict[str, tuple[str, tuple[Line, ...]]]
 
 

@@ -28,11 +28,12 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
-UNREAD = """
--- needs knet.decrypt_failed, knet.digest_invalid, totem.digest_invalid
+UNREAD = Query(
+    requires="knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid",
+    sql="""
 select node, count(*) as n, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
   bool_or(kind = 'totem.digest_invalid') as old,
   list(distinct regexp_replace(fields->>'address', ':\\d+$', '')) filter (fields->>'address' is not null) as senders
@@ -41,7 +42,8 @@ where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_inval
   and coalesce(try_cast(fields->>'size' as integer), 99) > 40   -- without salt and hash a packet of knet has 26
 group by node
 order by began nulls first, node
-"""
+""",
+)
 KEYS = """
 select node, id, digest, path from source
 where regexp_matches(path, '(^|/)authkey$') and node is not null and digest <> ''

@@ -26,15 +26,17 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock
 
-SAID = """
--- needs plugin.config_error, daemon.log_disabled
+SAID = Query(
+    requires="plugin.config_error | daemon.log_disabled",
+    sql="""
 select id, ts, node, text, daemon from event
 where kind in ('plugin.config_error', 'daemon.log_disabled')
 order by node, ts nulls first, id
-"""
+""",
+)
 OFF = ("no", "off", "false", "0")
 TO_FILE = ("logging.to_logfile", "logging.to_file")
 

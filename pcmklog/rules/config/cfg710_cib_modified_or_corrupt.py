@@ -38,13 +38,14 @@ from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_fi
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import select_service_logs
 from pcmklog.state.status.status_facts import by_snapshot
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
 # What a first start says as well: there is no file, and no checksum.
-DAMAGED = """
--- needs cib.digest_wrong, cib.corrupt, cib.modified_by_hand, cib.archived_unusable, cib.backup_used,
---   cib.not_used, cib.not_found
+DAMAGED = Query(
+    requires="cib.digest_wrong | cib.corrupt | cib.modified_by_hand | cib.archived_unusable | cib.backup_used | "
+    "cib.not_used | cib.not_found",
+    sql="""
 select id, ts, node, kind, text, fields->>'reason' as reason from event
 where kind in (
     'cib.digest_wrong', 'cib.corrupt', 'cib.modified_by_hand', 'cib.archived_unusable', 'cib.backup_used',
@@ -53,17 +54,20 @@ where kind in (
   and not regexp_matches(text, 'No on-disk digest present|On-disk digest (at \\S+ )?is empty|No such file'
     || '|Cluster configuration not found|Permission denied')
 order by node, ts nulls first, id
-"""
+""",
+)
 # No configuration on a node that had written one: counted from the second life of the CIB daemon on.
-VANISHED = """
--- needs cib.emptied
+VANISHED = Query(
+    requires="cib.emptied",
+    sql="""
 select e.id, e.ts, e.node, e.kind, e.text, null as reason from event e
 join (
   select node, min(ts) as ts from event where kind = 'cib.written' and text like 'Wrote version%' group by node
 ) w on w.node = e.node
 where e.kind = 'cib.emptied' and w.ts < e.ts - 1
 order by e.node, e.ts, e.id
-"""
+""",
+)
 EPISODE = 60.0  # seconds: what one start of the CIB daemon says
 SETUP_LOG = re.compile(r"(?:ha-cluster-bootstrap|crmsh)\.log")
 # A join runs `init csync2_remote NODE` on the node that it joins.

@@ -22,15 +22,17 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-CHANGED = """
--- needs node.id_changed, node.conflict_removed
+CHANGED = Query(
+    requires="node.id_changed | node.conflict_removed",
+    sql="""
 select id, ts, node, text, fields->>'node' as subject from event
 where kind = 'node.id_changed' or (kind = 'node.conflict_removed' and text like 'Removing cached offline node%')
 order by ts nulls first, id
-"""
+""",
+)
 KNOWN = "select name from node where has_logs"
 TWO_IDS = """1. Find the id that <node> uses now:
    @list-node-ids

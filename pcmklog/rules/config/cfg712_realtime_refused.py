@@ -29,7 +29,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 REFUSED = """
@@ -38,12 +38,14 @@ where kind in ('corosync.not_realtime', 'corosync.memory_not_locked') and node i
 group by node, kind
 order by node, kind desc
 """
-PAUSED = """
--- needs totem.not_scheduled
+PAUSED = Query(
+    requires="totem.not_scheduled",
+    sql="""
 select id, ts from event
 where node = ? and kind = 'totem.not_scheduled'
 order by ts nulls first, id
-"""
+""",
+)
 WENT_ON = """
 select 1 as one from event
 where node = ? and coalesce(ts, 0) >= ? and split_part(kind, '.', 1) in ('totem', 'knet', 'quorum', 'pacemakerd')

@@ -28,36 +28,42 @@ from itertools import pairwise
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
-SAID = """
--- needs node.name_shared
+SAID = Query(
+    requires="node.name_shared",
+    sql="""
 select id, ts, node, text, fields->>'node' as name from event
 where kind = 'node.name_shared'
 order by ts nulls first, id
-"""
-CALLED = """
--- needs cman.node_name
+""",
+)
+CALLED = Query(
+    requires="cman.node_name",
+    sql="""
 select node, fields->>'node' as name, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids from event
 where kind = 'cman.node_name' and node is not null and coalesce(fields->>'node', '') <> '' and fields->>'nodeid' is null
 group by node, fields->>'node'
 order by began nulls first, node
-"""
+""",
+)
 FLIPPED = """
 select id, ts, node, fields->>'node' as name, fields->>'nodeid' as nodeid from event
 where kind = 'node.has_id' and text like '%now has id%' and node = ? and fields->>'node' = ?
 order by ts nulls first, id
 """
-IDS = """
--- needs node.has_id
+IDS = Query(
+    requires="node.has_id",
+    sql="""
 select fields->>'node' as name, node, count(*) as n, count(distinct fields->>'nodeid') as ids, min(ts) as began
 from event
 where kind = 'node.has_id' and text like '%now has id%' and coalesce(fields->>'nodeid', '0') <> '0'
   and node is not null
 group by fields->>'node', node having ids > 1 and n > 8
 order by began nulls first, name, node
-"""
+""",
+)
 
 
 @rule(

@@ -39,7 +39,7 @@ from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_d
 from pcmklog.state.nodes.intervals import judge_losses
 from pcmklog.state.nodes.member_losses import losses
 from pcmklog.state.status.status_facts import by_snapshot
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, listing
 
 MOST = 6  # needs whose events are shown
@@ -140,12 +140,14 @@ limit 1
 """
 
 # Heartbeat takes over the resources of a dead peer all the same
-UNPROTECTED = """
--- needs heartbeat.node_dead
+UNPROTECTED = Query(
+    requires="heartbeat.node_dead",
+    sql="""
 select d.fields->>'node' as node, d.ts, min(d.id) as dead, list(distinct w.id) as events
 from event d join event w on w.node = d.node and w.kind = 'heartbeat.no_fencing' and w.ts between d.ts - 2 and d.ts + 30
 where d.kind = 'heartbeat.node_dead' group by all order by d.ts
-"""
+""",
+)
 
 
 class Need(NamedTuple):

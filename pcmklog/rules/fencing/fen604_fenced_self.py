@@ -28,14 +28,15 @@ from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.invariants import breaches
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 EPISODE = 60.0
 PROOFS = 12
-QUERY = """
--- needs fencing.of_us, fencing.own_required, fencing.self, sbd.*, qdisk.rebooting, ocfs.reset,
---   ocfs.heartbeat_failed
+QUERY = Query(
+    requires="fencing.of_us | fencing.own_required | fencing.self | sbd.* | qdisk.rebooting | ocfs.reset | "
+    "ocfs.heartbeat_failed",
+    sql="""
 select id, ts, kind, text,
   case when kind = 'fencing.self' then fields->>'target' else node end as node
 from event
@@ -44,10 +45,12 @@ where kind in ('fencing.of_us', 'fencing.own_required', 'sbd.rebooting', 'sbd.re
   or (kind = 'sbd.message_received' and regexp_matches(lower(fields->>'command'), 'reset|off|crashdump'))
   or (kind = 'fencing.self' and text like 'Self-fencing%')
 order by ts nulls first, id
-"""
+""",
+)
 # sbd stopped feeding the watchdog: it says why, and the next thing that the node logs is a boot
-STARVED = """
--- needs sbd.latency, sbd.unhealthy, sbd.servant_outdated, sbd.majority_lost
+STARVED = Query(
+    requires="sbd.latency | sbd.unhealthy | sbd.servant_outdated | sbd.majority_lost",
+    sql="""
 with up as (
   select node, ts, event from boot union select node, ts, id from event where kind = 'kernel.booted'
 ), said as (
@@ -62,7 +65,8 @@ from said where not exists (
 )
 group by node, boot, event
 order by 4
-"""
+""",
+)
 TROUBLE = """
 select id, node, ts from event
 where kind in ('sbd.latency', 'sbd.unhealthy', 'sbd.servant_outdated', 'sbd.majority_lost', 'sbd.pacemaker_lost',

@@ -26,19 +26,21 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.fencing.operations import operations
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
 FRESH = 60.0  # seconds in which the clean-up belongs to the fencing itself
 PROOFS = 12
-TOLD = """
--- needs fencing.cleaned, fencing.recent, fencing.late
+TOLD = Query(
+    requires="fencing.cleaned | fencing.recent | fencing.late",
+    sql="""
 select fields->>'target' as target, min(ts) as first, max(ts) as last, list(id order by ts, id) as events, kind
 from event
 where kind in ('fencing.cleaned', 'fencing.recent', 'fencing.late') and fields->>'target' is not null and ts is not null
 group by 1, kind
 order by 2, 1
-"""
+""",
+)
 BACK = """
 select min(id) as id from event
 where node = ? and ts > ?::double + 1 and ts < ?::double and role in ('messaging', 'mcp', 'controller')

@@ -38,7 +38,7 @@ from pcmklog.rules.forks._endings import endings
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.rules.forks._loops import loops, members
 from pcmklog.state.nodes.units import failures
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 TOGETHER = 4.0  # seconds
@@ -53,8 +53,9 @@ where ts is not null and node is not null and list_contains(?, role) and (
 order by ts, id
 """
 # a child that ends on a SIGTERM and is started again: not its parent wanted it to end
-ASKED = """
--- needs pacemakerd.signalled
+ASKED = Query(
+    requires="pacemakerd.signalled",
+    sql="""
 select s.id, s.node, s.pid, s.ts from event s
 where s.kind = 'pacemakerd.signalled' and list_contains(?, s.role) and s.pid is not null
   and (s.fields->>'name' = 'Terminated' or s.fields->>'signal' = '15')
@@ -68,20 +69,23 @@ where s.kind = 'pacemakerd.signalled' and list_contains(?, s.role) and s.pid is 
       and t.ts between s.ts - 5 and s.ts + 1
   )
 order by s.ts, s.id
-"""
+""",
+)
 PARENTLESS = """
 select id, node, ended as ts from life
 where role in ('messaging', 'mcp') and how in ('killed', 'lost', 'exited', 'failed')
 """
 _parentless = near(PARENTLESS)
-LOST = """
--- needs pacemaker.messaging_lost, pacemakerd.lost_messaging
+LOST = Query(
+    requires="pacemaker.messaging_lost | pacemakerd.lost_messaging",
+    sql="""
 select id, node, ts from event where kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
-"""
+""",
+)
 _lost = near(LOST)
-UNSEEN = """
--- needs life:lost
--- needs life:adopted
+UNSEEN = Query(
+    requires=["life:lost", "life:adopted"],
+    sql="""
 select c.node, c.daemon, c.pid, c.ended, n.began as ts, n.began_event, c.last_event, (
     select list(a.adopted_event order by a.adopted_event) from life a
     where a.node = c.node and a.adopted_event is not null and a.parent = p.id
@@ -95,7 +99,8 @@ where p.role = 'mcp'
     select 1 from life x where x.node = c.node and x.role = c.role and x.began > c.began and x.began < n.began)
   and not exists (select 1 from boot b where b.node = c.node and b.ts between c.began and n.began)
 order by n.began, c.id
-"""
+""",
+)
 
 
 @dataclass

@@ -34,7 +34,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes
 from pcmklog.state.nodes.upgrades import upgrade_restarts
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 600.0
@@ -50,9 +50,9 @@ FOUND = (
     "daemon.duplicate",
     "child.adopt_failed",
 )
-LATER = """
--- needs life:killed, child.fork_failed
--- needs life:mcp-killed, life:plugin-v0, child.fork_failed
+LATER = Query(
+    requires=["life:killed | child.fork_failed", "life:mcp-killed | life:plugin-v0 | child.fork_failed"],
+    sql="""
 with dead as (
   select p.*, n.began as next from (
     select p.id, p.node, p.daemon, p.role, coalesce(f.ts, p.ended) as ts, coalesce(f.id, p.ended_event) as event
@@ -75,7 +75,8 @@ where list_contains(?, c.role) and (c.ended is null or c.how = 'lost' or c.ended
         'pacemaker.messaging_lost', 'daemon.exiting', 'daemon.start_failed', 'daemon.terminating', 'ipc.cib_lost')
   )
 order by e.ts, e.id
-"""
+""",
+)
 
 
 class Orphan(NamedTuple):

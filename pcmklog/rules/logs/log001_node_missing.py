@@ -20,10 +20,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
-MISSING = """
--- needs node:without logs
+MISSING = Query(
+    requires="node:without logs",
+    sql="""
 select name from node n
 where not has_logs and exists (select 1 from node where has_logs)  -- a configuration alone is no bundle of logs
   and not exists (select 1 from source s where s.node = n.name and s.role = 'log')
@@ -40,7 +41,8 @@ where not has_logs and exists (select 1 from node where has_logs)  -- a configur
       and e.ts between s.since + 2 and s.until - 2
     where e.kind = 'node.state' and e.role = 'mcp' and (e.fields->>'state') = 'member' and (e.fields->>'node') = n.name)
 order by name
-"""
+""",
+)
 SETTINGS = """
 select source, line from setting
 where value = ? and file in ('corosync.conf', 'cluster.conf', 'cib.xml')

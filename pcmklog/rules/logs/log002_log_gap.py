@@ -29,17 +29,19 @@ from pcmklog.database.rows import grouped
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 120.0
 PROOFS = 4  # lines behind the last whole one: the broken one is among them
-HOLES = """
--- needs rotation
+HOLES = Query(
+    requires="rotation",
+    sql="""
 select h.node, h.began, h.until, h.older, h.newer, h.missing, o.lines, o.path as older_path, n.path as newer_path
 from log_hole h join source o on o.id = h.older join source n on n.id = h.newer
 order by h.began, h.older
-"""
+""",
+)
 LOUD = """
 e.node is not null and e.ts is not null and e.pid is not null
 and e.level in ('notice', 'warning', 'error', 'crit', 'alert', 'emerg')

@@ -42,7 +42,7 @@ from pcmklog.state.fencing.operations import operations
 from pcmklog.state.nodes.member_losses import Stops, member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.undated import moment, timed
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, duration, listing, times
 
 EPISODE = 15.0  # seconds from one failed link to the next within one episode
@@ -73,8 +73,9 @@ select id, node, ts, kind from event where kind in ('corosync.started', 'totem.i
 BINDS = 5.0  # seconds from the start of Corosync to its first look at the interface
 LATE = 120.0  # seconds within which an interface that comes up was only late
 OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")
-UNPLUGGED = """
--- needs kernel.link_down
+UNPLUGGED = Query(
+    requires="kernel.link_down",
+    sql="""
 select k.node, min(k.ts) as began, list(k.id order by k.ts, k.id) as ids,
   list(distinct k.fields->>'interface') filter (k.fields->>'interface' is not null) as cards
 from event k where k.kind = 'kernel.link_down' and k.node is not null and exists (
@@ -82,18 +83,22 @@ from event k where k.kind = 'kernel.link_down' and k.node is not null and exists
   where t.kind in ('totem.token_lost', 'totem.left_without_leave') and t.ts between k.ts - 2 and k.ts + 60
 )
 group by k.node order by began, k.node
-"""
-UNSIZED = """
--- needs knet.mtu_suspect
+""",
+)
+UNSIZED = Query(
+    requires="knet.mtu_suspect",
+    sql="""
 select node, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
   list(distinct fields->>'host') filter (fields->>'host' is not null) as hosts
 from event where kind = 'knet.mtu_suspect' group by node
 having count(*) > 1 or bool_or(contains(text, 'MTU misconfiguration'))
 order by began nulls first, node
-"""
+""",
+)
 # At a startup every host has no active links at first; they come up behind that.
-UNLINKED = """
--- needs knet.no_active_links
+UNLINKED = Query(
+    requires="knet.no_active_links",
+    sql="""
 with up as (
   select node, max(id) filter (kind in ('knet.link_up', 'knet.mtu_reset')) as last,
     bool_or(kind not in ('knet.link_up', 'knet.mtu_reset')) as begun
@@ -108,7 +113,8 @@ select e.node, min(ts) as began, max(ts) as until, list(id order by ts, id) as i
 from event e left join up on up.node is not distinct from e.node
 where kind = 'knet.no_active_links' and not coalesce(up.begun, false) and coalesce(up.last, id) <= id
 group by e.node order by began nulls first, e.node
-"""
+""",
+)
 RUNNING = ("knet.link_up", "totem.token_late", "totem.token_lost", "totem.left_without_leave", "quorum.lost")
 
 

@@ -26,7 +26,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds in which several members report one loss
@@ -35,13 +35,15 @@ GUEST = """1. Read the log of the container or virtual machine <node>, and that 
 2. Check that the cluster has started it again:
    @show-status"""
 FOREVER = float("inf")
-LOST = """
--- needs controller.remote_lost, remote.taken_over, fencing.scheduled
+LOST = Query(
+    requires="controller.remote_lost | remote.taken_over | fencing.scheduled",
+    sql="""
 select id, ts, node as observer, kind, text, coalesce(fields->>'node', fields->>'target') as node from event
 where kind in ('controller.remote_lost', 'remote.taken_over')
   or (kind = 'fencing.scheduled' and regexp_matches(text, '^(Remote|Guest) node'))
 order by ts nulls first, id
-"""
+""",
+)
 # The operations that broke off with the connection, and what the members saw of the node.
 AROUND = """
 with gone as (

@@ -32,7 +32,7 @@ from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.process_index import started
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
 LOSS = """
@@ -59,8 +59,9 @@ NEVER = float("-inf")
 PROOFS = 25
 EPISODE = 300.0  # seconds in which the losses of several daemons are one
 # Clients that lost a Corosync of which the bundle has no line; not where Pacemaker had been asked to stop.
-ONLY_CLIENTS = """
--- needs pacemaker.messaging_lost, pacemakerd.lost_messaging, child.respawn_delayed
+ONLY_CLIENTS = Query(
+    requires="pacemaker.messaging_lost | pacemakerd.lost_messaging | child.respawn_delayed",
+    sql="""
 select e.node, min(e.ts) as ts, list(e.id order by e.id) as events,
   count(distinct e.daemon) as daemons
 from event e
@@ -73,7 +74,8 @@ where e.kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging', 'child
       and coalesce(s.ts, 0) between coalesce(e.ts, 0) - 1800 and coalesce(e.ts, 0))
 group by e.node, floor(coalesce(e.ts, 0) / 60)
 order by ts nulls first, e.node
-"""
+""",
+)
 
 
 @rule(

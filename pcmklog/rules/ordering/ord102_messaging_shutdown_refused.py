@@ -28,14 +28,16 @@ from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 900.0  # seconds: the plugin repeats the line after 300 s at the earliest while one stop is pending
-UNLOADING = """
--- needs corosync.unloading
+UNLOADING = Query(
+    requires="corosync.unloading",
+    sql="""
 select id, node, ts from event where kind = 'corosync.unloading'
-"""
+""",
+)
 _unloading = near(UNLOADING)
 MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the same question
 

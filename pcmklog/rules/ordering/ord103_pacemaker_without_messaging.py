@@ -32,7 +32,7 @@ from pcmklog.state.episodes import episodes
 from pcmklog.state.nodes.process_index import messaging
 from pcmklog.state.sequences.coverage import coverage
 from pcmklog.state.status.status_facts import stated
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration, times
 
 EPISODE = 120.0  # seconds: attempts that follow each other so closely are one story
@@ -46,14 +46,17 @@ order by id
 """
 _running = near(RUNNING)
 NEVER = float("-inf")
-STARTED = """
--- needs pacemakerd.started
+STARTED = Query(
+    requires="pacemakerd.started",
+    sql="""
 select id, node, ts, pid from event where daemon = 'pacemakerd' and kind = 'pacemakerd.started'
-"""
+""",
+)
 _started = near(STARTED)
 SOON = 10.0  # seconds after its last vain try in which it says that it started
-SILENT = """
--- needs life:unknown
+SILENT = Query(
+    requires="life:unknown",
+    sql="""
 select a.node, a.began, a.began_event from life a
 where a.role = 'mcp' and a.how = 'unknown' and a.began is not null
   and not exists (
@@ -65,7 +68,8 @@ where a.role = 'mcp' and a.how = 'unknown' and a.began is not null
         or e.role in ('cib', 'fencer', 'executor', 'attrd', 'scheduler', 'controller'))
   )
 order by a.began
-"""
+""",
+)
 ATTEMPT = """
 select id, node, ts from event
 where daemon = 'pacemakerd' and kind in ('pacemakerd.invoked', 'daemon.core_directory', 'daemon.log_file')

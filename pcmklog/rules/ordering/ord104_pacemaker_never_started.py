@@ -30,7 +30,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.nodes.process_index import Lives, lives, started
 from pcmklog.state.sequences.coverage import coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 PACEMAKER = ("mcp", "cib", "controller", "fencer", "executor", "attrd")
@@ -56,8 +56,9 @@ limit 1
 """
 # Its Pacemaker in the eyes of a peer (`met`), where the node's own log breaks off or begins late.  Where that ends
 # soon, a peer that tells which processes of the node run (`told`) would have seen it.
-SEEN = """
--- needs join.updated, cpg.member, node.peer_joined, node.status, join.offer_skipped, plugin.member_new
+SEEN = Query(
+    requires="join.updated | cpg.member | node.peer_joined | node.status | join.offer_skipped | plugin.member_new",
+    sql="""
 select id, fields->>'node' as node, ts,
   kind in ('join.updated', 'cpg.member', 'node.peer_joined') or (kind = 'node.status' and contains(text, '[online]'))
     as met,
@@ -66,14 +67,17 @@ from event
 where node <> fields->>'node'
   and kind in ('join.updated', 'cpg.member', 'node.peer_joined', 'node.status', 'join.offer_skipped',
     'plugin.member_new')
-"""
+""",
+)
 _seen = near(SEEN)
-SIGNS = """
--- needs plugin.mcp_mode, plugin.send_failed, join.offer_skipped
+SIGNS = Query(
+    requires="plugin.mcp_mode | plugin.send_failed | join.offer_skipped",
+    sql="""
 select id, if(kind = 'join.offer_skipped', fields->>'node', node) as node, ts,
   case kind when 'plugin.mcp_mode' then 0 when 'join.offer_skipped' then 1 else 2 end as rank
 from event where kind in ('plugin.mcp_mode', 'plugin.send_failed', 'join.offer_skipped')
-"""
+""",
+)
 _signs = near(SIGNS)
 
 

@@ -29,12 +29,13 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.state.sequences import child_order
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
 SLACK = 1.0  # seconds: stamps of whole seconds, and two files that cross
-PARENTS = """
--- needs life:stopping
+PARENTS = Query(
+    requires="life:stopping",
+    sql="""
 select p.id, p.node, p.role, p.stopping, coalesce(p.ended, p.last) + 1 as until,
   case when p.role = 'mcp' then coalesce(p.version, n.pacemaker) else n.pacemaker end as version
 from life p join node n on n.name = p.node
@@ -48,9 +49,11 @@ where p.stopping is not null and p.how in ('stopped', 'running', 'exited')
                      'pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
   )
 order by p.stopping, p.node
-"""
-ENDED_EARLY = """
--- needs life:stopping
+""",
+)
+ENDED_EARLY = Query(
+    requires="life:stopping",
+    sql="""
 select p.id as parent, c.daemon, c.ended, c.ended_event, k.daemon as controller, k.ended as controller_ended,
   k.ended_event as controller_event
 from life p join life c on c.parent = p.id join life k on k.parent = p.id and k.role = 'controller'
@@ -59,7 +62,8 @@ where c.role in ('scheduler', 'attrd', 'executor', 'fencer', 'cib')
     and coalesce(k.status, 0) = 0
   and c.ended between p.stopping and k.ended - ?::double
 qualify row_number() over (partition by p.id order by c.ended, c.id) = 1
-"""
+""",
+)
 
 
 @rule("ORD106", "daemon-stop-out-of-order", "warning", reads=("child.stopping", "child.exited", "child.stop_confirmed"))

@@ -43,7 +43,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.nodes.units import failures
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, times
 
 TRIES = 3  # failures of one connection that are no mere start-up race
@@ -56,8 +56,9 @@ JOINING = (
     "join.synced", "controller.start_delayed",
 )  # fmt: skip
 JOINED = ("S_NOT_DC", "S_IDLE", "S_INTEGRATION", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
-UNFORKED = """
--- needs child.fork_failed
+UNFORKED = Query(
+    requires="child.fork_failed",
+    sql="""
 select f.node, f.ts, f.id as event, p.began, p.began_event, p.daemon from event f
 join life p on p.node = f.node and p.began <= f.ts and f.ts <= coalesce(p.ended, f.ts) + 1
   and p.daemon = f.daemon and p.role in ('mcp', 'messaging')
@@ -67,9 +68,11 @@ where f.kind = 'child.fork_failed' and f.ts - p.began < 30 and not exists (
     and e.fields->>'to' in ('S_NOT_DC', 'S_IDLE', 'S_POLICY_ENGINE')
 )
 order by f.ts, f.id
-"""
-CMAN = """
--- needs cman.leftovers, cman.start_failed
+""",
+)
+CMAN = Query(
+    requires="cman.leftovers | cman.start_failed",
+    sql="""
 select c.node, c.ts, c.id, c.kind, c.text from event c
 where (c.kind = 'cman.leftovers' or (c.kind = 'cman.start_failed'
     and regexp_matches(c.text, '^corosync died|Timed-out waiting|daemon didn.t start|fork of corosync|Error joining')))
@@ -78,14 +81,17 @@ where (c.kind = 'cman.leftovers' or (c.kind = 'cman.start_failed'
       and abs(e.ts - c.ts) < 15
   )
 order by c.ts, c.id
-"""
-TIMED_OUT = """
--- needs unit.timed_out
+""",
+)
+TIMED_OUT = Query(
+    requires="unit.timed_out",
+    sql="""
 select node, ts, id, fields->>'unit' as unit from event
 where kind = 'unit.timed_out' and fields->>'unit' in ('corosync.service', 'pacemaker.service')
   and lower(text) like '%start operation timed out%'
 order by ts, id
-"""
+""",
+)
 AROUND = """
 select id, node, ts from event
 where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed', 'child.exited', 'child.signalled')

@@ -35,13 +35,14 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.sequences.coverage import coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 UNFINISHED = 30.0  # seconds that the log must go on after a stop that has no end
 SLOW = 20.0  # seconds from which a stop that ended well is worth a word
-STOPS = """
--- needs life:stopping
+STOPS = Query(
+    requires="life:stopping",
+    sql="""
 select p.id, p.node, p.role, p.daemon, p.stack, p.stopping, p.ended, p.how, p.stopping_event, p.ended_event,
   coalesce(p.ended, (
     select min(q.began) from life q where q.node = p.node and q.role = p.role and q.began > p.stopping
@@ -54,7 +55,8 @@ select p.id, p.node, p.role, p.daemon, p.stack, p.stopping, p.ended, p.how, p.st
 from life p
 where p.role in ('mcp', 'messaging') and p.stopping is not null and p.how <> 'refused'
 order by p.stopping, p.node
-"""
+""",
+)
 SIGNS = """
 select case kind when 'node.shutdown_blocked' then fields->>'node' else node end as node,
   id, ts, kind, text, fields->>'child' as child, fields->>'rsc' as rsc

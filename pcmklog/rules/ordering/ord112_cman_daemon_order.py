@@ -25,13 +25,14 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 SLACK = 1.0  # seconds: stamps of whole seconds
 DAEMONS = ("fenced", "dlm", "gfs", "clvmd")
-EARLY = """
--- needs fenced.started, dlm.started, gfs.started
+EARLY = Query(
+    requires="fenced.started | dlm.started | gfs.started",
+    sql="""
 select d.id, d.node, d.ts, d.daemon, m.began_event, q.id as quorum_event, q.ts as quorum, m.id as cman
 from event d
 left join life m on m.node = d.node and m.role = 'messaging' and m.how not in ('refused', 'failed')
@@ -46,15 +47,19 @@ where d.kind in ('fenced.started', 'dlm.started', 'gfs.started')
   and (m.id is not null or exists (select 1 from life x where x.node = d.node and x.role = 'messaging'
     and x.began > d.ts))
 order by d.ts, d.id
-"""
-REFUSED = """
--- needs cman.not_running, dlm.no_fence_domain
+""",
+)
+REFUSED = Query(
+    requires="cman.not_running | dlm.no_fence_domain",
+    sql="""
 select id, node, ts, daemon, text from event
 where kind in ('cman.not_running', 'dlm.no_fence_domain') and list_contains(?, role)
 order by ts, id
-"""
-LEFT = """
--- needs cman.down
+""",
+)
+LEFT = Query(
+    requires="cman.down",
+    sql="""
 select e.id, e.node, e.ts, e.daemon, p.stopping, p.stopping_event from event e
 join life p on p.node = e.node and p.role = 'mcp' and coalesce(p.began, 0) < e.ts and p.stopping > e.ts + ?::double
   and coalesce(p.ended, 'infinity'::double) > e.ts
@@ -63,7 +68,8 @@ where e.kind = 'cman.down' and list_contains(?, e.role) and not exists (
     and abs(m.ended - e.ts) < 5
 )
 order by e.ts, e.id
-"""
+""",
+)
 
 
 @rule(

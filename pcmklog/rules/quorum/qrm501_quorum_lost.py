@@ -34,7 +34,7 @@ from pcmklog.state.nodes.member_losses import Stops, losses
 from pcmklog.state.nodes.members import names
 from pcmklog.state.nodes.process_index import Lives
 from pcmklog.state.sequences.coverage import coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 SOON = 180.0  # seconds in which the rest of the cluster follows in an ordered stop
@@ -45,7 +45,9 @@ GROWN = ", until the members of a changed configuration had joined"
 JOINING = 30.0  # seconds
 BLINK = 1.0  # seconds: several daemons tell of one change in the same moment, each in its turn
 _reloads = near(
-    "-- needs corosync.reload_requested\nselect id, node, ts from event where kind = 'corosync.reload_requested'"
+    Query(
+        "select id, node, ts from event where kind = 'corosync.reload_requested'", requires="corosync.reload_requested"
+    )
 )
 _left = near("""
 select id, node, ts from event

@@ -33,13 +33,14 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.process_index import started
 from pcmklog.state.sequences.coverage import coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 LEAST = 20.0  # seconds without quorum from which on a start is no longer merely young
 ANY_TIME = ("quorum.lost", "pve.no_quorum")  # in a log that begins later these show a loss, no start
-GIVEN = """
--- needs quorum.waiting_for_all
+GIVEN = Query(
+    requires="quorum.waiting_for_all",
+    sql="""
 with waited as (
   select g.node, g.id as gained, g.ts as at, w.id as wait, w.ts as waiting, w.fields->>'votes' as votes,
     try_cast(w.fields->>'expected' as integer) as expected
@@ -57,7 +58,8 @@ where not exists (select 1 from event d where d.node = r.node and starts_with(d.
 group by r.node, r.at, r.gained
 having max(try_cast(m.fields->>'count' as integer)) < min(r.expected) and r.at - min(r.waiting) >= ?
 order by r.at
-"""
+""",
+)
 GIVEN_WHY = "If the missing members are still running, the same resources may run on both sides and damage their data."
 BY_HAND = """
 1. Make sure that the missing members are off, or fence them: otherwise both sides may run the same resources.
@@ -79,11 +81,13 @@ where e.node is not null and e.ts is not null and e.role in ('mcp', 'controller'
   and not exists (select 1 from event c where c.node = e.node and c.role = 'messaging')
 group by e.node order by ts, e.node
 """
-WORDS = """
--- needs quorum.still_lost, quorum.waiting_for_all, quorum.lost, scheduler.no_quorum, pve.no_quorum
+WORDS = Query(
+    requires="quorum.still_lost | quorum.waiting_for_all | quorum.lost | scheduler.no_quorum | pve.no_quorum",
+    sql="""
 select id, node, ts, kind, fields->>'votes' as votes, fields->>'expected' as expected from event
 where kind in ('quorum.still_lost', 'quorum.waiting_for_all', 'quorum.lost', 'scheduler.no_quorum', 'pve.no_quorum')
-"""
+""",
+)
 _words = near(WORDS)
 
 

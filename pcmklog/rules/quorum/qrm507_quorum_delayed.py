@@ -25,14 +25,16 @@ from pcmklog.database.rows import coalesce, extended
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.process_index import started
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 LATE = 10.0
-SAID = """
--- needs quorum.waiting_for_all, quorum.still_lost
+SAID = Query(
+    requires="quorum.waiting_for_all | quorum.still_lost",
+    sql="""
 select id, node, ts from event where kind in ('quorum.waiting_for_all', 'quorum.still_lost')
-"""
+""",
+)
 _said = near(SAID)
 
 

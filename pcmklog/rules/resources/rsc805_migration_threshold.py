@@ -22,20 +22,22 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.resources.failures import failures
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
 PROOFS = 12
 REACTION_S = 120.0  # from a failure to the calculation that it causes
-QUERY = """
--- needs resource.banned
+QUERY = Query(
+    requires="resource.banned",
+    sql="""
 select fields->>'node' as node, min(ts) as first, max(ts) as last,
   list(distinct fields->>'rsc' order by fields->>'rsc') as resources, list(id order by ts, id) as events
 from event
 where kind = 'resource.banned' and fields->>'node' is not null
 group by 1
 order by 2, 1
-"""
+""",
+)
 
 
 @rule("RSC805", "migration-threshold", "warning", reads=("resource.banned", "transition.calculated"))

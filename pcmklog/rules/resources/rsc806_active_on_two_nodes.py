@@ -32,19 +32,21 @@ from pcmklog.rule import rule
 from pcmklog.rules.resources._outside import find_outside_start
 from pcmklog.state.episodes import episodes
 from pcmklog.state.invariants import Breach, breaches
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds: one probe of a node that came back finds its resources one after the other
 PROOFS = 12
 BRIEF = 15.0  # seconds in which a side that lost quorum stops its resources
-TOLD = """
--- needs resource.active_twice
+TOLD = Query(
+    requires="resource.active_twice",
+    sql="""
 select id, ts, node, fields->>'rsc' as rsc, text like '%might be active%' as maybe
 from event
 where kind = 'resource.active_twice'
 order by ts nulls first, id
-"""
+""",
+)
 # The probes that revealed it, for all times at which it was told.
 FOUND = """
 with told as (select unnest(?::integer[]) as n, unnest(?::double[]) as first, unnest(?::double[]) as last)

@@ -25,12 +25,13 @@ from pcmklog.rule import rule
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.process_index import lives
 from pcmklog.state.resources.failures import failures
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 PROOFS = 12
-QUERY = """
--- needs controller.resources_active_at_stop, controller.resource_active_at_stop
+QUERY = Query(
+    requires="controller.resources_active_at_stop | controller.resource_active_at_stop",
+    sql="""
 select p.node, p.stopping, p.stopping_event, p.ended_event, min(e.ts) as moment,
   list(e.id order by e.ts, e.id) as events,
   list(distinct e.fields->>'rsc' order by e.fields->>'rsc') filter (where e.fields->>'rsc' is not null) as resources
@@ -47,7 +48,8 @@ where e.kind in ('controller.resources_active_at_stop', 'controller.resource_act
   )
 group by all
 order by moment, p.node
-"""
+""",
+)
 MODE = """
 select proof as id, node, since as began, until as ended from state where aspect = 'maintenance' and value = 'yes'
 """

@@ -26,17 +26,19 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._drbd import volume
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 300.0  # seconds in which both sides notice, and try again
 PROOFS = 20
-TOLD = """
--- needs drbd.*
+TOLD = Query(
+    requires="drbd.*",
+    sql="""
 select id, ts, node, kind, fields->>'device' as device from event
 where kind in ('drbd.split_brain', 'drbd.split_brain_resolved', 'drbd.split_brain_handled')
 order by kind = 'drbd.split_brain_handled', ts nulls first, id
-"""
+""",
+)
 RESOLVED = "Both nodes wrote to their copy while they were disconnected, and the changes of one node are lost."
 LOST_CHANGES = """1. Check whether the services on <resource> miss data that was written before that time.
 2. Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with its `fence-peer` handler; \

@@ -28,25 +28,28 @@ from collections.abc import Iterator
 from pcmklog.database.near import Near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock
 
 EPISODE = 120.0
 PROOFS = 12
-QUERY = """
--- needs corosync.watchdog_fired, kernel.watchdog_closed, sbd.watchdog_failed, pve.watchdog_expired,
---   kernel.panicked, kernel.watchdog_fired
+QUERY = Query(
+    requires="corosync.watchdog_fired | kernel.watchdog_closed | sbd.watchdog_failed | pve.watchdog_expired | "
+    "kernel.panicked | kernel.watchdog_fired",
+    sql="""
 select id, ts, node, kind, text from event
 where node is not null and (kind in ('corosync.watchdog_fired', 'kernel.watchdog_closed', 'sbd.watchdog_failed',
     'pve.watchdog_expired', 'kernel.watchdog_fired')
   or (kind = 'kernel.panicked' and contains(lower(text), 'watchdog')))
   and not text like 'Cannot open watchdog%'
 order by ts nulls first, id
-"""
+""",
+)
 
 # sbd that comes near its time limit; where the node then boots, FEN604 tells it
-NEAR = """
--- needs sbd.latency
+NEAR = Query(
+    requires="sbd.latency",
+    sql="""
 select s.node, min(s.ts) as ts, max(s.ts) as last, list(s.id order by s.ts, s.id) as events,
   arg_max(s.text, (coalesce(s.ts, 0), s.id)) as text
 from event s
@@ -56,11 +59,13 @@ where s.kind = 'sbd.latency' and s.text like '%No liveness%' and s.node is not n
 ) and not exists (select 1 from boot b where b.node = s.node and b.ts between s.ts and s.ts + 180)
 group by s.node
 order by s.node
-"""
+""",
+)
 # Corosync or Pacemaker that did not report health to sbd while members were lost; sbd lived on by its disks.  The age
 # in the line is no time of silence: after `UNHEALTHY` it is the uptime of the machine (sbd-inquisitor.c).
-SILENT = """
--- needs sbd.servant_outdated
+SILENT = Query(
+    requires="sbd.servant_outdated",
+    sql="""
 select s.node, s.ts, s.id, s.fields->>'servant' as servant from event s
 where s.kind = 'sbd.servant_outdated' and s.fields->>'servant' in ('cluster', 'pcmk') and exists (
   select 1 from event l where l.node = s.node and abs(l.ts - s.ts) < 60
@@ -73,7 +78,8 @@ where s.kind = 'sbd.servant_outdated' and s.fields->>'servant' in ('cluster', 'p
     and t.role = 'sbd' and contains(t.text, 'requires both nodes present')
 ) and not exists (select 1 from boot b where b.node = s.node and b.ts between s.ts and s.ts + 180)
 order by s.ts, s.id
-"""
+""",
+)
 SERVANTS = {"cluster": "Corosync", "pcmk": "Pacemaker"}
 
 

@@ -22,12 +22,13 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 PROOFS = 10
-QUERY = """
--- needs system.load_high
+QUERY = Query(
+    requires="system.load_high",
+    sql="""
 select l.node, min(l.ts) as first, max(l.ts) as last, count(*) as count, list(l.id order by l.ts, l.id) as events,
   max(try_cast(l.fields->>'load' as double)) as load,
   list(distinct x.id order by x.id) filter (where x.id is not null) as hurt
@@ -37,7 +38,8 @@ left join event x on x.node = l.node and abs(x.ts - l.ts) < 60
 where l.kind = 'system.load_high' and l.node is not null and l.ts is not null and l.fields->>'load' is not null
 group by l.node
 order by first, l.node
-"""
+""",
+)
 
 
 @rule("SYS956", "load-high", "info", reads=("system.load_high", "controller.state"))

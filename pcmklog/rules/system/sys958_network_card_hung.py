@@ -26,17 +26,19 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes, named
 from pcmklog.state.undated import moment, timed
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing, times
 
 EPISODE = 600.0
 UNNAMED = "an unnamed node"
 PROOFS = 12
-NOTICED = """
--- needs knet.link_down, totem.token_lost, rrp.ring_faulty, totem.interface_down, totem.retransmit
+NOTICED = Query(
+    requires="knet.link_down | totem.token_lost | rrp.ring_faulty | totem.interface_down | totem.retransmit",
+    sql="""
 select id, node, ts from event
 where kind in ('knet.link_down', 'totem.token_lost', 'rrp.ring_faulty', 'totem.interface_down', 'totem.retransmit')
-"""
+""",
+)
 _noticed = near(NOTICED)
 
 

@@ -29,7 +29,7 @@ from pcmklog.rule import rule
 from pcmklog.state.episodes import episodes, named
 from pcmklog.state.nodes.crash_dumps import crash_dumps
 from pcmklog.state.undated import moment, timed
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 60.0  # seconds: one crash is told in many lines, and a panic may follow an oops
@@ -38,8 +38,9 @@ PROOFS = 12
 ADDRESS = re.compile(r"(?:,| at|:| for)? (?:virtual |address:? )*(?:0x)?[0-9a-f]{4,16}(?: \[#\d+\].*)?$")
 PANIC = "Kernel panic - not syncing: "
 # A trace is the last that a node says before it starts again.
-CUT = """
--- needs kernel.trace_ended
+CUT = Query(
+    requires="kernel.trace_ended",
+    sql="""
 select t.id, t.ts, t.node, min(b.id) as boot, min(b.ts) as until
 from event t join event b on b.node = t.node and b.id > t.id and b.ts between t.ts and t.ts + 300
   and b.kind in ('kernel.booted', 'system.booted')
@@ -48,7 +49,8 @@ where t.kind = 'kernel.trace_ended' and not exists (
     and s.kind in ('system.shutting_down', 'kernel.oops', 'kernel.panicked', 'unit.stopping', 'unit.stopped')
 )
 group by all order by t.ts, t.id
-"""
+""",
+)
 BY_HAND = "It was triggered by hand (sysrq)."
 
 

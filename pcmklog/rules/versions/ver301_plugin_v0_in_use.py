@@ -26,10 +26,11 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
-NODES = """
--- needs life:plugin-v0, node:plugin-v0
+NODES = Query(
+    requires="life:plugin-v0 | node:plugin-v0",
+    sql="""
 select n.name as node, n.corosync, n.pacemaker, (
     select min(l.began) from life l where l.node = n.name and l.role = 'messaging' and l.stack = 'plugin-v0'
   ) as began
@@ -47,7 +48,8 @@ where (
       )
   )
 order by n.name
-"""
+""",
+)
 PROOF = """
 select id, kind from event
 where node = ? and (

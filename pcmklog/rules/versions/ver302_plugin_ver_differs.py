@@ -25,12 +25,12 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-PAIRS = """
--- needs life:plugin-v0
--- needs life:plugin-v1
+PAIRS = Query(
+    requires=["life:plugin-v0", "life:plugin-v1"],
+    sql="""
 select a.node as old, b.node as new, max(greatest(a.began, b.began)) as began
 from life a
 join life b on b.node <> a.node and b.role = 'messaging' and b.stack = 'plugin-v1'
@@ -44,7 +44,8 @@ where a.role = 'messaging' and a.stack = 'plugin-v0'
   )
 group by a.node, b.node
 order by began nulls first, old, new
-"""
+""",
+)
 PROOF = """
 select id from event
 where node = ? and (

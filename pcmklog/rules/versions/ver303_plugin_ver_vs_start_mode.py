@@ -27,13 +27,14 @@ from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 600.0  # seconds in which somebody tries again
 PATIENCE = 60.0  # seconds in which init or the operator starts pacemakerd after Corosync
-NOBODY = """
--- needs plugin.mcp_mode
+NOBODY = Query(
+    requires="plugin.mcp_mode",
+    sql="""
 select m.node, m.began, m.began_event
 from life m
 where m.role = 'messaging' and m.stack = 'plugin-v1' and m.how not in ('refused', 'failed')
@@ -51,7 +52,8 @@ where m.role = 'messaging' and m.stack = 'plugin-v1' and m.how not in ('refused'
       and e.ts between m.began - 1 and coalesce(m.ended, 'infinity'::double)
   )
 order by m.began, m.node
-"""
+""",
+)
 AROUND = """
 select id, node, ts, kind = 'child.forked' as forked from event
 where kind = 'plugin.mcp_mode' or (kind = 'plugin.option' and fields->>'option' = 'ver')

@@ -27,7 +27,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 FAMILIES = {
@@ -44,9 +44,10 @@ where role = 'messaging' and stack in ('plugin-v0', 'plugin-v1', 'cman', 'corosy
   and not (stack = 'corosync' and coalesce(version, '2') like '1.%')
 order by began nulls first, node
 """
-SYMPTOMS = """
--- needs corosync.message_unknown, totem.digest_invalid, totem.version_differs, totem.crypto_differs, plugin.*,
---   node.renamed
+SYMPTOMS = Query(
+    requires="corosync.message_unknown | totem.digest_invalid | totem.version_differs | totem.crypto_differs | "
+    "plugin.* | node.renamed",
+    sql="""
 with told as (
   select *, fields->>'nodeid' as member from event
   where kind in (
@@ -68,7 +69,8 @@ where (t.kind = 'corosync.message_unknown' and t.fields->>'service' = '9')
     and n.node is null
   )
 order by t.ts nulls first, t.id
-"""
+""",
+)
 PROOF = """
 select id from event
 where node = ? and (

@@ -27,7 +27,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Sign, mixtures
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock
 
 SIGNS = """
@@ -42,14 +42,16 @@ where ts is not null and node is not null and (
   )
 order by ts, id
 """
-PACKAGES = """
--- needs setting:packages
+PACKAGES = Query(
+    requires="setting:packages",
+    sql="""
 select s.node, s.value, s.source, s.line
 from setting s
 where s.file = 'packages' and s.path = 'pacemaker' and s.node is not null
   and s.node not in (select node from event where kind = 'pacemakerd.started' and node is not null)
 order by s.node, s.source
-"""
+""",
+)
 
 
 @rule(

@@ -27,7 +27,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Mixture, Sign, mixtures
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
 SIGNS = """
@@ -37,13 +37,15 @@ from event e left join node n on n.name = e.node
 where e.ts is not null and e.node is not null and e.kind in ('corosync.started', 'corosync.exited')
 order by e.ts, e.id
 """
-REJECTED = """
--- needs totem.version_differs, knet.version_rejected, cman.version_refused
+REJECTED = Query(
+    requires="totem.version_differs | knet.version_rejected | cman.version_refused",
+    sql="""
 select id, ts, node from event
 where kind in ('totem.version_differs', 'knet.version_rejected')
   or (kind = 'cman.version_refused' and regexp_matches(text, '^(reject message|incompatible)'))
 order by ts nulls first, id
-"""
+""",
+)
 
 
 @rule(

@@ -26,15 +26,17 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
-FAILED = """
--- needs corosync.engine_failed
+FAILED = Query(
+    requires="corosync.engine_failed",
+    sql="""
 select id, ts, node, fields->>'name' as name, fields->>'reason' as reason from event
 where kind = 'corosync.engine_failed' and coalesce(fields->>'name', '') not like '%quorum%'
 order by ts nulls first, id
-"""
+""",
+)
 
 
 @rule("VER308", "plugin-load-failed", "critical", reads=("corosync.engine_failed", "corosync.engine_loaded"))

@@ -25,18 +25,20 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 NODES = "select name, stack, corosync, pacemaker from node order by name"
-BESIDE_CMAN = """
--- needs cman.started
+BESIDE_CMAN = Query(
+    requires="cman.started",
+    sql="""
 select p.node, min(p.ts) as at, list_distinct(list(p.id) || list(c.id)) as ids
 from event p join event c on c.node = p.node and c.kind = 'cman.started' and abs(c.ts - p.ts) < 60
 where p.kind in ('plugin.started', 'plugin.mcp_mode') and p.role = 'messaging'
 group by p.node
 order by 2, p.node
-"""
+""",
+)
 
 
 @rule("VER309", "plugin-unsupported", "error", reads=("corosync.started", "pacemakerd.started"))

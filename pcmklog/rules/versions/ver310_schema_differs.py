@@ -24,11 +24,12 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, times
 
-FAILED = """
--- needs cib.invalid, cib.upgrade_refused, join.request_refused
+FAILED = Query(
+    requires="cib.invalid | cib.upgrade_refused | join.request_refused",
+    sql="""
 select id, ts, kind, text,
   case when kind = 'join.request_refused' then coalesce(fields->>'node', node) else node end as node
 from event
@@ -36,14 +37,17 @@ where (kind = 'cib.invalid' and text not like '%NOT contain valid XML%')
   or kind = 'cib.upgrade_refused'
   or (kind = 'join.request_refused' and text like '%unknown schema version%')
 order by node, ts nulls first, id
-"""
-WRITTEN = """
--- needs setting:cib.xml
+""",
+)
+WRITTEN = Query(
+    requires="setting:cib.xml",
+    sql="""
 select s.node, s.value, s.source, s.line
 from setting s join source f on f.id = s.source
 where s.file = 'cib.xml' and s.path = 'cib.validate-with' and s.node is not null and s.value <> ''
 order by s.node, regexp_matches(f.path, '(^|/)var/lib/') desc, s.source
-"""
+""",
+)
 
 
 @rule("VER310", "schema-differs", "warning", reads=("cib.invalid", "cib.reading", "cib.written", "cib.upgraded"))

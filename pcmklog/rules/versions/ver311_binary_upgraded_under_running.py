@@ -36,7 +36,7 @@ from pcmklog.rule import rule
 from pcmklog.state.nodes.process_index import messaging
 from pcmklog.state.nodes.upgrades import Restart, upgrade_restarts
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
 STARTS = """
@@ -44,19 +44,23 @@ select id, ts, node, kind, fields->>'version' as version from event
 where kind in ('pacemakerd.started', 'corosync.started') and ts is not null and node is not null
 order by node, kind, ts, id
 """
-PLUGINS = """
--- needs corosync.engine_loaded
+PLUGINS = Query(
+    requires="corosync.engine_loaded",
+    sql="""
 select e.id, e.node, e.ts, regexp_extract(e.text, 'Pacemaker Cluster Manager (\\d[\\w.]*)', 1) as version from event e
 where e.kind = 'corosync.engine_loaded' and e.text like '%Pacemaker Cluster Manager%'
   and e.ts is not null and e.node is not null
-"""
+""",
+)
 _plugins = near(PLUGINS)
-INSTALLED = """
--- needs setting:packages
+INSTALLED = Query(
+    requires="setting:packages",
+    sql="""
 select node, path, value, source, line from setting
 where file = 'packages' and path in ('pacemaker', 'corosync') and node is not null
 order by node, path, source
-"""
+""",
+)
 NAMES = {"pacemakerd.started": "Pacemaker", "corosync.started": "Corosync"}
 
 

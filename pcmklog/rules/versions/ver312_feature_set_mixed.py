@@ -22,7 +22,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Sign, mixtures
 from pcmklog.state.sequences.model import version_key
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import clock
 
 ATTRIBUTES = """
@@ -30,12 +30,14 @@ select id, ts, fields->>'node' as subject, fields->>'new' as value from event
 where kind = 'attrd.set' and fields->>'name' = '#feature-set' and ts is not null
 order by ts, id
 """
-STOPPED = """
--- needs pacemakerd.stopped, corosync.exited
+STOPPED = Query(
+    requires="pacemakerd.stopped | corosync.exited",
+    sql="""
 select id, ts, node from event
 where kind in ('pacemakerd.stopped', 'corosync.exited') and node is not null and ts is not null
 order by ts, id
-"""
+""",
+)
 FOLLOWED = """
 select id, ts, node, fields->>'node' as dc, fields->>'feature_set' as value from event
 where kind = 'dc.set' and coalesce(fields->>'feature_set', '') <> '' and ts is not null and node is not null

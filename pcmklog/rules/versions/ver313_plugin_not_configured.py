@@ -26,11 +26,12 @@ from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-BARE = """
--- needs life:messaging-1
+BARE = Query(
+    requires="life:messaging-1",
+    sql="""
 select m.node, m.began, m.ended, m.began_event, m.version
 from life m
 where m.role = 'messaging' and m.version like '1.%' and m.began is not null and m.how not in ('refused', 'failed')
@@ -50,7 +51,8 @@ where m.role = 'messaging' and m.version like '1.%' and m.began is not null and 
       and e.ts between m.began and m.began + 30
   )
 order by m.began, m.node
-"""
+""",
+)
 PACEMAKER = """
 select id, node, ts, kind from event
 where kind in ('stack.detected', 'stack.reading', 'stack.connecting', 'stack.unsupported', 'stack.no_plugin',

@@ -15,7 +15,7 @@ from operator import attrgetter
 from pcmklog.database.near import Near
 from pcmklog.model import Line
 from pcmklog.state.config.property_changes import PropertyChange, list_changes
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 FORMER = {
     "fencing-enabled": ("stonith-enabled",),
@@ -28,19 +28,23 @@ FORMER = {
 """The former names of each property."""
 OFF = frozenset({"false", "no", "off", "n", "0"})
 ON = frozenset({"true", "yes", "on", "y", "1"})
-SETTINGS = """
--- needs setting:cib.xml
+SETTINGS = Query(
+    requires="setting:cib.xml",
+    sql="""
 select * from setting where list_contains(?::varchar[], path)
 qualify rank() over (partition by source order by list_position(?::varchar[], path)) = 1
 order by source, line
-"""
-NEWEST_CIB = """
--- needs setting:cib.xml
+""",
+)
+NEWEST_CIB = Query(
+    requires="setting:cib.xml",
+    sql="""
 select source, [coalesce(try_cast(any_value(value) filter (path = 'cib.admin_epoch') as bigint), 0),
   coalesce(try_cast(any_value(value) filter (path = 'cib.epoch') as bigint), 0)] as version
 from setting where file = 'cib.xml' and (path like 'cib.%' or path like 'property.%') group by source
 qualify rank() over (order by version desc) = 1
-"""
+""",
+)
 REACTION_S = 60.0  # from the loss of a node to the plan to fence it
 SLACK_S = 2.0
 MAX_PROOFS = 4

@@ -10,18 +10,20 @@ from typing import NamedTuple
 from pcmklog.model import Line
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import SEGMENT, Edit
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 
 SET = "cluster_property_set"
 USUAL_SET = "cib-bootstrap-options"
-ABORTS = r"""
--- needs transition.aborted
+ABORTS = Query(
+    requires="transition.aborted",
+    sql=r"""
 select id, ts, text from event
 where kind = 'transition.aborted' and not contains(text, 'ransient attribute') and (
   regexp_matches(text, 'aborted by (\S+ doing \w+|\S+,) [\w-]+=|deletion of (nvpair|cluster_property_set)\[')
 )
 order by ts nulls first, id
-"""
+""",
+)
 ASSIGNED = re.compile(r"aborted by (?P<id>[^\s,]+)(?: doing \w+|,) (?P<name>[\w-]+)=(?P<value>[^\s:]*)")
 DELETED = re.compile(r"deletion of (?P<tag>\w+)\[@id='(?P<id>[^']*)'\]")
 VERSION = re.compile(r"\bcib=(\d+)\.(\d+)\.")

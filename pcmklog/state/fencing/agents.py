@@ -7,7 +7,7 @@ from bisect import bisect_left
 from collections import Counter
 from typing import NamedTuple
 
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 TROUBLE = re.compile(
     r"(?i)fail|unable|cannot|can't|could not|couldn't|denied|refused|tim(?:ed|e)[ -]?out|not found|unreachable|missing|"
@@ -24,8 +24,9 @@ SPECIFIC = re.compile(r"(?i)no such file|permission denied|connection refused|no
 LEAD = re.compile(
     r"(?:\d{4}-\d\d-\d\d[ T][\d:.,]+ *)?(?:(?:ERROR|CRITICAL|WARNING|Error)\b *:? *)?(?:Failed: *)?(?:Message: *)?"
 )
-SAID = """
--- needs fencing.agent_failed, fencing.agent_said, log.unexplained, agent.complained
+SAID = Query(
+    requires="fencing.agent_failed | fencing.agent_said | log.unexplained | agent.complained",
+    sql="""
 select id, ts, node, coalesce(fields->>'agent', daemon) as agent, coalesce(fields->>'text', text) as said,
   kind <> 'fencing.agent_said' and (starts_with(daemon, 'fence_') or starts_with(daemon, 'external/')) as failed
 from event
@@ -36,7 +37,8 @@ where kind = 'fencing.agent_said' and contains(text, 'stderr') or kind = 'fencin
   -- the plugins of cluster-glue log their errors themselves
   or kind in ('log.unexplained', 'agent.complained') and level <> 'warning' and starts_with(daemon, 'external/')
 order by ts nulls first, id
-"""
+""",
+)
 
 CALLED = re.compile(r"(?i)stonith|fence_|fencing")
 DEVICES = """

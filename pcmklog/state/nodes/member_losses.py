@@ -18,7 +18,7 @@ from pcmklog.state.nodes.intervals import during, spells
 from pcmklog.state.nodes.members import NAMELESS, listed, names
 from pcmklog.state.nodes.process_index import messaging
 from pcmklog.state.undated import dated, moment
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 ECHO = 30.0  # seconds from the loss of the token to the membership without the lost member
 SAME = 2.0  # seconds in which the lines of one membership stand
@@ -27,8 +27,9 @@ SIDES = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
 LATER = 0.001  # seconds from a loss to a return that was logged in the same second
 ORDERED = 120.0  # seconds before its leave in which a node's stop may have begun
-STOPS = """
--- needs life:stopping, life:stopped
+STOPS = Query(
+    requires="life:stopping | life:stopped",
+    sql="""
 select node, stopping as ts from life where role = 'messaging' and stopping is not null
 union all
 select node, ended from life where role = 'messaging' and how = 'stopped' and ended is not null
@@ -40,7 +41,8 @@ where p.role = 'mcp' and p.how = 'stopped' and p.ended is not null
     where m.node = p.node and m.role = 'messaging' and m.how in ('killed', 'lost', 'exited')
       and m.ended between p.stopping - 5 and p.ended
   )
-"""
+""",
+)
 
 
 LISTED = r"""

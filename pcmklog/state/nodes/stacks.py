@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pcmklog.model import Finding
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 
-PACEMAKER = """
--- needs node:cman, node:heartbeat
+PACEMAKER = Query(
+    requires="node:cman | node:heartbeat",
+    sql="""
 select distinct node from event join daemon d on d.name = event.daemon where d.family = 'pacemaker'
-"""
+""",
+)
 SPOKE = "select distinct d.family from event join daemon d on d.name = event.daemon"
 TOOLS = {
     "ha-manager status": "proxmox", "ha-manager": "proxmox", "pvecm status": "proxmox",

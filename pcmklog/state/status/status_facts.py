@@ -6,14 +6,16 @@ import re
 from typing import NamedTuple
 
 from pcmklog.model import Line
-from pcmklog.store import Store, once
+from pcmklog.store import Query, Store, once
 
-FACTS = """
--- needs snapshot_fact
+FACTS = Query(
+    requires="snapshot_fact",
+    sql="""
 select f.*, s.tool, s.node as host, s.cluster, s.source, s.ts as taken
 from snapshot_fact f join snapshot s on s.id = f.snapshot
 order by s.ts nulls last, s.id, f.line, f.name, f.node
-"""
+""",
+)
 DATED_EVENT = "select 1 as one from event where ts is not null limit 1"
 AT_ONCE = 600.0  # seconds in which somebody asks one node after the other
 
