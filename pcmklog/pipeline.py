@@ -161,7 +161,7 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
         lambda: names.settle(store),  # resolve node ids, addresses and aliases
         lambda: alignment.align(store, given.offsets),  # put all nodes on one clock
         lambda: releases.settle(store, catalog),  # identify releases
-        lambda: sequences.fold(store),  # find process runs, startups and shutdowns
+        lambda: sequences.derive_sequences(store),  # find process runs, startups and shutdowns
         lambda: state.derive(store),  # track membership, quorum, fencing and resources
     )
     with shown_in(store.zone):

@@ -33,7 +33,7 @@ from pcmklog.rules.engine.describe import describe_detectors
 from pcmklog.rules.engine.limit import limit_findings
 from pcmklog.rules.engine.status import detect_entry
 from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
-from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
+from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, dated, hosted
 
@@ -114,7 +114,7 @@ class Rule:
 
     def complete(self, store: Store, found: Finding, proofs: Proofs | None = None) -> Finding:
         """The finding with what the rule says of it, for the stack of its nodes; `proofs` are its own and others'."""
-        stack = stack_of(store, found)
+        stack = find_stack(store, found)
         by_pacemaker = has_pacemaker(store, stack) and self.code.startswith(("RSC", "FEN"))
         own = {} if by_pacemaker else self._templates_on(stack)
         variant = self.table.variants.get(found.variant, {})

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.model import Finding, Section
 from pcmklog.rules.engine.causes import is_about_bundle
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -53,7 +53,7 @@ class Caveats:
 
     def __init__(self, store: Store, missed: Sequence[Section]) -> None:
         self.nodes = {row.name: row for row in store.rows(NODES)}
-        self.covered = coverage(store)
+        self.covered = find_coverage(store)
         self.holes: dict[str, list[Row]] = {}
         for hole in store.rows(Query("select * from log_hole order by began", requires="rotation")):
             self.holes.setdefault(hole.node, []).append(hole)
@@ -129,7 +129,7 @@ class Caveats:
     def _ends(self, finding: Finding) -> Iterator[Caveat]:
         if finding.node is None or finding.at is None:
             return
-        after = self.covered.after(finding.until or finding.at, finding.node)
+        after = self.covered.measure_after(finding.until or finding.at, finding.node)
         if after is not None and -END < after < END:
             left = f"{duration(after)} later" if after >= 0.05 else "at the same time"
             yield Caveat(f"The logs of {finding.node} end {left}: what happened next is not in the bundle.", 0.05)

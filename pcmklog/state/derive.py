@@ -1,46 +1,46 @@
-"""The state of every node at any moment, and what the cluster did: fencing, fail-over, shutdown.
+"""Derive the state of every node over time, and what the cluster did: fencing, fail-over, shutdown.
 
 Makes the tables that `sql/state.sql` and `sql/services.sql` describe, for rules, timeline and report.
 """
 
 from __future__ import annotations
 
-from pcmklog.state.fencing.requests import note_fencing
+from pcmklog.state.fencing.requests import fill_fencing
 from pcmklog.state.invariants import check_invariants
-from pcmklog.state.nodes.changes import Change, add, note_changes
-from pcmklog.state.nodes.intervals import lay_out, note_departures
-from pcmklog.state.nodes.members import name_members
-from pcmklog.state.nodes.memberships import note_memberships
-from pcmklog.state.nodes.operations import note_operations
+from pcmklog.state.nodes.intervals import fill_departures, fill_state_intervals
+from pcmklog.state.nodes.members import fill_member_names
+from pcmklog.state.nodes.memberships import fill_memberships
+from pcmklog.state.nodes.operations import fill_operations
+from pcmklog.state.nodes.state_changes import StateChange, add_state_changes, fill_state_changes
 from pcmklog.state.resources.services import note_services
 from pcmklog.state.status import snapshots
 from pcmklog.store import Store
 from pcmklog.words import shown_in
 
-MARKED = {"succeeded": "fenced", "confirmed": "fenced", "failed": "failed"}
+FENCING_STATES = {"succeeded": "fenced", "confirmed": "fenced", "failed": "failed"}
 
 
 def derive(store: Store) -> None:
-    """Fills the tables from events, lives and boots."""
+    """Fill the tables from events, daemon runs and boots."""
     store.script("state")
-    name_members(store)
+    fill_member_names(store)
     snapshots.settle(store)
-    note_changes(store)
-    lay_out(store, fencing=False)
-    note_memberships(store)
-    note_departures(store)
-    note_fencing(store)
-    if fenced := _fenced(store):
-        add(store, fenced)
-        lay_out(store, fencing=True)
-    note_operations(store)
+    fill_state_changes(store)
+    fill_state_intervals(store, fencing=False)
+    fill_memberships(store)
+    fill_departures(store)
+    fill_fencing(store)
+    if fenced := _list_fencing_changes(store):
+        add_state_changes(store, fenced)
+        fill_state_intervals(store, fencing=True)
+    fill_operations(store)
     store.script("services")
     note_services(store)
     check_invariants(store)
 
 
 def reword(store: Store) -> None:
-    """Writes the texts that name times again, in the zone of display; texts in UTC are right already."""
+    """Write the texts that name times again in the display zone; texts in UTC are right already."""
     if not store.zone.is_utc:
         for table in ("invariant", "breach"):
             store.execute(f"create or replace temp table {table} as from {table} limit 0")
@@ -48,15 +48,15 @@ def reword(store: Store) -> None:
             check_invariants(store)
 
 
-def _fenced(store: Store) -> list[Change]:
-    """Pending from the decision, then what came of it, until the node is back."""
-    found: list[Change] = []
+def _list_fencing_changes(store: Store) -> list[StateChange]:
+    """Return the changes of the aspect `fencing`: pending, then the result, until the node is back."""
+    found: list[StateChange] = []
     for row in store.table("fencing"):
         if row.wanted is None:
             continue
-        found.append(Change(row.target, "fencing", "pending", row.wanted, row.wanted_event))
-        if row.ended is not None and row.outcome in MARKED:
-            found.append(Change(row.target, "fencing", MARKED[row.outcome], row.ended, row.events[0]))
+        found.append(StateChange(row.target, "fencing", "pending", row.wanted, row.wanted_event))
+        if row.ended is not None and row.outcome in FENCING_STATES:
+            found.append(StateChange(row.target, "fencing", FENCING_STATES[row.outcome], row.ended, row.events[0]))
         if row.returned is not None:
-            found.append(Change(row.target, "fencing", "none", row.returned, row.returned_event))
+            found.append(StateChange(row.target, "fencing", "none", row.returned, row.returned_event))
     return found

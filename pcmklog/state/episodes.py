@@ -7,22 +7,22 @@ from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event
 
-COUNTED = re.compile(r" \| repeated (\d{1,9}) times$")
+REPEAT_COUNT = re.compile(r" \| repeated (\d{1,9}) times$")
 
 
-def repeats(event: Event) -> int:
-    """How often the message stood in the log: syslog daemons count what repeats."""
-    counted = COUNTED.search(event.text)
+def count_repeats(event: Event) -> int:
+    """Return how often the message was logged: syslog daemons count what repeats."""
+    counted = REPEAT_COUNT.search(event.text)
     return int(counted[1]) if counted else 1
 
 
-def named(events: Iterable[Event], name: str) -> Iterator[Event]:
-    """The events, with this name for a node where a log has none."""
+def fill_in_node(events: Iterable[Event], name: str) -> Iterator[Event]:
+    """Yield the events, with this name for the node where a log has none."""
     return (event if event.node is not None else event._replace(node=name) for event in events)
 
 
-def episodes(events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[Event]]]:
-    """Node and events of each episode, node by node; `gap` is the most seconds from one event to the next.
+def group_episodes(events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[Event]]]:
+    """Yield the node and events of each episode; `gap` is the most seconds from one event to the next.
 
     Events must come in the order of time; those without a node or a time belong to no episode.
     """

@@ -13,18 +13,18 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
-from pcmklog.state.nodes.intervals import VOID, during, spells
-from pcmklog.state.nodes.votes import quorum_by_votes
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals, select_intervals
+from pcmklog.state.nodes.votes import check_quorum_votes
 from pcmklog.state.resources.occupancy import Twice, twice_active
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
-LISTED = 2.0  # seconds in which its list of members follows a ring
-SAME_RING = 10.0  # seconds in which two nodes speak of one ring
+MEMBER_LIST_DELAY_S = 2.0  # seconds in which its list of members follows a ring
+SAME_RING_S = 10.0  # seconds in which two nodes speak of one ring
 UNNAMED = re.compile(r"(^|, )node \d")
-HELD = 5.0  # seconds in which one of two DCs may give way
-LATE = 3.0  # seconds in which a fenced node's last words may still come, and clocks differ
-OUTLIVED = 15.0  # seconds in which Pacemaker's daemons find out that Corosync is gone
+DC_HANDOVER_S = 5.0  # seconds in which one of two DCs may give way
+LAST_LINES_S = 3.0  # seconds in which a fenced node's last words may still come, and clocks differ
+COROSYNC_LOSS_S = 15.0  # seconds in which Pacemaker's daemons find out that Corosync is gone
 
 # Which of the fenced nodes ran a resource before they came back: hardly any, so that only theirs are read.
 RAN = """
@@ -56,7 +56,7 @@ order by m.ended, m.node
 
 
 class Breach(NamedTuple):
-    """Where an invariant did not hold."""
+    """A violation of an invariant."""
 
     nodes: list[str]
     ts: float | None
@@ -65,8 +65,8 @@ class Breach(NamedTuple):
     until: float | None = None
 
 
-class Checked(NamedTuple):
-    """What was compared, or why nothing could be, and where it did not hold."""
+class CheckResult(NamedTuple):
+    """What was compared, or why nothing could be, and the violations."""
 
     compared: int
     what: str
@@ -75,7 +75,7 @@ class Checked(NamedTuple):
 
 
 def check_invariants(store: Store) -> None:
-    """Fills `invariant` and `breach`."""
+    """Fill the tables `invariant` and `breach`."""
     checks = [check(store) for *_, check in INVARIANTS]
     names, sentences, codes, _ = zip(*INVARIANTS, strict=True)
     compared, what, lacks, _ = zip(*checks, strict=True)
@@ -92,35 +92,35 @@ def check_invariants(store: Store) -> None:
         store.insert("breach", {"invariant": [number] * len(checked.breaches), **columns})
 
 
-def _views(store: Store) -> Iterator[Row]:
-    """The rings that nodes logged, each with the last list of members that belongs to it."""
-    members = spells(store, "members")
-    for node, rings in spells(store, "ring").items():
-        for ring in during(rings, -inf, inf):
-            lasted = ring.until - ring.since > LISTED
-            for one in reversed(during(members[node], ring.since, ring.until)):
-                belongs = one.since <= ring.since + LISTED and (lasted or one.since >= ring.since)
+def _list_ring_views(store: Store) -> Iterator[Row]:
+    """Yield the rings that nodes logged, each with the last list of members that belongs to it."""
+    members = group_intervals(store, "members")
+    for node, rings in group_intervals(store, "ring").items():
+        for ring in select_intervals(rings, -inf, inf):
+            lasted = ring.until - ring.since > MEMBER_LIST_DELAY_S
+            for one in reversed(select_intervals(members[node], ring.since, ring.until)):
+                belongs = one.since <= ring.since + MEMBER_LIST_DELAY_S and (lasted or one.since >= ring.since)
                 if belongs and not UNNAMED.search(one.value):
                     yield record(ts=ring.since, ring=ring.value, node=node, members=one.value, id=one.proof)
                     break
 
 
-def _same_rings(store: Store) -> Iterator[tuple[Row, Row]]:
-    """The views that two nodes have of one ring.
+def _pair_ring_views(store: Store) -> Iterator[tuple[Row, Row]]:
+    """Yield the views that two nodes have of one ring.
 
     Only Corosync's own id names the node that formed it: rings of the plugin are the same where each sees the other.
     """
-    views = sorted(_views(store))
+    views = sorted(_list_ring_views(store))
     by_ring = Near(record(node=view.ring, ts=view.ts, id=view.id, view=view) for view in views)
     for a in views:
-        near = (one.view for one in by_ring.between([a.ring], a.ts - SAME_RING, a.ts + SAME_RING))
+        near = (one.view for one in by_ring.between([a.ring], a.ts - SAME_RING_S, a.ts + SAME_RING_S))
         for b in sorted((b for b in near if a.node < b.node), key=attrgetter("node")):
             if "." in a.ring or ":" in a.ring or (b.node in a.members.split(", ") and a.node in b.members.split(", ")):
                 yield a, b
 
 
-def _rings(store: Store) -> Checked:
-    rows = [*_same_rings(store)]
+def _check_one_view(store: Store) -> CheckResult:
+    rows = [*_pair_ring_views(store)]
     breaches = [
         Breach([a.node, b.node], a.ts,
                f"In membership {a.ring} at {clock(a.ts)}, {a.node} saw {a.members} and {b.node} saw {b.members}.",
@@ -128,40 +128,40 @@ def _rings(store: Store) -> Checked:
         for a, b in rows if a.members != b.members
     ]  # fmt: skip
     rings = len({a.ring for a, _ in rows})
-    return Checked(
+    return CheckResult(
         rings,
         f"{rings} memberships that at least two nodes logged, {len(rows)} pairs of member lists",
-        _no_rings(store),
+        _explain_missing_rings(store),
         breaches,
     )
 
 
-def _no_rings(store: Store) -> str:
-    if not any(row.aspect == "ring" and row.value not in VOID for row in store.table("state")):
+def _explain_missing_rings(store: Store) -> str:
+    if not any(row.aspect == "ring" and row.value not in NO_VALUE for row in store.table("state")):
         return "no membership with its members is logged (Corosync 1.x logs it with the plugin only)"
     return "no two nodes logged the same membership with its members"
 
 
-def _together(store: Store) -> Iterator[tuple[str, str, float, float]]:
-    """Two nodes, and from when to when they saw the same members."""
-    members = spells(store, "members")
+def _list_shared_memberships(store: Store) -> Iterator[tuple[str, str, float, float]]:
+    """Yield two nodes, and from when to when they saw the same members."""
+    members = group_intervals(store, "members")
     for node, own in members.items():
         for a in own:
             for peer in a.value.split(", "):
-                for b in during(members.get(peer, ()), a.since, a.until) if node < peer else ():
+                for b in select_intervals(members.get(peer, ()), a.since, a.until) if node < peer else ():
                     if a.value == b.value:
                         yield node, peer, max(a.since, b.since), min(a.until, b.until)
 
 
-def _dcs(store: Store) -> Checked:
-    dcs = spells(store, "dc")
+def _check_one_dc(store: Store) -> CheckResult:
+    dcs = group_intervals(store, "dc")
     both = (
         (max(since, a.since, b.since), a, b, min(until, a.until, b.until))
-        for node, peer, since, until in _together(store)
-        for a in during(dcs[node], since, until)
-        for b in during(dcs[peer], max(since, a.since), min(until, a.until))
+        for node, peer, since, until in _list_shared_memberships(store)
+        for a in select_intervals(dcs[node], since, until)
+        for b in select_intervals(dcs[peer], max(since, a.since), min(until, a.until))
     )
-    rows = [(ts, a, b, until) for ts, a, b, until in both if until - ts >= HELD]
+    rows = [(ts, a, b, until) for ts, a, b, until in both if until - ts >= DC_HANDOVER_S]
     breaches = [
         Breach([a.node, b.node], ts,
                f"{a.node} had {a.value} as DC and {b.node} had {b.value}, both in the same membership, "
@@ -169,15 +169,17 @@ def _dcs(store: Store) -> Checked:
         for ts, a, b, until in rows if a.value != b.value
     ]  # fmt: skip
     breaches.sort(key=attrgetter("ts", "nodes"))
-    return Checked(len(rows), f"{len(rows)} periods in which two members of one partition logged their DC",
+    return CheckResult(len(rows), f"{len(rows)} periods in which two members of one partition logged their DC",
                    "no two members of one partition logged their DC for the same time", breaches)  # fmt: skip
 
 
-def _fenced_nodes_are_silent(store: Store) -> Checked:
-    heard = {row.node for row in store.rows("select distinct node from event where kind like 'resource.%'")}
+def _check_fenced_is_silent(store: Store) -> CheckResult:
+    nodes_with_results = {
+        row.node for row in store.rows("select distinct node from event where kind like 'resource.%'")
+    }
     done = (row for row in store.table("fencing") if row.outcome == "succeeded" and row.ended is not None)
-    checked = [row for row in done if row.target in heard]
-    since = [row.ended + LATE for row in checked]
+    checked = [row for row in done if row.target in nodes_with_results]
+    since = [row.ended + LAST_LINES_S for row in checked]
     until = [inf if row.returned is None else row.returned for row in checked]
     asked = [*range(len(checked))], [row.target for row in checked], since, until
     breaches = []
@@ -191,12 +193,12 @@ def _fenced_nodes_are_silent(store: Store) -> Checked:
         )  # fmt: skip
     compared = len(checked)
     fenced = f"{compared} successful fencing {'operation' if compared == 1 else 'operations'}"
-    return Checked(compared, f"{fenced} against the log of the target",
+    return CheckResult(compared, f"{fenced} against the log of the target",
                    "nothing was fenced, or the fenced node logged no operation of a resource", breaches)  # fmt: skip
 
 
-def _pacemaker_ends_first(store: Store) -> Checked:
-    rows = store.rows(ENDS, OUTLIVED)
+def _check_pacemaker_ends_first(store: Store) -> CheckResult:
+    rows = store.rows(ENDS, COROSYNC_LOSS_S)
     breaches: dict[tuple[str, float], Breach] = {}
     for row in rows:
         if row.daemon is not None:
@@ -205,22 +207,22 @@ def _pacemaker_ends_first(store: Store) -> Checked:
                 f"layer had stopped at {clock(row.ts)}.", [row.proof, row.peer_proof]))  # fmt: skip
     ends = len({(row.node, row.ts) for row in rows})
     compared = f"{ends} {'shutdown' if ends == 1 else 'shutdowns'} or failures of the messaging layer"
-    return Checked(ends, compared, "the messaging layer did not stop in these logs",
+    return CheckResult(ends, compared, "the messaging layer did not stop in these logs",
                    list(breaches.values()))  # fmt: skip
 
 
-def _once_active(store: Store) -> Checked:
+def _check_once_active(store: Store) -> CheckResult:
     found, compared = twice_active(store)
     breaches = [
         Breach([row.node, row.peer], row.ts, f"{row.resource} was started on {row.peer} at {clock(row.ts)} while "
-               f"it still ran on {row.node}, {_until(row)}.", row.events, row.until)
+               f"it still ran on {row.node}, {_describe_overlap(row)}.", row.events, row.until)
         for row in found
     ]  # fmt: skip
-    return Checked(compared, f"{compared} starts of primitives against the places where they ran",
+    return CheckResult(compared, f"{compared} starts of primitives against the places where they ran",
                    "no primitive was started in these logs", breaches)  # fmt: skip
 
 
-def _until(twice: Twice) -> str:
+def _describe_overlap(twice: Twice) -> str:
     if twice.left:
         return "where Pacemaker had exited and left it running"
     if twice.until is None:
@@ -228,30 +230,30 @@ def _until(twice: Twice) -> str:
     return f"where it was stopped {duration(twice.until - twice.ts)} later"
 
 
-def _votes(store: Store) -> Checked:
-    found, compared, why = quorum_by_votes(store)
+def _check_votes(store: Store) -> CheckResult:
+    found, compared, why = check_quorum_votes(store)
     breaches = [
         Breach([row.node], row.ts, f"{row.node} logged quorum {row.logged} since {clock(row.ts)} with {row.votes} of "
                f"{row.expected} expected votes, of which {row.needed} are needed.", [row.proof, row.members_proof])
         for row in found
     ]  # fmt: skip
-    return Checked(compared, f"{compared} periods of quorum against members and expected votes", why, breaches)
+    return CheckResult(compared, f"{compared} periods of quorum against members and expected votes", why, breaches)
 
 
-INVARIANTS: tuple[tuple[str, str, list[str], Callable[[Store], Checked]], ...] = (
-    ("one-view", "All nodes of a membership see the same members.", ["MEM410"], _rings),
-    ("one-dc", "A partition has one DC.", ["MEM411"], _dcs),
+INVARIANTS: tuple[tuple[str, str, list[str], Callable[[Store], CheckResult]], ...] = (
+    ("one-view", "All nodes of a membership see the same members.", ["MEM410"], _check_one_view),
+    ("one-dc", "A partition has one DC.", ["MEM411"], _check_one_dc),
     ("fenced-is-silent", "A fenced node runs no resource before it has restarted.", ["FEN604", "FEN607"],
-     _fenced_nodes_are_silent),
-    ("once-active", "A primitive is active on one node at a time.", ["RSC806"], _once_active),
+     _check_fenced_is_silent),
+    ("once-active", "A primitive is active on one node at a time.", ["RSC806"], _check_once_active),
     ("pacemaker-ends-first", "Pacemaker stops before the messaging layer.",
-     ["ORD101", "FRK203", "FRK207", "ORD109"], _pacemaker_ends_first),
-    ("quorum-by-votes", "A partition has quorum only with enough votes.", ["QRM504", "QRM503", "QRM502"], _votes),
+     ["ORD101", "FRK203", "FRK207", "ORD109"], _check_pacemaker_ends_first),
+    ("quorum-by-votes", "A partition has quorum only with enough votes.", ["QRM504", "QRM503", "QRM502"], _check_votes),
 )  # fmt: skip
 
 
-def breaches(store: Store, name: str) -> Iterator[Breach]:
-    """Where one invariant did not hold, for rules."""
+def list_breaches(store: Store, name: str) -> Iterator[Breach]:
+    """Yield the violations of one invariant."""
     for row in store.rows(
         Query(
             "select b.* exclude(invariant) from breach b join invariant i on i.id = b.invariant where i.name = ? "

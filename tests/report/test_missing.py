@@ -9,7 +9,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import facts
 from pcmklog.report.data.collecting import spell_requests
 from pcmklog.report.data.missing_files import lacks
-from pcmklog.state.questions.answers import LogRequest, report_of
+from pcmklog.state.questions.answers import LogRequest, request_logs
 from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
@@ -26,8 +26,8 @@ def open_questions(*commands):
 
 def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
     store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
-    asked = open_questions(report_of("<DC>", AT), report_of("<other nodes>", AT), report_of("node2", AT))
-    asked += open_questions(report_of("<DC>", AT + 2))
+    asked = open_questions(request_logs("<DC>", AT), request_logs("<other nodes>", AT), request_logs("node2", AT))
+    asked += open_questions(request_logs("<DC>", AT + 2))
     (row,) = lacks(store, [], asked)
     assert row["what"] == "the logs of all nodes from Nov 2 09:50:00 to 10:05:00"
     assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"

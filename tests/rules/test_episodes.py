@@ -1,7 +1,7 @@
 """Events of one node that follow each other closely are told once, with what they say together."""
 
 from pcmklog import analyze
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
 LOST = "[TOTEM ] A processor failed, forming new configuration."
@@ -13,7 +13,7 @@ def test_a_gap_begins_a_new_episode_and_nodes_are_apart(tmp_path):
         "node1/corosync.log": text(corosync(0, [(1, LOST), (5, LOST), (60, LOST)])),
         "node2/corosync.log": text(corosync(0, [(3, LOST)], "node2")),
     }
-    found = episodes(loaded(tmp_path, files).events("totem.token_lost"), 10)
+    found = group_episodes(loaded(tmp_path, files).events("totem.token_lost"), 10)
     assert [(node, len(group)) for node, group in found] == [("node1", 2), ("node1", 1), ("node2", 1)]
 
 

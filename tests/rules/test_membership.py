@@ -1,6 +1,6 @@
 """Memberships: who was in them as the nodes saw it, who came and who went."""
 
-from pcmklog.state.nodes.member_losses import all_losses, member_names
+from pcmklog.state.nodes.member_losses import list_member_losses, map_member_names
 from tests.support.cluster_logs import LATE, files, ring
 from tests.support.logs import corosync, loaded
 
@@ -53,7 +53,7 @@ def test_a_node_may_leave_a_group_without_a_reason(tmp_path):
     said = "node1 pacemaker-attrd     [63] (main) \tinfo: Node 2 left group attrd (peer=node2, counter=3.0)"
     store = loaded(tmp_path, files([(1, said), *LATE]))
     assert [event.fields["node"] for event in store.events("cpg.left")] == ["node2"]
-    assert [(loss.peer, loss.unexpected) for loss in all_losses(store)] == [("node2", False)]
+    assert [(loss.peer, loss.unexpected) for loss in list_member_losses(store)] == [("node2", False)]
 
 
 def test_a_member_without_a_name_yet_is_not_called_null(tmp_path):
@@ -62,4 +62,4 @@ def test_a_member_without_a_name_yet_is_not_called_null(tmp_path):
         "Dec 14 19:00:01 a crmd: [9]: info: crm_update_peer: Node (null): id=2 state=member (new) addr=r(0) "
         "ip(192.0.2.2)  votes=0 born=0 seen=12 proc=00000000000000000000000000000000\n"
     )
-    assert "(null)" not in member_names(loaded(tmp_path, {"log": text})).values()
+    assert "(null)" not in map_member_names(loaded(tmp_path, {"log": text})).values()

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.state.questions.answers import LogRequest
 from pcmklog.state.questions.failed import failed_resources
-from pcmklog.state.questions.lost import lost_nodes
+from pcmklog.state.questions.lost import list_node_cases
 from tests.support.cluster_logs import daemon, fenced, files, healthy, ring, started
 from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_stop
 
@@ -16,7 +16,7 @@ def answers(case):
 
 
 def test_a_lost_and_fenced_node_has_six_answers_with_proofs(tmp_path):
-    (case,), left_out = lost_nodes(loaded(tmp_path, files(fenced())))
+    (case,), left_out = list_node_cases(loaded(tmp_path, files(fenced())))
     assert (case.subject, left_out, len(case.answers)) == ("node2", 0, 6)
     assert [answer.verdict for answer in case.answers] == ["yes"] * 6
     assert all(answer.proofs for answer in case.answers)
@@ -26,7 +26,7 @@ def test_a_lost_and_fenced_node_has_six_answers_with_proofs(tmp_path):
 
 def test_what_the_bundle_cannot_say_comes_with_a_request_for_it(tmp_path):
     logs = {name: content for name, content in files(fenced()).items() if not name.startswith("node2/")}
-    (case,), _ = lost_nodes(loaded(tmp_path, logs))
+    (case,), _ = list_node_cases(loaded(tmp_path, logs))
     sign = answers(case)["When did the node last log anything?"]
     assert sign.verdict == "unknown"
     assert isinstance(sign.collect, LogRequest)
@@ -35,7 +35,7 @@ def test_what_the_bundle_cannot_say_comes_with_a_request_for_it(tmp_path):
 
 def test_a_node_that_was_stopped_in_order_is_no_case(tmp_path):
     stop = [*pacemaker_stop(50, "node2"), *corosync(52, COROSYNC_STOP, "node2"), *ring(53, "node1", "d", ["node1"])]
-    assert lost_nodes(loaded(tmp_path, files([*healthy(), *stop]))) == ([], 0)
+    assert list_node_cases(loaded(tmp_path, files([*healthy(), *stop]))) == ([], 0)
 
 
 def test_a_failed_resource_has_six_answers(tmp_path):
@@ -71,7 +71,7 @@ def test_an_action_that_is_told_by_its_number_has_the_name_of_its_operation(tmp_
 def test_what_a_log_that_ends_too_soon_would_show_is_not_denied(tmp_path):
     lost = [daemon(40, "controld", "Node node2 state is now lost"), *ring(40, "node1", "d", ["node1"])]
     cut = {name: text for name, text in files([*healthy(), *lost]).items() if name.startswith("node1/")}
-    (case,), _ = lost_nodes(loaded(tmp_path, cut))
+    (case,), _ = list_node_cases(loaded(tmp_path, cut))
     told = answers(case)
     assert [told[name].verdict for name in ("Was fencing attempted?", "Did fencing succeed?")] == ["unknown", "unknown"]
     assert "Not in this log" in told["Was fencing attempted?"].text
@@ -89,7 +89,7 @@ def test_where_fencing_is_disabled_the_end_of_the_log_hides_none(tmp_path, logge
     lost = [daemon(40, "controld", "Node node2 state is now lost"), *ring(40, "node1", "d", ["node1"])]
     said = [daemon(30, "controld", SWITCHED_OFF)] if logged else []
     cut = {name: text for name, text in files([*healthy(), *said, *lost]).items() if name.startswith("node1/")}
-    (case,), _ = lost_nodes(loaded(tmp_path, cut if logged else cut | {"node1/cib.xml": CIB}))
+    (case,), _ = list_node_cases(loaded(tmp_path, cut if logged else cut | {"node1/cib.xml": CIB}))
     told = answers(case)
     assert [told[name].verdict for name in ("Was fencing attempted?", "Did fencing succeed?")] == ["no", "no"]
     assert not told["Was fencing attempted?"].collect

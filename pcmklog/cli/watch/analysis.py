@@ -32,7 +32,7 @@ from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.data.incidents import incidents
 from pcmklog.report.data.types import IncidentRow
-from pcmklog.state.nodes.node_losses import unplanned
+from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 
@@ -156,7 +156,7 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     clean = analyze.make_redactor(done, secrets=secrets, redact=None)
     by_id = {finding.id: finding for finding in done.findings}
     fenced = (row for row in done.store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
-    left = [*unplanned(done.store)]
+    left = [*list_unplanned_departures(done.store)]
     left += [record(node=row.target, ts=coalesce(row.ended, row.wanted), back=row.returned) for row in fenced]
     diagnoses = {one.id: diagnose_incident(done.store, one, by_id) for one in done.incidents}
     rows = incidents(done.store, done.incidents, done.findings, diagnoses)

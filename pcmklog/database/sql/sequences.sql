@@ -26,7 +26,7 @@ create table life (
   ready double,           -- Corosync: services synchronised; pacemakerd: accepts connections
   stopping double,        -- asked to stop
   ended double,
-  how varchar,            -- stopped exited killed refused failed lost running unknown (see sequences/lives.py)
+  how varchar,            -- stopped exited killed refused failed lost running unknown (see state/sequences/run_tracker.py)
   status integer,
   signal integer,
   version varchar,

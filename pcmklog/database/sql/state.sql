@@ -17,7 +17,7 @@ create table state_change (
 create table state (
   node varchar,           -- of the node: as it saw the thing itself; `fencing` and `shutdown` as its peers said it
   aspect varchar,         -- ring, members, quorum, dc, fencing, standby, maintenance, or a daemon as `daemon.<role>`
-  value varchar,          -- see state/changes.py; `unknown` where no log covers it, `none` where there was none
+  value varchar,          -- see state/nodes/state_changes.py; `unknown` where no log covers it, `none` where there was none
   since double,
   until double,           -- the next change, or the end of the node's logs
   proof bigint            -- the event that says so; null: it follows from the end of the log

@@ -22,7 +22,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.verdict import urgent
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes
-from pcmklog.state.nodes.node_losses import unplanned
+from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.store import Store
 
 MAX_INCIDENTS = 10
@@ -146,7 +146,7 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     finding = subject.finding
     if subject.is_operation or finding.daemon:
         return True
-    lost = (row.ts for row in unplanned(store) if row.node == finding.node)
+    lost = (row.ts for row in list_unplanned_departures(store) if row.node == finding.node)
     return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
 
 

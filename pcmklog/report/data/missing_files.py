@@ -9,7 +9,7 @@ from pcmklog.ingest.time.assumed import is_year_assumed
 from pcmklog.model import Finding, Section
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
-from pcmklog.state.questions.answers import LEAD, TRAIL, CommandRequest, LogRequest, Request
+from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, day, listing, local, natural
 
@@ -61,7 +61,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
     if not times and dated:
         end = max(row.last_ts for row in dated)
         times = [max(min(row.first_ts for row in dated), end - WEEK), end]
-    span = (min(times) - LEAD, max(times) + TRAIL) if times else ()
+    span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()
     if missing := [name for name in mute if name not in quiet and name not in find_other_names(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
         why = "what happened on these nodes is known only from the logs of others"
@@ -110,7 +110,7 @@ def _spans(findings: Sequence[Finding]) -> Iterator[Section]:
             yield _lack(
                 f"logs of {listing(finding.nodes)} that cover the same time",
                 "no event can be compared on both nodes",
-                LogRequest(finding.nodes, (finding.at or finding.until) - LEAD, finding.until + TRAIL),
+                LogRequest(finding.nodes, (finding.at or finding.until) - LEAD_S, finding.until + TRAIL_S),
             )
 
 

@@ -9,7 +9,7 @@ from pcmklog.incidents.evidence import shown
 from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import failed_resources
-from pcmklog.state.questions.lost import lost_nodes, proofs_of
+from pcmklog.state.questions.lost import list_evidence, list_node_cases
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 
@@ -46,7 +46,7 @@ MARKED_KINDS = (
 
 def sections(store: Store, findings: Sequence[Finding]) -> Section:
     """The keys `state`, `invariants`, `fencing`, `operations` and `questions`, and how much of them was left out."""
-    nodes, more_nodes = lost_nodes(store)
+    nodes, more_nodes = list_node_cases(store)
     resources, more_resources = failed_resources(store)
     cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))
     prove = _prover(store, cases)
@@ -65,7 +65,7 @@ def sections(store: Store, findings: Sequence[Finding]) -> Section:
 
 def _prover(store: Store, cases: list[Case]) -> Prove:
     """Looks all lines up at once: one query instead of hundreds."""
-    wanted: dict[int | Line, None] = dict.fromkeys(proofs_of(cases))
+    wanted: dict[int | Line, None] = dict.fromkeys(list_evidence(cases))
     told = [
         (row.events or ())[:MOST_PROOFS] for name in ("fencing", "operation", "breach") for row in store.table(name)
     ]

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from pcmklog.ingest.time.assumed import is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes, zone_of
 from pcmklog.model import Event, Finding
-from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
@@ -182,7 +182,7 @@ def _find_fence_device(known: Arguments) -> Iterator[str]:
     nodes = {row.name for row in known.store.table("node")} | {*known.fields("target"), *known.fields("origin")}
     for name in (*known.resources(), *known.fields("device")):
         called = any(f"device '{name}'" in event.text for event in known.events)
-        if called or known.store.rows(AGENT, name) or (name not in nodes and is_device(known.store, name)):
+        if called or known.store.rows(AGENT, name) or (name not in nodes and is_fence_device(known.store, name)):
             yield name
     for agent in known.fields("agent"):
         yield from (row.value for row in known.store.rows(DEVICE, agent))

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from pcmklog.model import Finding
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
-from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, has_pacemaker, stack_of
+from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
 from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
 
@@ -118,7 +118,7 @@ def stack_environment(stack: str | None, *, pacemaker: bool = True) -> Environme
 
 def detect_environment(store: Store, finding: Finding | None = None) -> Environment:
     """Return the environment of the nodes of a finding, or what all nodes have in common."""
-    stack = stack_of(store, finding)
+    stack = find_stack(store, finding)
     base = stack_environment(stack, pacemaker=has_pacemaker(store, stack))
     tools = _detect_tools(store)
     named = {finding.node, *finding.nodes} if finding else set()

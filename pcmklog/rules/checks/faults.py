@@ -12,7 +12,7 @@ from pcmklog.ingest.time.spans import spans
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.checks.fence_devices import name_agent
 from pcmklog.state.config.origins import find_origin
-from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import Input
 from pcmklog.state.placement.roots import describe_failure
@@ -117,7 +117,7 @@ def _list_sightings(
     devices = {one.id for one in placement.cib.resources.values() if one.is_fence_device} if placement else None
 
     def is_wanted(name: str) -> bool:
-        return is_device(store, name) if devices is None else name in devices
+        return is_fence_device(store, name) if devices is None else name in devices
 
     for name, sighting in _read_logs(store, placement, complaints, is_wanted):
         seen[name].append(sighting)

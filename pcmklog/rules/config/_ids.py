@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered
-from pcmklog.state.nodes.process_index import started
+from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Row, Store, once
 
 REJECTED = """
@@ -58,7 +58,7 @@ def _ran(store: Store) -> Iterator[Row]:
     told = Near(
         extended(e, nodeid=hole(e, "nodeid", "members")) for e in (*alone, *store.events("plugin.local_nodeid"))
     )
-    for life in started(store, "messaging"):
+    for life in list_started_runs(store, "messaging"):
         ended = coalesce(life.ended, inf)
         for first, *_ in grouped(told.between([life.node], (life.began or 0) - 0.5, ended), "nodeid").values():
             yield extended(first, began=life.began, ended=ended)

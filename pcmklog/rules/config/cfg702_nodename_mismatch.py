@@ -38,7 +38,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import shared_ids
 from pcmklog.state.config import config_files
-from pcmklog.state.nodes.process_index import started
+from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -242,7 +242,7 @@ def _alone(store: Store) -> Iterator[Row]:
     several = Near(event for event in lists if hole(event, "count") not in (None, "1"))
     own = Near(event for event in lists if event.kind == "quorum.sync_members" and hole(event, "count") == "1")
     links = Near(e for e in store.events("totem.link_configured", "totem.interface_up") if hole(e, "link") != "1")
-    for life in started(store, "messaging"):
+    for life in list_started_runs(store, "messaging"):
         if life.began is not None and not several.has(life.node, life.began, coalesce(life.ended, inf)):
             link, view = (told.first(life.node, life.began - 0.5, life.began + 30) for told in (links, own))
             address, nodeid = link and (link.id, hole(link, "address")), view and (view.id, hole(view, "members"))

@@ -12,8 +12,8 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import Bystander, graph, is_fault
-from pcmklog.state.nodes.process_index import Lives, started
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.nodes.run_index import RunIndex, list_started_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 BEFORE_S = 120.0  # memory is short for a while before the kernel kills a process
@@ -28,7 +28,7 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
     if not any(finding.code in kinds for finding in findings) or is_excerpt(store):
         yield from findings  # in an excerpt somebody chose the lines
         return
-    lives = Lives(started(store, *PARENTS))
+    lives = RunIndex(list_started_runs(store, *PARENTS))
     faults = [finding for finding in findings if is_fault(finding) and finding.code not in kinds]
     for finding in findings:
         kind = kinds.get(finding.code)
@@ -38,14 +38,14 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
             yield finding
 
 
-def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: Lives, faults: Sequence[Finding]) -> bool:
+def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: RunIndex, faults: Sequence[Finding]) -> bool:
     """Return whether the node has logs of the cluster, and nothing ties the finding to it."""
     if finding.at is None or finding.node not in lives.nodes or _names_cluster_daemon(store, finding):
         return False
     since = finding.at - (DUMP_S if finding.variant in graph().of_any_age else BEFORE_S)
     end = finding.until or finding.at
-    was_running = any(lives.running(finding.node, since, end))
-    if was_running and kind.quiet_s and not coverage(store).shows(end, kind.quiet_s, finding.node):
+    was_running = any(lives.list_running(finding.node, since, end))
+    if was_running and kind.quiet_s and not find_coverage(store).covers(end, kind.quiet_s, finding.node):
         return False
     return not any(_may_follow(fault, finding, kind, since, end) for fault in faults)
 

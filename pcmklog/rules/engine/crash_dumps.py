@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pcmklog.model import Finding, Line
-from pcmklog.state.nodes.crash_dumps import crash_dumps
+from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 
@@ -20,7 +20,7 @@ OLD_S = 30 * 86400.0
 
 def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
     """Give an undated finding the time of its dump; one older than the logs is a remark, one undated a warning."""
-    dumps = crash_dumps(store)
+    dumps = find_crash_dumps(store)
     if not dumps or finding.at is not None or not finding.evidence:
         return finding
     events = store.known([proof for proof in finding.evidence if not isinstance(proof, Line)])

@@ -19,7 +19,7 @@ from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
 from pcmklog.rules.engine.suppress import find_excuse, usual_errors
 from pcmklog.rules.engine.tables import LineEntry
-from pcmklog.state.episodes import COUNTED, repeats
+from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, times
@@ -115,7 +115,7 @@ def _group_episodes(lines: Sequence[_Line]) -> Iterator[list[_Line]]:
 
 def _largest_burst(episode: Sequence[_Line]) -> int:
     """Return the most lines that came in quick succession."""
-    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(repeats(line.event), MAX_EVIDENCE))]
+    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(count_repeats(line.event), MAX_EVIDENCE))]
     return max(bisect_right(stamps, since + BURST_WINDOW_S) - number for number, since in enumerate(stamps))
 
 
@@ -182,10 +182,10 @@ def _find_operation(fields: dict[str, str]) -> tuple[str, str]:
 def _count_repeats(events: Sequence[Event]) -> int:
     """Count the lines that begin like the first one: one fault may be logged in several different messages."""
     distinct = {(event.ts, event.text): event for event in events}.values()
-    return sum(repeats(event) for event in distinct if event.text.split()[:2] == events[0].text.split()[:2])
+    return sum(count_repeats(event) for event in distinct if event.text.split()[:2] == events[0].text.split()[:2])
 
 
 def _quote(text: str) -> str:
-    text = COUNTED.sub("", text).removesuffix("#010").rstrip("!.,: ")
+    text = REPEAT_COUNT.sub("", text).removesuffix("#010").rstrip("!.,: ")
     head = text[:MAX_QUOTED_CHARS]
     return text if text == head else f"{head.rpartition(' ')[0] or head} ..."

@@ -11,7 +11,7 @@ from pcmklog.model import Event
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, named_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.tables import RESTART, LineEntry
-from pcmklog.state.nodes.members import names
+from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.state.resources.complaints import ended_well
 from pcmklog.store import Store
 
@@ -62,7 +62,7 @@ def find_excuse(store: Store, entry: LineEntry, event: Event, subject: str | Non
 def _is_writer(store: Store, entry: LineEntry, event: Event) -> bool:
     """Return whether the line names its own node, by name or by id."""
     name = (entry.match(event) or {}).get(entry.node_field, "")
-    return bool(name) and names(store).get(name, name).casefold() == (event.node or "").casefold()
+    return bool(name) and map_node_ids(store).get(name, name).casefold() == (event.node or "").casefold()
 
 
 def why_harmless(store: Store, event: Event) -> str:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole
-from pcmklog.state.fencing.operations import Operation
+from pcmklog.state.fencing.episodes import FencingEpisode
 from pcmklog.store import Store, once
 
 BOOT_S = 600.0  # a node that is back so soon did not wait for a person
@@ -26,7 +26,7 @@ class PowerFailure(NamedTuple):
     events: tuple[int, ...]
 
 
-def find_power_failure(store: Store, operation: Operation) -> PowerFailure | None:
+def find_power_failure(store: Store, operation: FencingEpisode) -> PowerFailure | None:
     """Return what came of switching on the target of a successful fencing, if a device failed to."""
     since, until = operation.rows[0].ts or 0.0, operation.done[0].ts or 0.0
     lines = _index_lines(store).between([operation.target], since - SLACK_S, until + SLACK_S)

@@ -31,8 +31,8 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
-from pcmklog.state.fencing.operations import ASKED, READS, Operation, operations
-from pcmklog.state.fencing.requests import PLANS, TRIED
+from pcmklog.state.fencing.episodes import FENCING_KINDS, REQUEST_KINDS, FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.requests import ATTEMPT_KINDS, PLAN_KINDS
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
@@ -75,10 +75,10 @@ class Note(NamedTuple):
     explanation: str = ""
 
 
-@rule("FEN601", "node-fenced", "critical", reads=READS)
+@rule("FEN601", "node-fenced", "critical", reads=FENCING_KINDS)
 def node_fenced(store: Store) -> Iterator[Finding]:
     """One finding for each operation that succeeded."""
-    for operation in operations(store):
+    for operation in list_fencing_episodes(store):
         if not operation.done:
             yield from _under_way(store, operation)
             continue
@@ -99,7 +99,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
         )
 
 
-def _special(store: Store, operation: Operation) -> Note:
+def _special(store: Store, operation: FencingEpisode) -> Note:
     if operation.confirmed:
         return Note(advice=CONFIRMED)
     power = find_power_failure(store, operation)
@@ -117,7 +117,7 @@ def _describe_power(power: PowerFailure) -> str:
     return f"{listing(power.failed)} failed to switch it on again, but {all_the_same}."
 
 
-def _explain_occasion(store: Store, operation: Operation) -> Note:
+def _explain_occasion(store: Store, operation: FencingEpisode) -> Note:
     if operation.by_hand:
         return Note(advice=BY_HAND)
     nodes = dict.fromkeys(row.node for row in operation.rows)
@@ -125,7 +125,7 @@ def _explain_occasion(store: Store, operation: Operation) -> Note:
         return Note(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
     if any(words in row.text for row in operation.rows for words in TERMINATED):
         return Note(", on request: its node attribute terminate was set", BY_HAND)
-    if is_startup_fencing(store, operation.of(PLANS)):
+    if is_startup_fencing(store, operation.select_lines(PLAN_KINDS)):
         why = f"This is startup fencing: the DC could not know whether {operation.target} still ran resources."
         return Note(": it had not joined since the cluster started", UNSEEN, explanation=why)
     return Note()
@@ -136,9 +136,9 @@ def _dumps(store: Store) -> Near:
     return Near.with_undated(store.events("fencing.dump_heard"))
 
 
-def _under_way(store: Store, operation: Operation) -> Iterator[Finding]:
+def _under_way(store: Store, operation: FencingEpisode) -> Iterator[Finding]:
     """A node whose fencing had begun when the log ends: an excerpt may lack the result."""
-    begun, last = operation.of(TRIED), operation.rows[-1].ts
+    begun, last = operation.select_lines(ATTEMPT_KINDS), operation.rows[-1].ts
     ended = store.one("select max(ts) as ts from event")
     if operation.failed or not begun or (last is not None and ended is not None and ended.ts - last > RESULT):
         return
@@ -152,26 +152,26 @@ def _under_way(store: Store, operation: Operation) -> Iterator[Finding]:
     )
 
 
-def _last_request(operation: Operation) -> float | None:
+def _last_request(operation: FencingEpisode) -> float | None:
     """The request that the success answers: the last one before it that came after the last failure."""
     done = operation.fenced
     if done is None:
         return None
     failed = max((row.ts for row in operation.failed if row.ts is not None and row.ts < done), default=None)
-    asked = [row.ts for row in operation.of(ASKED) if row.ts is not None and row.ts <= done]
+    asked = [row.ts for row in operation.select_lines(REQUEST_KINDS) if row.ts is not None and row.ts <= done]
     if failed is not None and (later := [ts for ts in asked if ts >= failed - 0.5]):
         return float(min(later))
     return float(min(asked)) if asked else None
 
 
-def _how(operation: Operation) -> str:
+def _how(operation: FencingEpisode) -> str:
     if operation.confirmed:
         return "confirmed as fenced by an administrator"
     action = next((row.action for row in operation.rows if row.action in ("reboot", "off", "poweroff")), None)
     return f"fenced ({action})" if action else "fenced"
 
 
-def _by(operation: Operation) -> str:
+def _by(operation: FencingEpisode) -> str:
     if operation.confirmed:
         return ""
     used = listing(dict.fromkeys(row.device for row in operation.done if row.device and row.rc is not None))
@@ -182,7 +182,7 @@ def _by(operation: Operation) -> str:
     return f" by {by}{hand}" if by else hand
 
 
-def _why(operation: Operation, began: float | None) -> str:
+def _why(operation: FencingEpisode, began: float | None) -> str:
     """Who wanted it and why, as far as it is logged, and how long it took."""
     done, notified = operation.fenced, operation.done[0].ts
     delay = notified - done if done is not None and notified is not None else 0.0
@@ -194,7 +194,7 @@ def _why(operation: Operation, began: float | None) -> str:
         return "No device acted. If the node was still running, its resources may have run twice."
     if operation.by_hand:
         return f"It was requested by hand with {operation.by_hand}, not by the cluster.{took}"
-    reason = next((row.reason for row in operation.of(PLANS) if row.reason), "")
+    reason = next((row.reason for row in operation.select_lines(PLAN_KINDS) if row.reason), "")
     if not reason:
         return ""
     return (

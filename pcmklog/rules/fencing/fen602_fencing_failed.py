@@ -33,8 +33,8 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
-from pcmklog.state.fencing.agents import Complaint, between, reason
-from pcmklog.state.fencing.operations import READS, Operation, operations
+from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
+from pcmklog.state.fencing.episodes import FENCING_KINDS, FencingEpisode, list_fencing_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -54,18 +54,22 @@ NOT_TOLD = """
 """.strip()
 
 
-@rule("FEN602", "fencing-failed", "critical", reads=READS)
+@rule("FEN602", "fencing-failed", "critical", reads=FENCING_KINDS)
 def fencing_failed(store: Store) -> Iterator[Finding]:
     """One finding for each target and episode."""
     yield from _not_told(store)
-    for operation in operations(store):
+    for operation in list_fencing_episodes(store):
         failed = operation.failed
         if not failed:
             continue
         first, last = failed[0].ts, failed[-1].ts
         said = _agents(store, operation)
-        results = (row.result for row in operation.of(("fenced.agent_result",)) if row.result != "success")
-        why = reason(said) or next((row.reason for row in failed if row.reason), "") or next(filter(None, results), "")
+        results = (row.result for row in operation.select_lines(("fenced.agent_result",)) if row.result != "success")
+        why = (
+            choose_reason(said)
+            or next((row.reason for row in failed if row.reason), "")
+            or next(filter(None, results), "")
+        )
         no_device = any(words in why for words in ("No fence device", "No such device")) and not said
         yield Finding(
             operation.target,
@@ -98,18 +102,22 @@ def _not_told(store: Store) -> Iterator[Finding]:
             )
 
 
-def _agents(store: Store, operation: Operation) -> list[Complaint]:
+def _agents(store: Store, operation: FencingEpisode) -> list[AgentError]:
     """What the agents wrote from the request to the last failure."""
     last = operation.failed[-1].ts
-    return between(store, operation.began, last + ATTEMPT) if operation.began is not None and last is not None else []
+    return (
+        select_agent_errors(store, operation.began, last + ATTEMPT)
+        if operation.began is not None and last is not None
+        else []
+    )
 
 
-def _proofs(operation: Operation, said: list[Complaint]) -> list[int]:
+def _proofs(operation: FencingEpisode, said: list[AgentError]) -> list[int]:
     first = [*(row.id for row in operation.failed[: PROOFS // 2]), *(one.event for one in said[:4])]
     return list(dict.fromkeys((*first, *operation.events)))
 
 
-def _count(operation: Operation) -> str:
+def _count(operation: FencingEpisode) -> str:
     attempts, last = 0, float("-inf")
     for row in operation.failed:
         if row.ts is not None and row.ts - last > ATTEMPT:
@@ -118,7 +126,7 @@ def _count(operation: Operation) -> str:
     return f" ({times(attempts)})" if attempts > 1 else ""
 
 
-def _then(operation: Operation) -> str:
+def _then(operation: FencingEpisode) -> str:
     how = "an administrator confirmed it" if operation.confirmed else "it succeeded"
     return f"; {how} at {clock(operation.fenced)}" if operation.fenced is not None else ""
 

@@ -37,7 +37,7 @@ from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down
 from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.nodes.intervals import judge_losses
-from pcmklog.state.nodes.member_losses import losses
+from pcmklog.state.nodes.member_losses import list_unexpected_losses
 from pcmklog.state.status.status_facts import by_snapshot
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, listing
@@ -257,7 +257,7 @@ def _needs(store: Store) -> Iterator[Need]:
         why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
         yield Need(row.ts, row.node, why, (row.id,))
     unheeded = {(row.node, row.observer, round(row.ts)) for row in store.rows(UNHEEDED)}
-    lost = losses(store)  # without Corosync's lines they are no rows of `departure`
+    lost = list_unexpected_losses(store)  # without Corosync's lines they are no rows of `departure`
     for loss in compress(lost, judge_losses(store, [(loss.observer, loss.ts) for loss in lost])):
         if any((loss.peer, loss.observer, round(loss.ts) + near) in unheeded for near in (-1, 0, 1)):
             continue

@@ -27,7 +27,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.invariants import breaches
+from pcmklog.state.invariants import list_breaches
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -130,7 +130,7 @@ def fenced_self(store: Store) -> Iterator[Finding]:
             known[-1].append(row)
         else:
             known.append([row])
-    for breach in breaches(store, "fenced-is-silent"):
+    for breach in list_breaches(store, "fenced-is-silent"):
         node = breach.nodes[0]
         if not _told(groups, node, breach.ts):
             yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events))

@@ -27,8 +27,14 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fencing.operations import ASKED, DONE, READS, Operation, operations
-from pcmklog.state.fencing.requests import PLANS
+from pcmklog.state.fencing.episodes import (
+    FENCING_KINDS,
+    REQUEST_KINDS,
+    SUCCESS_KINDS,
+    FencingEpisode,
+    list_fencing_episodes,
+)
+from pcmklog.state.fencing.requests import PLAN_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
@@ -40,10 +46,12 @@ ABSENT = (UNCLEAN, UNSEEN, "no longer part of the cluster", "un-expectedly down"
 """The scheduler's reasons that say no more than that the node is not there."""
 
 
-@rule("FEN605", "fencing-loop", "critical", reads=READS)
+@rule("FEN605", "fencing-loop", "critical", reads=FENCING_KINDS)
 def fencing_loop(store: Store) -> Iterator[Finding]:
     """Pairs of operations, each asked for by the target of the other; one finding for each pair of nodes."""
-    known = [(operation, _askers(operation)) for operation in operations(store) if operation.began is not None]
+    known = [
+        (operation, _askers(operation)) for operation in list_fencing_episodes(store) if operation.began is not None
+    ]
     told: set[frozenset[str]] = set()
     for n, (one, askers) in enumerate(known):
         for other, others in known[n + 1 :]:
@@ -63,26 +71,26 @@ def fencing_loop(store: Store) -> Iterator[Finding]:
                 yield _finding(store, one, other, "fenced each other in turn", one.fenced, other.fenced)
 
 
-def _has_own_cause(store: Store, operation: Operation, since: float) -> bool:
+def _has_own_cause(store: Store, operation: FencingEpisode, since: float) -> bool:
     """Return whether a node was fenced for more than being out of reach of a peer that had just booted."""
-    reasons = (row.reason for row in operation.of(PLANS) if row.reason)
+    reasons = (row.reason for row in operation.select_lines(PLAN_KINDS) if row.reason)
     if operation.by_hand or any(not any(words in reason for words in ABSENT) for reason in reasons):
         return True
     shutdowns = (row for row in store.table("sequence") if (row.kind, row.node) == ("shutdown", operation.target))
     return any(since < (row.began or 0.0) < (operation.began or 0.0) for row in shutdowns)
 
 
-def _askers(operation: Operation) -> set[str]:
+def _askers(operation: FencingEpisode) -> set[str]:
     """The nodes that requested it: by their own log, or behind the client's name (`pacemaker-controld.85@alpha`)."""
-    if operation.of(("fencing.forwarded",)):  # the target itself asked, and a peer did it
+    if operation.select_lines(("fencing.forwarded",)):  # the target itself asked, and a peer did it
         return set()
-    own = {row.node for row in operation.of(ASKED) if row.kind != "fencing.asked_peer" and row.node}
-    clients = (row.client for row in operation.of(DONE) if row.client and "@" in row.client)
+    own = {row.node for row in operation.select_lines(REQUEST_KINDS) if row.kind != "fencing.asked_peer" and row.node}
+    clients = (row.client for row in operation.select_lines(SUCCESS_KINDS) if row.client and "@" in row.client)
     return own | {client.split("@")[1].split(".")[0] for client in clients} - {operation.target}
 
 
 def _finding(
-    store: Store, one: Operation, other: Operation, words: str, first: float | None, second: float | None
+    store: Store, one: FencingEpisode, other: FencingEpisode, words: str, first: float | None, second: float | None
 ) -> Finding:
     names = sorted((one.target, other.target))
     half, device = PROOFS // 2, _find_own_device(store, *names)

@@ -22,7 +22,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -39,7 +39,7 @@ MILD = "Shutting down instead"
 )
 def self_reboot(store: Store) -> Iterator[Finding]:
     """What a node says of one reboot is one."""
-    for node, group in episodes(
+    for node, group in group_episodes(
         store.events("pacemakerd.panicked", "pacemakerd.panic_failed", "heartbeat.rebooting"), EPISODE
     ):
         if all(event.kind == "pacemakerd.panic_failed" or event.text.startswith(MILD) for event in group):

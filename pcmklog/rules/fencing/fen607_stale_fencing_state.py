@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fencing.operations import operations
+from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
@@ -55,7 +55,7 @@ def stale_fencing_state(store: Store) -> Iterator[Finding]:
     """Records that are used after the node came back, or cleaned long after the fencing."""
     fenced = [
         (operation.target, row.ts)
-        for operation in operations(store)
+        for operation in list_fencing_episodes(store)
         for row in operation.done[:1]
         if row.ts is not None
     ]

@@ -31,8 +31,8 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fencing.agents import SPECIFIC, complaints, plain
-from pcmklog.state.fencing.operations import Operation, operations
+from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors, strip_log_prefix
+from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -100,7 +100,7 @@ class Trouble(NamedTuple):
 )  # fmt: skip
 def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
     """One for each node and device, as long as the complaints go on."""
-    known = operations(store)
+    known = list_fencing_episodes(store)
     busy = [(op.began, op.rows[-1].ts) for op in known if op.done or op.failed]  # FEN601 and FEN602 report these
     failed = [ts for op in known if not op.done and (ts := (op.failed or op.rows)[0].ts) is not None]
     yield from _second_choice(known)
@@ -119,17 +119,17 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             yield _finding(group, failed)
 
 
-def _second_choice(known: list[Operation]) -> Iterator[Finding]:
+def _second_choice(known: list[FencingEpisode]) -> Iterator[Finding]:
     """Methods of CMAN that failed where a later one worked; fence_kdump fails whenever the kernel did not crash."""
     for operation in (one for one in known if one.done and not one.failed):
-        for row in operation.of(("fenced.agent_result",)):
+        for row in operation.select_lines(("fenced.agent_result",)):
             if row.result == "error from agent" and row.device != "fence_kdump":
                 title = f"{row.device} could not fence {row.target} at {clock(row.ts)}; another method did."
                 yield Finding(row.node, title, at=row.ts, evidence=(row.id,), confidence=0.7)
 
 
 def _troubles(store: Store) -> Iterator[Trouble]:
-    for said in complaints(store):
+    for said in list_agent_errors(store):
         if said.node is not None:
             yield Trouble(said.event, said.ts, said.node, f"the fence agent {said.agent}", said.text, "")
     for row in store.rows(OTHERS):
@@ -150,7 +150,7 @@ def _troubles(store: Store) -> Iterator[Trouble]:
             what = f"{DEVICE} {name}" if name else "a fencing device"
             returned = f"its {row.action} returned {row.rc}" if row.rc else row.text
             reason = row.reason if row.reason and row.reason != "error" else returned
-            yield Trouble(row.id, row.ts, row.node, what, plain(reason), "")
+            yield Trouble(row.id, row.ts, row.node, what, strip_log_prefix(reason), "")
 
 
 def _with_devices(troubles: list[Trouble]) -> Iterator[Trouble]:

@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from dataclasses import dataclass, field
 
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.life import whole
+from pcmklog.state.sequences.daemon_run import parse_int
 
 UNITS = {
     "corosync": "corosync",
@@ -82,7 +82,7 @@ def of_program(program: str) -> str:
 def number(text: str | None) -> int | None:
     """The number at the begin of `9/KILL` or `9`."""
     head = (text or "").split("/")[0]
-    return whole(head) if head.isdigit() else None
+    return parse_int(head) if head.isdigit() else None
 
 
 def of_unit(unit: str) -> str:

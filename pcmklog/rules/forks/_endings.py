@@ -16,7 +16,7 @@ from pcmklog.database.rows import grouped, ordered
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, Endings, number, of_program, of_unit
-from pcmklog.state.nodes.process_index import starts
+from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")
@@ -177,7 +177,7 @@ def _add_silent(store: Store, found: Endings) -> None:
     for end in found.ends:
         insort(known[end.node, end.role], end.ts)
     parents = [life for life in store.table("life") if life.role in ("mcp", "messaging")]
-    later = {role: starts(own) for role, own in grouped(parents, "role").items()}
+    later = {role: index_starts(own) for role, own in grouped(parents, "role").items()}
     killed = (life for life in parents if life.how == "killed" and None not in (life.ended, life.ended_event))
     for life in ordered(killed, "ended", "id"):
         heir = later[life.role].after(life.node, life.ended)

@@ -37,7 +37,7 @@ from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import endings
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.rules.forks._loops import loops, members
-from pcmklog.state.nodes.units import failures
+from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -149,10 +149,10 @@ def child_exited(store: Store) -> Iterator[Finding]:
             variant=variant,
         )
     yield from _unseen(store)
-    for failure in failures(store):
+    for failure in find_unit_failures(store):
         if not failure.starting:
             yield Finding(
-                failure.node, failure.words(), at=failure.at, evidence=tuple(event.id for event in failure.events),
+                failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
                 confidence=0.6, daemon=failure.daemon, variant="unit-failed",
             )  # fmt: skip
 

@@ -33,7 +33,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes
-from pcmklog.state.nodes.upgrades import upgrade_restarts
+from pcmklog.state.nodes.upgrades import find_upgrade_restarts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
@@ -125,7 +125,7 @@ def _names(group: list[Orphan]) -> list[str]:
 
 def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
     """What systemd, a new parent or a new daemon found alive."""
-    upgraded = {event.id for restart in upgrade_restarts(store) for event in restart.adopted}
+    upgraded = {event.id for restart in find_upgrade_restarts(store) for event in restart.adopted}
     for event in store.events(*FOUND):
         if event.node is None or event.ts is None or event.id in upgraded:
             continue

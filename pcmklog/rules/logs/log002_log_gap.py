@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from pcmklog.database.rows import grouped
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -97,7 +97,7 @@ LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.lo
 def log_gap(store: Store) -> Iterator[Finding]:
     """What loggers say they dropped, what one log has and another lacks, and rotated files that are missing."""
     dropped: list[tuple[str, float, float]] = []
-    for node, group in episodes(store.events(*LOST), EPISODE):
+    for node, group in group_episodes(store.events(*LOST), EPISODE):
         said = (event.fields.get("lost") or event.fields.get("count") or "" for event in group)
         lost = sum(int(number) for number in said if number.isdigit())
         what = f"{lost} log lines" if lost else "log lines"

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.heartbeat import GAP, ping_nodes, was_declared_dead
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -29,7 +29,7 @@ def dead_links(store: Store) -> Iterator[Finding]:
     """Links that failed while both ends were to run."""
     logged = {node.name for node in store.table("node") if node.has_logs}
     cards = Near(store.events("kernel.link_down"))
-    for node, lines in episodes(store.events("heartbeat.link_dead"), GAP):
+    for node, lines in group_episodes(store.events("heartbeat.link_dead"), TAKEOVER_S):
         links = []
         for event in lines:
             peer = event.fields.get("node", "")
@@ -38,9 +38,9 @@ def dead_links(store: Store) -> Iterator[Finding]:
         if links:
             ends, at = map(_link, links), links[0].ts or 0.0
             name = links[0].fields.get("interface")
-            card = [e for e in cards.between([node], at - GAP, at) if e.fields.get("interface") == name][-1:]
+            card = [e for e in cards.between([node], at - TAKEOVER_S, at) if e.fields.get("interface") == name][-1:]
             peer = links[0].fields.get("node", "")
-            dead = peer not in logged | ping_nodes(store) and was_declared_dead(store, peer, at)
+            dead = peer not in logged | find_ping_nodes(store) and was_declared_dead(store, peer, at)
             why = f", unless {peer} itself was down (no logs of it)" if dead else ""
             why = f": the interface was down since {clock(card[0].ts)}" if card else why
             yield Finding(
@@ -55,7 +55,7 @@ def dead_links(store: Store) -> Iterator[Finding]:
 
 def cut_off(store: Store) -> Iterator[Finding]:
     """Nodes that gave up their resources because ipfail reached too few ping nodes."""
-    for node, lines in episodes(_given_up(store), GAP):
+    for node, lines in group_episodes(_given_up(store), TAKEOVER_S):
         gone = any(event.kind == "heartbeat.ipfail_gave_up" for event in lines)
         yield Finding(
             node,

@@ -29,8 +29,8 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.member_losses import all_losses, lost_between
-from pcmklog.state.undated import dated, moment
+from pcmklog.state.nodes.member_losses import list_member_losses, select_losses
+from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -53,7 +53,7 @@ BEFORE = 10.0  # seconds before a loss in which the token was late
 def token_lost(store: Store) -> Iterator[Finding]:
     """Losses of the token, those of one ring and moment together."""
     groups: list[list[tuple[Event, float]]] = []
-    for event, ts in dated(store.events("totem.token_lost")):
+    for event, ts in pair_with_times(store.events("totem.token_lost")):
         if groups and ts - groups[-1][-1][1] <= EPISODE:
             groups[-1].append((event, ts))
         else:
@@ -69,15 +69,17 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
     after = f" ({timeout} ms)" if timeout else ""
     where = f" on {listing(nodes)}" if nodes else ""
     again = f", {times(rounds)}" if rounds > 1 else ""
-    lost = any(loss.observer in (*nodes, "") for loss in lost_between(all_losses(store), first, last + NEW_RING))
+    lost = any(
+        loss.observer in (*nodes, "") for loss in select_losses(list_member_losses(store), first, last + NEW_RING)
+    )
     complete = not lost and bool(_complete(store).between(nodes, first, last + NEW_RING))
     late = [row.id for row in _late(store).between(nodes, first - BEFORE, last)]
     return Finding(
         None,
-        f"Token timeout{after}{where} at {clock(moment(first))}{again}"
+        f"Token timeout{after}{where} at {clock(get_real_time(first))}{again}"
         f"{'; all members were in the next membership' if complete else ''}.",
-        at=moment(first),
-        until=moment(last) if last - first > 1 else None,
+        at=get_real_time(first),
+        until=get_real_time(last) if last - first > 1 else None,
         evidence=(*(event.id for event in group), *late),
         nodes=tuple(nodes),
         severity="warning" if complete else None,

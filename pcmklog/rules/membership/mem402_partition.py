@@ -32,8 +32,8 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.member_losses import Loss, losses, partitions
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.member_losses import MemberLoss, find_partitions, list_unexpected_losses
 from pcmklog.state.status.status_facts import Stated, of_one_time, stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -49,7 +49,7 @@ EPISODE = 60.0
 )
 def partition(store: Store) -> Iterator[Finding]:
     """Losses that two members saw of each other."""
-    found = partitions(store)
+    found = find_partitions(store)
     if not found:
         yield from _unnoticed(store)
         yield from _shown(store)
@@ -71,19 +71,21 @@ def partition(store: Store) -> Iterator[Finding]:
 def _unnoticed(store: Store) -> Iterator[Finding]:
     """A partition that shows only in what the members say of each other when it is over."""
     # A node that was restarted joins without being a DC.
-    returns = Near(record(id=0, node=f"{loss.observer} {loss.peer}", ts=loss.back) for loss in losses(store))
+    returns = Near(
+        record(id=0, node=f"{loss.observer} {loss.peer}", ts=loss.back) for loss in list_unexpected_losses(store)
+    )
     said = (
         event
         for event in store.events("membership.dirty_rejoin", "node.undead", "heartbeat.returned", "dc.another")
         if event.kind != "dc.another" or _just_back(returns, event)
     )
-    for node, group in episodes(said, EPISODE):
+    for node, group in group_episodes(said, EPISODE):
         told = [event for event in group if event.kind != "node.undead" or "appears to be online" in event.text]
         if not told:
             continue
         first, names = told[0], [event.fields["node"] for event in told if event.fields.get("node")]
         peers = listing(names) or "A member"
-        lost = [loss for loss in losses(store) if loss.observer == node and loss.peer in names]
+        lost = [loss for loss in list_unexpected_losses(store) if loss.observer == node and loss.peer in names]
         before = max((loss for loss in lost if loss.ts < (first.ts or 0.0)), key=lambda loss: loss.ts, default=None)
         rejoined = any(event.kind != "node.undead" for event in told)
         split = " (split brain)" if rejoined else ""
@@ -154,7 +156,7 @@ def _set(side: list[str]) -> str:
     return side[0] if len(side) == 1 else f"{{{', '.join(side)}}}"
 
 
-def _sides(group: list[Loss], nodes: tuple[str, ...]) -> list[list[str]]:
+def _sides(group: list[MemberLoss], nodes: tuple[str, ...]) -> list[list[str]]:
     """Nodes that missed the same others stood on the same side."""
     missed: dict[str, set[str]] = {node: set() for node in nodes}
     for loss in group:

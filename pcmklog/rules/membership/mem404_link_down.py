@@ -38,10 +38,10 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
-from pcmklog.state.fencing.operations import operations
-from pcmklog.state.nodes.member_losses import Stops, member_names
+from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.nodes.member_losses import PlannedStops, map_member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, duration, listing, times
 
@@ -133,13 +133,13 @@ RUNNING = ("knet.link_up", "totem.token_late", "totem.token_lost", "totem.left_w
 )
 def link_down(store: Store) -> Iterator[Finding]:
     """Failed links, those that follow each other closely together."""
-    known = member_names(store)
-    stops = Stops(store, known)
+    known = map_member_names(store)
+    stops = PlannedStops(store, known)
     logged = {row.name for row in store.rows("select name from node where has_logs")}
     groups: list[list[Event]] = []
     story: _Story | None = None
-    for event in timed(store.events("knet.link_down", "rrp.ring_faulty", "totem.interface_down")):
-        if event.node is None or event.ts is None or stops.ordered(event.node, event.ts):
+    for event in fill_in_times(store.events("knet.link_down", "rrp.ring_faulty", "totem.interface_down")):
+        if event.node is None or event.ts is None or stops.was_stopping(event.node, event.ts):
             continue
         if event.kind == "knet.link_down":
             story = story or _Story(store)
@@ -299,10 +299,10 @@ class _Story:
         )
 
 
-def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Stops, logged: set[str]) -> bool:
+def _failed(store: Store, story: _Story, event: Event, peer: str, stops: PlannedStops, logged: set[str]) -> bool:
     """Whether the link fell by itself: it had been up, and nothing had happened to the process at its other end."""
     node, ts, host = event.node or "", event.ts or 0.0, event.fields.get("host")
-    if story.never_up(event) or stops.ordered(peer, ts) or story.paused((node, peer), ts):
+    if story.never_up(event) or stops.was_stopping(peer, ts) or story.paused((node, peer), ts):
         return False
     if peer not in logged:
         return not any(
@@ -328,7 +328,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         what = f"Link {listing(links)} {_between(group, known)} went down"
     else:
         what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
-    again = f", {times(len(moments))} until {clock(moment(last))}" if len(moments) > 1 else ""
+    again = f", {times(len(moments))} until {clock(get_real_time(last))}" if len(moments) > 1 else ""
     back = find_recovery(store, group)
     silent = len(peers) == 1 and not peers.keys() & logged and not (back and back.seconds <= JOINS)
     or_peer = f", unless {next(iter(peers))} itself was down (no logs of it)" if silent else ""
@@ -341,9 +341,9 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         or_peer = f", after the interface {card.name} of {card.node} had {card.how}"
     return Finding(
         subject,
-        f"{what} at {clock(moment(first))}{again}{or_peer}.",
-        at=moment(first),
-        until=moment(last) if last - first > 1 else None,
+        f"{what} at {clock(get_real_time(first))}{again}{or_peer}.",
+        at=get_real_time(first),
+        until=get_real_time(last) if last - first > 1 else None,
         evidence=(*(event.id for event in group), *cards, *(event.id for more in moments[1:] for event in more[:2]))[
             :40
         ],
@@ -354,7 +354,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
 @once
 def _fencing(store: Store) -> Near:
     """The beginnings of fencing that did not fail, by its target."""
-    return Near(record(id=0, node=one.target, ts=one.began) for one in operations(store) if not one.failed)
+    return Near(record(id=0, node=one.target, ts=one.began) for one in list_fencing_episodes(store) if not one.failed)
 
 
 def _peer(event: Event, known: dict[str, str]) -> str:

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -38,7 +38,7 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
     groups: dict[str, list[list[Event]]] = {}
     # From 2.3 on this stands beside `not scheduled`, which says the same better.
     new = {row.name for row in store.rows("select name from node where corosync not like '1.%'")}
-    for event in timed(store.events("totem.not_scheduled", "totem.paused")):
+    for event in fill_in_times(store.events("totem.not_scheduled", "totem.paused")):
         if event.node is None or event.ts is None:
             continue
         if event.kind == "totem.paused" and event.node in new:
@@ -54,12 +54,12 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
                 continue
             longest = max(float(event.fields.get("ms", "0")) for event in group) / 1000
             again = f", {times(len(group))} in all" if len(group) > 1 else ""
-            at = moment(group[0].ts)
+            at = get_real_time(group[0].ts)
             until = "" if at is None else f" until {clock(at)}"
             yield Finding(
                 node,
                 f"Corosync on {node} was paused for {duration(longest)}{until}{again}.",
                 at=at,
-                until=moment(group[-1].ts) if len(group) > 1 else None,
+                until=get_real_time(group[-1].ts) if len(group) > 1 else None,
                 evidence=tuple(event.id for event in group),
             )

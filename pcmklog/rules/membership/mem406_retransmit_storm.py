@@ -26,7 +26,7 @@ from collections.abc import Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import repeats
+from pcmklog.state.episodes import count_repeats
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -56,7 +56,7 @@ def retransmit_storm(store: Store) -> Iterator[Finding]:
     for node, episodes in groups.items():
         for group in episodes:
             deaf = any(event.kind == "totem.failed_to_receive" for event in group)
-            said = sum(repeats(event) for event in group)
+            said = sum(count_repeats(event) for event in group)
             if said < MANY and not deaf:
                 continue
             first, last = group[0].ts or 0.0, group[-1].ts or 0.0

@@ -36,10 +36,17 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
-from pcmklog.state.nodes.departures import VICTIMS
-from pcmklog.state.nodes.heartbeat import never_heard, took_over
-from pcmklog.state.nodes.member_losses import FOREVER, Loss, Stops, all_losses, member_names, partitions
-from pcmklog.state.undated import moment
+from pcmklog.state.nodes.heartbeat import was_never_seen, was_taken_over
+from pcmklog.state.nodes.member_losses import (
+    FOREVER,
+    MemberLoss,
+    PlannedStops,
+    find_partitions,
+    list_member_losses,
+    map_member_names,
+)
+from pcmklog.state.nodes.reported_losses import VICTIM_KINDS
+from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
@@ -93,12 +100,16 @@ WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955"
 )
 def peer_lost(store: Store) -> Iterator[Finding]:
     """Losses that no stop and no partition explains, by the lost node."""
-    stops = Stops(store, member_names(store))
-    divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in partitions(store)]
-    apart = {(loss.observer, loss.peer, loss.ts) for group in partitions(store) for loss in group}
-    groups: dict[str, list[list[Loss]]] = defaultdict(list)
-    for loss in all_losses(store):
-        if (loss.observer, loss.peer, loss.ts) in apart or loss.back <= loss.ts or stops.ordered(loss.peer, loss.ts):
+    stops = PlannedStops(store, map_member_names(store))
+    divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in find_partitions(store)]
+    apart = {(loss.observer, loss.peer, loss.ts) for group in find_partitions(store) for loss in group}
+    groups: dict[str, list[list[MemberLoss]]] = defaultdict(list)
+    for loss in list_member_losses(store):
+        if (
+            (loss.observer, loss.peer, loss.ts) in apart
+            or loss.back <= loss.ts
+            or stops.was_stopping(loss.peer, loss.ts)
+        ):
             continue
         if any(begin - 20 <= loss.ts <= end + 20 and loss.peer in sides for begin, end, sides in divided):
             continue
@@ -137,10 +148,10 @@ def _missed(store: Store) -> Iterator[Finding]:
         )
 
 
-def _together(groups: list[list[Loss]], store: Store) -> Iterator[list[Loss]]:
+def _together(groups: list[list[MemberLoss]], store: Store) -> Iterator[list[MemberLoss]]:
     """What one node lost in one moment is one loss, if none of the lost nodes has logs: then it may be the lost one."""
     logged = {row.name for row in store.rows(LOGGED)}
-    at_once: dict[tuple[str, float], list[list[Loss]]] = defaultdict(list)
+    at_once: dict[tuple[str, float], list[list[MemberLoss]]] = defaultdict(list)
     for group in groups:
         alone = len({loss.observer for loss in group}) == 1 and group[0].peer not in logged
         key = (group[0].observer if alone else group[0].peer, group[0].ts)
@@ -149,13 +160,13 @@ def _together(groups: list[list[Loss]], store: Store) -> Iterator[list[Loss]]:
         yield [loss for group in same for loss in group]
 
 
-def _finding(store: Store, group: list[Loss]) -> Finding:
+def _finding(store: Store, group: list[MemberLoss]) -> Finding:
     first, last = min(loss.ts for loss in group), max(loss.ts for loss in group)
     peers, witnesses = (
         sorted({loss.peer for loss in group}),
         sorted({loss.observer for loss in group if loss.observer}),
     )
-    at, until = moment(first), moment(last)
+    at, until = get_real_time(first), get_real_time(last)
     own = [event for loss in group for event in loss.events]
     known = any(loss.unexpected for loss in group)
     usual = not known and len(peers) == 1 and _as_in_shutdown(store, peers[0], own, first)
@@ -201,7 +212,7 @@ def _of_a_daemon(event: Event) -> bool:
     return by_itself or event.kind == "cpg.left" or event.text.startswith("Our peer on the DC")
 
 
-def _title(store: Store, group: list[Loss], peers: list[str], witnesses: list[str], at: float | None) -> str:
+def _title(store: Store, group: list[MemberLoss], peers: list[str], witnesses: list[str], at: float | None) -> str:
     if len(peers) > 1:
         return f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}: it was cut off, or they failed."
     late = at is not None and all(event in _afterwards(store) for loss in group for event in loss.events)
@@ -209,12 +220,12 @@ def _title(store: Store, group: list[Loss], peers: list[str], witnesses: list[st
         if late:
             return f"{peers[0]} was unclean at {clock(at)}; whether it had left is not in this log."
         return f"{peers[0]} left the cluster at {clock(at)}; whether it was shut down is not in this log."
-    if at is not None and never_heard(store, group[0].observer, peers[0], at):
+    if at is not None and was_never_seen(store, group[0].observer, peers[0], at):
         return f"{peers[0]} was declared dead at {clock(at)}; this log has no sign of it since Heartbeat started."
     back = max(loss.back for loss in group)
-    returned = f"; it was back at {clock(moment(back))}" if back < FOREVER and moment(back) else ""
+    returned = f"; it was back at {clock(get_real_time(back))}" if back < FOREVER and get_real_time(back) else ""
     returned = "; it was back within a second" if returned and back - group[0].ts < 1 else returned
-    went_on = "took over its resources" if took_over(store, peers[0], at) else "continued without it"
+    went_on = "took over its resources" if was_taken_over(store, peers[0], at) else "continued without it"
     rest = f"; {listing(witnesses)} {went_on}" if witnesses and not returned else ""
     when = f"{'before' if late else 'at'} {clock(at)}"
     return f"{peers[0]} dropped out of the cluster without a clean shutdown {when}{returned or rest}."
@@ -223,7 +234,7 @@ def _title(store: Store, group: list[Loss], peers: list[str], witnesses: list[st
 @once
 def _afterwards(store: Store) -> set[int]:
     """Lines that deal with a lost node, any time after the loss."""
-    return {event.id for event in store.events(*VICTIMS, "node.unclean")}
+    return {event.id for event in store.events(*VICTIM_KINDS, "node.unclean")}
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

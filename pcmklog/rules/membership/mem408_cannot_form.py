@@ -30,9 +30,9 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, ordered, record
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.members import listed, names
-from pcmklog.state.nodes.process_index import started
-from pcmklog.state.undated import dated, moment
+from pcmklog.state.nodes.members import map_node_ids, resolve_node_ids
+from pcmklog.state.nodes.run_index import list_started_runs
+from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -115,7 +115,7 @@ def _gathering(store: Store) -> Iterator[Finding]:
     """Nodes that look for members again and again, and form no membership."""
     open_: dict[str, list[tuple[Event, float]]] = {}
     found: dict[str, list[tuple[Event, float]]] = {}
-    for event, ts in dated(store.events("totem.gathering", *FORMED)):
+    for event, ts in pair_with_times(store.events("totem.gathering", *FORMED)):
         if event.kind != "totem.gathering":
             open_.pop(event.node or "", None)
             continue
@@ -124,7 +124,7 @@ def _gathering(store: Store) -> Iterator[Finding]:
         if len(rounds) >= ROUNDS:
             found[event.node or ""] = rounds
     for node, rounds in found.items():
-        first, last = moment(rounds[0][1]), moment(rounds[-1][1])
+        first, last = get_real_time(rounds[0][1]), get_real_time(rounds[-1][1])
         yield Finding(
             None,
             f"{node or 'A node'} looked for members {len(rounds)} times since {clock(first)} and formed no membership.",
@@ -156,13 +156,15 @@ def _lonely(store: Store, lives: list[Row]) -> tuple[list[str], float, float] | 
 
 def _met(store: Store) -> bool:
     """Whether any membership held more than one node."""
-    known = names(store)
+    known = map_node_ids(store)
     for event in store.events("quorum.members", "totem.membership_formed", "plugin.membership_stable"):
         members = event.fields.get("members") or event.fields.get("joined")
         if event.kind == "plugin.membership_stable":
             if event.fields.get("count", "1") not in ("0", "1"):
                 return True
-        elif len(listed(members, known)) > 1 or listed(event.fields.get("joined"), known) - {event.node}:
+        elif len(resolve_node_ids(members, known)) > 1 or resolve_node_ids(event.fields.get("joined"), known) - {
+            event.node
+        }:
             return True
     if store.one(SHARED) is not None or store.one(SEEN) is not None:
         return True
@@ -174,7 +176,7 @@ def _logged(store: Store) -> Iterator[Row]:
     """The lives of Corosync; one whose beginning is not in the logs is known from its first membership on."""
     ends = {node.name: node.last_ts for node in store.table("node") if node.has_logs and node.last_ts is not None}
     formed = Near(store.events("totem.membership_formed", "quorum.members", "plugin.membership_stable"))
-    for life in started(store, "messaging"):
+    for life in list_started_runs(store, "messaging"):
         if life.node in ends:
             ended = coalesce(life.ended, ends[life.node])
             first = formed.first(life.node, -inf, ended)

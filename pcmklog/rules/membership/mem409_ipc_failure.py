@@ -29,11 +29,11 @@ from collections.abc import Iterator
 from pcmklog.database.near import within
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.member_losses import Stops
-from pcmklog.state.nodes.members import names
-from pcmklog.state.nodes.process_index import messaging
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.member_losses import PlannedStops
+from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.nodes.run_index import index_messaging_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, times
 
@@ -58,12 +58,12 @@ from life where role in ('messaging', 'mcp') group by node
 )
 def ipc_failure(store: Store) -> Iterator[Finding]:
     """Failures to send, by node, away from deaths and stops."""
-    stops = Stops(store, names(store))
+    stops = PlannedStops(store, map_node_ids(store))
     told = store.events("cpg.send_failed", "cpg.overloaded", *EVICTED)
     said = [event for event in told if event.level not in ("debug", "trace", "info") and event.ts is not None]
     ends = {row.node: row for row in store.rows(ENDS)} if said else {}
     kept = (event for event in said if not _ending(stops, ends.get(event.node), event))
-    for node, group in episodes(kept, EPISODE):
+    for node, group in group_episodes(kept, EPISODE):
         if len(group) < MANY and all(event.kind == "cpg.overloaded" for event in group):
             continue
         again = f" ({times(len(group))})" if len(group) > 1 else ""
@@ -79,10 +79,10 @@ def ipc_failure(store: Store) -> Iterator[Finding]:
         )
 
 
-def _ending(stops: Stops, ends: Row | None, event: Event) -> bool:
+def _ending(stops: PlannedStops, ends: Row | None, event: Event) -> bool:
     """Whether Corosync or Pacemaker of the node ended then, or was being stopped."""
     ts = event.ts or 0.0
-    if stops.ordered(event.node or "", ts, after=AROUND):
+    if stops.was_stopping(event.node or "", ts, after=AROUND):
         return True
     return ends is not None and (
         within(ends.ended or (), ts - AROUND, ts + AROUND) or within(ends.stopping or (), ts - ORDERED, ts + AROUND)
@@ -92,7 +92,7 @@ def _ending(stops: Stops, ends: Row | None, event: Event) -> bool:
 def _may_be_ending(store: Store, node: str, group: list[Event]) -> bool:
     """Return whether sending failed at the end of a log that has no line of Corosync."""
     ts = group[0].ts or 0.0
-    is_shown = any(messaging(store).running(node, ts)) or coverage(store).shows(ts, AROUND, node)
+    is_shown = any(index_messaging_runs(store).list_running(node, ts)) or find_coverage(store).covers(ts, AROUND, node)
     return not is_shown and all(event.kind == "cpg.send_failed" for event in group)
 
 

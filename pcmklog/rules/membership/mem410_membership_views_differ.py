@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.members import listed, names
+from pcmklog.state.nodes.members import map_node_ids, resolve_node_ids
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -35,7 +35,7 @@ MOMENT = 10.0  # seconds between two nodes that speak of one ring
 @rule("MEM410", "membership-views-differ", "critical", reads=("quorum.members",))
 def membership_views_differ(store: Store) -> Iterator[Finding]:
     """The lists of members that follow one ring id, by node."""
-    known = names(store)
+    known = map_node_ids(store)
     formed: dict[str, Event] = {}
     views: dict[str, list[tuple[Event, frozenset[str]]]] = defaultdict(list)
     for event in store.events("totem.membership_formed", "quorum.members"):
@@ -46,7 +46,7 @@ def membership_views_differ(store: Store) -> Iterator[Finding]:
             continue
         ring = formed.pop(event.node, None)
         if ring is not None and ring.fields.get("ring") and event.ts - (ring.ts or 0.0) <= NEAR:
-            views[ring.fields["ring"]].append((event, frozenset(listed(event.fields.get("members"), known))))
+            views[ring.fields["ring"]].append((event, frozenset(resolve_node_ids(event.fields.get("members"), known))))
     for ring_id, seen in views.items():
         first, members = seen[0]
         other = next((view for view in seen[1:] if view[1] != members and view[0].node != first.node), None)

@@ -27,7 +27,7 @@ from itertools import islice
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.member_losses import partitions
+from pcmklog.state.nodes.member_losses import find_partitions
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
@@ -54,7 +54,7 @@ order by node, ts
 def two_dcs(store: Store) -> Iterator[Finding]:
     """Reigns of two DCs that overlap inside one ring."""
     reigns = list(_reigns(store))
-    apart = [(group[0].ts - 30, group[-1].ts + 60) for group in partitions(store)]
+    apart = [(group[0].ts - 30, group[-1].ts + 60) for group in find_partitions(store)]
     told: set[frozenset[str]] = set()
     for (a, a_end, a_events), (b, b_end, b_events) in _overlapping(reigns):
         begin, end = max(a.ts or 0.0, b.ts or 0.0), min(a_end, b_end)

@@ -11,7 +11,7 @@ from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, re
 from pcmklog.database.stamps import stamps
 from pcmklog.parsers import daemons
 from pcmklog.state.nodes.node_losses import find_node_losses
-from pcmklog.state.nodes.process_index import starts
+from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
@@ -192,7 +192,7 @@ def _vanished(store: Store) -> Iterator[Row]:
 def _killed(store: Store) -> Iterator[Row]:
     """The lives of pacemakerd that SIGKILL ended, or that are followed by another without having ended."""
     lives = [life for life in store.table("life") if life.role == "mcp"]
-    later = starts(life for life in lives if life.how not in ("refused", "unknown"))
+    later = index_starts(life for life in lives if life.how not in ("refused", "unknown"))
     forks, twice = Near(store.events("child.fork_failed")), Near(store.events("pacemakerd.duplicate"))
     for life in ordered(lives, "ended", "node"):
         heir, ended = None if life.began is None else later.after(life.node, life.began), coalesce(life.ended, inf)

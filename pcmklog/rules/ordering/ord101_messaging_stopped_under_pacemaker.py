@@ -31,7 +31,7 @@ from pcmklog.database.rows import coalesce, extended
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import started
+from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -143,7 +143,7 @@ def _ending(life: Row) -> str:
 def _ended(store: Store) -> Iterator[Row]:
     """The lives of Corosync that ended by themselves, each with when the plugin last `refused` that."""
     boots, refusals = {boot.event for boot in store.table("boot")}, Near(store.events("plugin.refused"))
-    lives = (life for life in started(store, "messaging") if life.how not in ("running", "unknown"))
+    lives = (life for life in list_started_runs(store, "messaging") if life.how not in ("running", "unknown"))
     ended = (life for life in lives if life.ended is not None and life.ended_event not in boots)
     for life in sorted(ended, key=lambda life: (coalesce(life.stopping, life.ended), life.node)):
         if (life.stack, life.how) != ("plugin-v0", "stopped"):

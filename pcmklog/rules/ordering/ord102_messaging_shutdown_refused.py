@@ -27,7 +27,7 @@ from itertools import pairwise
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -51,7 +51,7 @@ MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the sa
 def messaging_shutdown_refused(store: Store) -> Iterator[Finding]:
     """Refusals of one node that follow each other closely are one."""
     asked = store.events("plugin.refused", "pacemaker.shutdown_asked", "cman.shutdown_asked")
-    for node, group in episodes(filter(_held_back, asked), EPISODE):
+    for node, group in group_episodes(filter(_held_back, asked), EPISODE):
         yield _finding(store, node, group)
 
 

@@ -28,9 +28,9 @@ from pcmklog.database.near import near
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import unserved
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.process_index import messaging
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.run_index import index_messaging_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration, times
@@ -101,7 +101,9 @@ def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
             yield found
     for row in store.rows(SILENT):
         down = _find_status_down(store, row.node, row.began)
-        if (down or coverage(store).shows(row.began, ANSWER)) and _up(store, row.node, row.began, row.began) is None:
+        if (down or find_coverage(store).covers(row.began, ANSWER)) and _up(
+            store, row.node, row.began, row.began
+        ) is None:
             more = _told(store, row.node, row.began - 0.5, row.began + 1.5)
             layer = _name_layer(store, row.node)
             yield Finding(
@@ -138,7 +140,7 @@ def _episodes(store: Store) -> list[list[Event]]:
         for event in store.events("pacemakerd.no_messaging", "pacemakerd.gave_up")
         if not _had_been_running(store, event)
     )
-    return [group for _, group in episodes(vain, EPISODE)]
+    return [group for _, group in group_episodes(vain, EPISODE)]
 
 
 def _had_been_running(store: Store, event: Event) -> bool:
@@ -160,7 +162,7 @@ def _told(store: Store, node: str | None, low: float, high: float) -> list[int]:
 
 def _up(store: Store, node: str | None, begun: float, after: float) -> float | None:
     """When the messaging layer began that had begun by one time and ended after another."""
-    life = messaging(store).first(node, after)
+    life = index_messaging_runs(store).find_first(node, after)
     began = None if life is None else life.began or 0.0
     return began if began is not None and began <= begun else None
 

@@ -28,8 +28,8 @@ from pcmklog.database.near import near
 from pcmklog.database.rows import coalesce, extended, record
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import Lives, lives, started
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -43,7 +43,7 @@ PEERS = """
 select id, node, began, ended from life
 where role in ('mcp', 'controller') and how not in ('refused', 'failed', 'unknown')
 """
-_peers = lives(PEERS)
+_peers = make_run_lookup(PEERS)
 COVERED = """
 with spoken as (
   select distinct s.node, regexp_extract(s.path, '[^/!]+$') as name
@@ -113,7 +113,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
     """The other nodes whose Pacemaker ran from one time to another."""
     for peer in _peers(store).nodes:
-        life = _peers(store).first(peer, until - TICK)
+        life = _peers(store).find_first(peer, until - TICK)
         if peer != node and life is not None and (life.began or 0.0) <= begun:
             yield peer
 
@@ -121,7 +121,7 @@ def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
 def _unknown(store: Store, life: Row, until: float, needed: float) -> bool:
     """Whether its Pacemaker was seen by a peer, or could have begun where neither its log nor a peer's shows it."""
     seen = _seen(store).between([life.node], life.began - 2, until)
-    ends = not coverage(store).shows(life.up, needed, life.node)
+    ends = not find_coverage(store).covers(life.up, needed, life.node)
     return any(row.met and row.ts >= life.began for row in seen) or (
         life.ended is None and life.pacemaker is None and ends and not any(row.told for row in seen)
     )
@@ -150,13 +150,13 @@ def _finding(store: Store, life: Row, until: float, meanwhile: str) -> Finding:
 def _waiting(store: Store) -> Iterator[Row]:
     """The lives of a Corosync that does not start Pacemaker itself, with when `pacemaker` first ran beside each."""
     last = max((node.last_ts for node in store.table("node") if node.last_ts is not None), default=None)
-    daemons = Lives(
+    daemons = RunIndex(
         record(id=life.id, node=life.node, began=life.began, ended=ended, first=coalesce(life.began, life.last, 0.0))
         for life in store.table("life")
         if life.role in PACEMAKER and (ended := coalesce(life.ended, life.last, life.began)) is not None
     )
-    for life in started(store, "messaging"):
+    for life in list_started_runs(store, "messaging"):
         if life.began is not None and life.stack in ("plugin-v1", "cman", "corosync"):
-            beside = daemons.running(life.node, life.began - 1, coalesce(life.ended, inf))
+            beside = daemons.list_running(life.node, life.began - 1, coalesce(life.ended, inf))
             first = min((one.first for one in beside), default=None)
             yield extended(life, up=coalesce(life.ready, life.began), until=coalesce(life.ended, last), pacemaker=first)

@@ -28,8 +28,8 @@ from pcmklog.database.rows import coalesce
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import started
-from pcmklog.state.sequences import child_order
+from pcmklog.state.nodes.run_index import list_started_runs
+from pcmklog.state.sequences import get_child_order
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -44,7 +44,7 @@ def daemon_start_out_of_order(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None:
             told.setdefault(event.node, []).append(event)
     for parent in _parents(store):
-        order = child_order(parent.role, parent.version)
+        order = get_child_order(parent.role, parent.version)
         forks = list(_burst(told.get(parent.node, []), parent))
         if not order or len(forks) < 3:
             continue
@@ -93,6 +93,6 @@ def _parents(store: Store) -> Iterator[Row]:
     """The lives that forked all their children themselves, each with the release of Pacemaker."""
     releases = {node.name: node.pacemaker for node in store.table("node")}
     adopting = {life.parent for life in store.table("life") if life.adopted}
-    for life in started(store, "mcp", "messaging"):
+    for life in list_started_runs(store, "mcp", "messaging"):
         if life.began is not None and life.id not in adopting and (life.role == "mcp" or life.stack == "plugin-v0"):
             yield life._replace(version=coalesce(life.version if life.role == "mcp" else None, releases.get(life.node)))

@@ -28,7 +28,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.state.sequences import child_order
+from pcmklog.state.sequences import get_child_order
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -82,7 +82,7 @@ def daemon_stop_out_of_order(store: Store) -> Iterator[Finding]:
 
 def _asked(told: list[Event], parent: Row) -> Finding | None:
     """What the node said of its children, held against the order; `told` is in the order of time."""
-    order = tuple(reversed(child_order(parent.role, parent.version)))
+    order = tuple(reversed(get_child_order(parent.role, parent.version)))
     first: dict[str, Event] = {}
     begin = bisect_left(told, parent.stopping - 1, key=_moment)
     for event in told[begin : bisect_right(told, parent.until, key=_moment)]:

@@ -42,7 +42,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.state.nodes.units import failures
+from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, times
 
@@ -158,10 +158,10 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
             until=until if until > (first.at or 0.0) else None,
             evidence=tuple(dict.fromkeys(proof for start in group for proof in start.proofs)),
         )
-    for failure in failures(store):
+    for failure in find_unit_failures(store):
         if failure.starting:
             yield Finding(
-                failure.node, failure.words(), at=failure.at, evidence=tuple(event.id for event in failure.events),
+                failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
                 advice=UNIT, extra={"unit": failure.name.lower()}, confidence=0.8,
             )  # fmt: skip
 

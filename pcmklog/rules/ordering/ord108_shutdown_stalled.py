@@ -34,7 +34,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -92,7 +92,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
     told: dict[str, list[Row]] = defaultdict(list)
     for sign in store.rows(SIGNS):
         told[sign.node].append(sign)
-    covered = coverage(store)
+    covered = find_coverage(store)
     for stop in store.rows(STOPS):
         until = stop.over if stop.over is not None else stop.log_end
         mine = told.get(stop.node, [])
@@ -100,7 +100,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
         whole = stop.role == "mcp" or stop.stack == "plugin-v0"
         if not whole:
             signs = [sign for sign in signs if sign.kind.startswith("unit.") and "corosync" in sign.text]
-        endless = stop.over is None and covered.shows(stop.stopping, UNFINISHED, stop.node)
+        endless = stop.over is None and covered.covers(stop.stopping, UNFINISHED, stop.node)
         if stop.role == "messaging" and stop.refused:
             continue
         if _serious(signs) or endless:

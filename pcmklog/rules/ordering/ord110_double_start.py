@@ -24,8 +24,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.process_index import lives
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.run_index import make_run_lookup
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -61,7 +61,7 @@ RUNNING = """
 select node, role, pid, id, began, ended, began_event from life
 where role = '{}' and how not in ('refused', 'failed', 'unknown')
 """
-_daemons = {role: lives(RUNNING.format(role)) for role in ("messaging", "mcp")}
+_daemons = {role: make_run_lookup(RUNNING.format(role)) for role in ("messaging", "mcp")}
 
 
 @rule(
@@ -89,7 +89,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             same.append(event)
     said = _attempts(store, [event for group in groups for event in group])
     yield from (_finding(store, group, said) for group in groups)
-    for node, both in episodes(store.events("remote.both_enabled"), EPISODE):
+    for node, both in group_episodes(store.events("remote.both_enabled"), EPISODE):
         yield Finding(
             node,
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",
@@ -129,7 +129,7 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
     role = "messaging" if corosync else "mcp"
     attempts = len({event.pid for event in group if event.kind != "corosync.exited"}) or 1
     again = f" ({times(attempts)})" if attempts > 1 else ""
-    others = _daemons[role](store).running(node, at)
+    others = _daemons[role](store).list_running(node, at)
     running = next((life for life in others if life.pid is None or first.pid not in (None, life.pid)), None)
     since = f" since {clock(running.began)}" if running is not None and running.began is not None else ""
     proofs: list[int | Line] = [event.id for event in group]

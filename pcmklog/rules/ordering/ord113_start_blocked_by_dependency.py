@@ -30,8 +30,8 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.units import unit
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -70,7 +70,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
     for (node, name), known in groups.items():
         yield from (_finding(store, node, name, group) for group in known)
     told = {node for node, _ in groups}
-    for node, group in episodes(store.events(*REFUSED), EPISODE):
+    for node, group in group_episodes(store.events(*REFUSED), EPISODE):
         if node not in told:
             yield _refused(node, group)
 
@@ -90,7 +90,7 @@ def _refused(node: str, group: list[Event]) -> Finding:
 def _name(event: Event) -> str | None:
     """Which of the two it is, by unit or by description."""
     said = event.fields.get("unit") or event.fields.get("description") or event.fields.get("job", "")
-    name = unit(said.rstrip(".").removesuffix("/start"))
+    name = identify_unit(said.rstrip(".").removesuffix("/start"))
     return name if name in ("Pacemaker", "Corosync") else None
 
 

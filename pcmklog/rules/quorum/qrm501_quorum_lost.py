@@ -30,10 +30,10 @@ from pcmklog.parsers.daemons import family
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
-from pcmklog.state.nodes.member_losses import Stops, losses
-from pcmklog.state.nodes.members import names
-from pcmklog.state.nodes.process_index import Lives
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.nodes.member_losses import PlannedStops, list_unexpected_losses
+from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.nodes.run_index import RunIndex
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -59,8 +59,8 @@ _members = near("select id, node, ts from event where kind in ('quorum.members',
 @rule("QRM501", "quorum-lost", "critical", reads=("quorum.gained", "quorum.lost", "quorum.retained"))
 def quorum_lost(store: Store) -> Iterator[Finding]:
     """From the first line about the loss to the return of quorum, per node."""
-    stops = Stops(store, names(store))
-    missed = {(loss.observer, round(loss.ts)) for loss in losses(store)}
+    stops = PlannedStops(store, map_node_ids(store))
+    missed = {(loss.observer, round(loss.ts)) for loss in list_unexpected_losses(store)}
     under = [*_under_pacemaker(store)]
     per_node: dict[str | None, list[Event]] = {}
     for event in store.events(
@@ -74,7 +74,7 @@ def quorum_lost(store: Store) -> Iterator[Finding]:
             unexpected = unexpected or any(row.node != node and at - LEAVE <= row.ts <= at + 1 for row in under)
             if node is not None and not unexpected and _closing(stops, node, at, back):
                 continue
-            stopped = [other for other in stops.around(at, LEAVE) if other != node] if not unexpected else []
+            stopped = [other for other in stops.list_stopping(at, LEAVE) if other != node] if not unexpected else []
             yield _finding(store, node, lost, back, stopped)
 
 
@@ -104,7 +104,7 @@ def _initial(event: Event) -> bool:
     return family(event.daemon) == "pacemaker" and not event.fields.get("ring")
 
 
-def _closing(stops: Stops, node: str, at: float, back: Event | None) -> bool:
+def _closing(stops: PlannedStops, node: str, at: float, back: Event | None) -> bool:
     """Whether the whole cluster was being stopped in order: the node itself follows, and quorum stays away."""
     stopped = [stop for stop in stops.times.get(node, ()) if at - 2 <= stop <= at + SOON]
     return bool(stopped) and (back is None or (back.ts or 0.0) > min(stopped))
@@ -137,10 +137,10 @@ def _grown(store: Store, node: str, at: float, end: float) -> bool:
 
 def _under_pacemaker(store: Store) -> Iterator[Row]:
     """When Corosync was stopped while Pacemaker ran on it, which is no clean shutdown.  The plugin stops both."""
-    controllers = Lives(life for life in store.table("life") if life.role == "controller")
+    controllers = RunIndex(life for life in store.table("life") if life.role == "controller")
     for life in store.table("life"):
         if life.role == "messaging" and life.ended is not None and not (life.stack or "").startswith("plugin"):
-            ran = controllers.running(life.node, life.ended - 0.5, life.ended)
+            ran = controllers.list_running(life.node, life.ended - 0.5, life.ended)
             if any(one.began != life.ended and coalesce(one.stopping, inf) >= life.ended - 0.5 for one in ran):
                 yield record(node=life.node, ts=life.ended)
 
@@ -152,6 +152,6 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         finding = status_finding(fact, fact.host, f"{fact.host or 'The partition'} had no quorum{votes}")
         candidate = status_candidate(store, fact, finding, ("QRM502",))
         is_logged = fact.host is not None and any(store.events("quorum.*", node=fact.host))
-        if is_logged and fact.taken is not None and coverage(store).shows(fact.taken, 0.0, fact.host or ""):
+        if is_logged and fact.taken is not None and find_coverage(store).covers(fact.taken, 0.0, fact.host or ""):
             candidate = candidate._replace(suppressed="the logs of the node cover that time and speak of quorum")
         yield candidate

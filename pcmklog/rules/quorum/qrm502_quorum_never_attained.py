@@ -31,8 +31,8 @@ from pcmklog.database.rows import coalesce, extended, ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import started
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.nodes.run_index import list_started_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -128,7 +128,7 @@ def _unheard(store: Store) -> Iterator[Finding]:
     if store.has("quorum.gained", "quorum.retained"):
         return
     for row in store.rows(CONNECTED):
-        if coverage(store).shows(row.ts, LEAST, row.node):
+        if find_coverage(store).covers(row.ts, LEAST, row.node):
             yield Finding(
                 row.node,
                 f"{row.node} had no quorum when Pacemaker was started at {clock(row.ts)}, and got none in this log.",
@@ -212,7 +212,7 @@ def _inquorate(store: Store) -> Iterator[Row]:
     nodes = {node.name: node for node in store.table("node") if node.last_ts is not None}
     gains = Near(store.events("quorum.gained", "quorum.retained"))
     ends: dict[str, float] = {}  # of the previous run on each node
-    for life in ordered(started(store, "messaging"), "id"):
+    for life in ordered(list_started_runs(store, "messaging"), "id"):
         if node := nodes.get(life.node):
             heard = stamps(store)[life.node].first(["messaging"], ends[life.node]) if life.node in ends else None
             began, ended = coalesce(life.began, heard, node.first_ts), coalesce(life.ended, node.last_ts)

@@ -29,9 +29,9 @@ from collections.abc import Iterator, Mapping
 from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
-from pcmklog.state.nodes.member_losses import Stops
-from pcmklog.state.nodes.members import names
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.nodes.member_losses import PlannedStops
+from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing, times
 
@@ -57,8 +57,8 @@ LOST = (
 )
 def qdevice_lost(store: Store) -> Iterator[Finding]:
     """What is logged about the loss within two minutes, by node."""
-    known = names(store)
-    stops = Stops(store, known)
+    known = map_node_ids(store)
+    stops = PlannedStops(store, known)
     yield from _evicted(store, known)
     yield from _silent(store)
     said = store.events(*(kind for kind in LOST if kind != EVICTED), "unit.main_exited")
@@ -66,7 +66,7 @@ def qdevice_lost(store: Store) -> Iterator[Finding]:
     errors = Near(
         event for event in store.events("qdevice.failed", "qdisk.heuristic_failed") if event.daemon in DEVICES
     )
-    for node, group in episodes(lost, EPISODE):
+    for node, group in group_episodes(lost, EPISODE):
         device = "quorum disk" if group[0].kind.startswith("qdisk") else "quorum device"
         count = f" ({times(len(group))})" if len(group) > 1 else ""
         at = group[0].ts or 0.0
@@ -85,7 +85,7 @@ def _silent(store: Store) -> Iterator[Finding]:
     said = store.events(TIMED_OUT)
     if not said or store.one(MEMBERS) is not None:
         return
-    for server, group in episodes(said, EPISODE):
+    for server, group in group_episodes(said, EPISODE):
         clients = listing(dict.fromkeys(CLIENT.sub("", event.fields.get("client", "")) for event in group))
         yield Finding(
             None,
@@ -102,7 +102,7 @@ def _evicted(store: Store, known: Mapping[str, str]) -> Iterator[Finding]:
         for event in store.events(EVICTED)
         if (by := event.node) and event.fields.get("nodeid")
     )
-    for node, group in episodes(told, EPISODE):
+    for node, group in group_episodes(told, EPISODE):
         by = group[0].fields["by"]
         yield Finding(
             node,
@@ -115,13 +115,13 @@ def _evicted(store: Store, known: Mapping[str, str]) -> Iterator[Finding]:
         )
 
 
-def _lost(stops: Stops, event: Event) -> bool:
+def _lost(stops: PlannedStops, event: Event) -> bool:
     """Whether a line reports a loss, and not a consequence of the shutdown of the node."""
     if event.kind == "unit.main_exited" and not event.fields.get("unit", "").startswith(DEVICES):
         return False
     if event.kind == "unit.main_exited" and event.fields.get("status", "").partition("/")[0] == "0":
         return False
-    return not stops.ordered(event.node or "", event.ts or 0.0, before=ORDERED)
+    return not stops.was_stopping(event.node or "", event.ts or 0.0, before=ORDERED)
 
 
 @once

@@ -24,7 +24,7 @@ from pcmklog.database.near import Near, near
 from pcmklog.database.rows import coalesce, extended
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import started
+from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -58,7 +58,7 @@ def _waits(store: Store) -> Iterator[Row]:
         Near(store.events("quorum.gained")),
         Near(store.events("quorum.waiting_for_all", "quorum.still_lost")),
     )
-    for life in started(store, "messaging"):
+    for life in list_started_runs(store, "messaging"):
         if life.began is not None:
             gain, wait = (told.first(life.node, life.began, coalesce(life.ended, inf)) for told in (gains, waits))
             if gain and wait and wait.ts < gain.ts and gain.ts - life.began >= LATE:

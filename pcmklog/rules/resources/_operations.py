@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import Finding
-from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.failures import Failure, failures
 from pcmklog.state.resources.mounts import is_busy
 from pcmklog.store import Store
@@ -248,6 +248,6 @@ def episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episod
             groups.append([failure])
     for node, groups in by_node.items():
         for group in groups:
-            fences = all(is_device(store, failure.rsc) for failure in group)
+            fences = all(is_fence_device(store, failure.rsc) for failure in group)
             busy = all(f.task == "stop" and is_busy(store, f.rsc, f.reason) for f in group)
             yield Episode(node, tuple(group), fences, busy)

@@ -31,8 +31,8 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.resources._operations import READS, episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations
-from pcmklog.state.fencing.operations import operations
-from pcmklog.state.fencing.requests import TRIED
+from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.fencing.requests import ATTEMPT_KINDS
 from pcmklog.store import Store
 
 SOON = 10.0  # seconds in which the scheduler reacts
@@ -41,7 +41,9 @@ SOON = 10.0  # seconds in which the scheduler reacts
 @rule("RSC801", "stop-failed", "critical", reads=READS)
 def stop_failed(store: Store) -> Iterator[Finding]:
     """Stops that failed, by node."""
-    waiting = (one for one in operations(store) if not (one.done or one.failed or one.of(TRIED)))
+    waiting = (
+        one for one in list_fencing_episodes(store) if not (one.done or one.failed or one.select_lines(ATTEMPT_KINDS))
+    )
     planned = Near.with_undated(record(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in episodes(store, lambda failure: failure.task == "stop"):
         found, at = episode.finding(), episode.at or 0.0

@@ -30,8 +30,8 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._outside import find_outside_start
-from pcmklog.state.episodes import episodes
-from pcmklog.state.invariants import Breach, breaches
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.invariants import Breach, list_breaches
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -77,7 +77,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
         else:
             groups.append([row])
     told = [(group[0].ts, group[-1].ts) for group in groups if group[0].ts is not None and group[-1].ts is not None]
-    yield from _proved(list(breaches(store, "once-active")), told)
+    yield from _proved(list(list_breaches(store, "once-active")), told)
     yield from _owned_twice(store)
     probes = _probes(store, groups)
     for n, group in enumerate(groups):
@@ -163,7 +163,7 @@ def _named(resources: Iterable[str]) -> dict[str, str]:
 
 def _owned_twice(store: Store) -> Iterator[Finding]:
     """What Heartbeat says when both nodes claim the same resources."""
-    for node, lines in episodes(store.events("heartbeat.resources_owned_twice"), EPISODE):
+    for node, lines in group_episodes(store.events("heartbeat.resources_owned_twice"), EPISODE):
         yield Finding(
             None,
             f"Both nodes held the same resource groups at {clock(lines[0].ts)}, according to {node}.",

@@ -23,7 +23,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config.properties import find_change, is_on
-from pcmklog.state.nodes.process_index import lives
+from pcmklog.state.nodes.run_index import make_run_lookup
 from pcmklog.state.resources.failures import failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -53,7 +53,7 @@ order by moment, p.node
 MODE = """
 select proof as id, node, since as began, until as ended from state where aspect = 'maintenance' and value = 'yes'
 """
-_modes = lives(MODE)
+_modes = make_run_lookup(MODE)
 
 
 @rule(
@@ -87,5 +87,5 @@ def _maintenance(store: Store, row: Row) -> int | Line | None:
     switched = find_change(store, "maintenance-mode", row.moment)
     if switched is not None and is_on(switched):
         return switched.proof
-    mode = next(_modes(store).running(row.node, row.stopping), None) if row.stopping is not None else None
+    mode = next(_modes(store).list_running(row.node, row.stopping), None) if row.stopping is not None else None
     return int(mode.id) if mode is not None and mode.id is not None else None

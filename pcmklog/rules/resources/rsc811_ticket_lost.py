@@ -22,7 +22,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -35,7 +35,7 @@ PROOFS = 12
 def ticket_lost(store: Store) -> Iterator[Finding]:
     """What one node says within a minute."""
     alone = list(store.events("ticket.not_answered"))
-    for node, lost in episodes(store.events("ticket.lost"), EPISODE):
+    for node, lost in group_episodes(store.events("ticket.lost"), EPISODE):
         at = lost[0].ts
         before = [e.id for e in alone if e.node == node and e.ts and at and at - BEFORE <= e.ts <= at]
         taken = any("live at" in event.text or "granted to" in event.text for event in lost)

@@ -27,8 +27,8 @@ from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes, named
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -48,7 +48,7 @@ KINDS = ("kernel.oom_killed", "kernel.oom_invoked", "unit.oom_killed")
 @rule("SYS951", "oom-kill", "critical", reads=(*KINDS, "kernel.booted", "unit.started"))
 def oom_kill(store: Store) -> Iterator[Finding]:
     """Kills of one node that follow each other closely."""
-    for node, group in episodes(named(timed(store.events(*KINDS)), UNNAMED), EPISODE):
+    for node, group in group_episodes(fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE):
         yield _finding(node, [event for event in group if event.kind != "kernel.oom_invoked"], group)
 
 
@@ -66,7 +66,7 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
     units = [unit for unit in echoes.values() if unit and unit.partition(".")[0] not in names]
     count = count or (f" ({units[0]})" if units else "")
     limited = bool(killed) and all(any(word in e.text for e in lines for word in LIMITED) for lines in each.values())
-    at = clock(moment(first.ts))
+    at = clock(get_real_time(first.ts))
     if limited:
         lost = f"The kernel killed {listing(ours or names)} on {node} at {at}{count}"
         title = f"{lost}: its control group had no memory left."
@@ -78,8 +78,8 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
     return Finding(
         node if node != UNNAMED else None,
         title,
-        at=moment(first.ts),
-        until=moment(last.ts) if last.ts != first.ts else None,
+        at=get_real_time(first.ts),
+        until=get_real_time(last.ts) if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys(event.id for event in (*told, *killed, *group)))[:PROOFS],
         severity="warning" if limited and not ours else None,
         explanation=OURS if ours else CONTAINED if limited else OTHER,

@@ -24,7 +24,7 @@ from collections.abc import Iterator, Sequence
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
+from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -49,7 +49,7 @@ def segfault(store: Store) -> Iterator[Finding]:
     for event in crashes:
         if event.id not in told:
             by_program.setdefault(_name_program(event), []).append(event)
-    for node, group in (episode for events in by_program.values() for episode in episodes(events, EPISODE_S)):
+    for node, group in (episode for events in by_program.values() for episode in group_episodes(events, EPISODE_S)):
         program = _name_program(group[0])
         count = f" {times(len(group))}, first" if len(group) > 1 else ""
         ours = _is_ours(program)
@@ -79,7 +79,7 @@ def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[
         if library := LIBRARY.match(where):
             by_library.setdefault(library[0], []).append(event)
     for name, events in by_library.items():
-        for _, group in episodes(events, BURST_S):
+        for _, group in group_episodes(events, BURST_S):
             if len({_name_program(event) for event in group}) >= MANY_PROGRAMS:
                 yield name, group
 

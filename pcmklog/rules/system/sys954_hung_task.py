@@ -22,8 +22,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -40,9 +40,9 @@ PROOFS = 15
 @rule("SYS954", "hung-task", "warning", reads=("kernel.hung_task", "kernel.booted"))
 def hung_task(store: Store) -> Iterator[Finding]:
     """What the kernel of one node says within minutes."""
-    for node, group in episodes(timed(store.events("kernel.hung_task")), EPISODE):
+    for node, group in group_episodes(fill_in_times(store.events("kernel.hung_task")), EPISODE):
         names = listing(event.fields["program"] for event in group if event.fields.get("program"))
-        first, last = moment(group[0].ts), moment(group[-1].ts)
+        first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         again = f" ({times(len(group))})" if len(group) > 1 else ""
         hung = any("blocked for more than" in event.text for event in group)
         what = "Processes hung" if hung else "The kernel reported a stuck CPU"

@@ -24,8 +24,8 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes, named
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing, times
 
@@ -45,8 +45,8 @@ _noticed = near(NOTICED)
 @rule("SYS958", "network-card-hung", "error", reads=("kernel.nic_hung", "kernel.booted"))
 def network_card_hung(store: Store) -> Iterator[Finding]:
     """What the kernel of one node logs within minutes."""
-    for node, group in episodes(named(timed(store.events("kernel.nic_hung")), UNNAMED), EPISODE):
-        first, last = moment(group[0].ts), moment(group[-1].ts)
+    for node, group in group_episodes(fill_in_node(fill_in_times(store.events("kernel.nic_hung")), UNNAMED), EPISODE):
+        first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         cards = listing(event.fields["interface"] for event in group if event.fields.get("interface"))
         after = _noticed(store).between([node], first - 5, last + 60) if first is not None and last is not None else []
         noticed = [row.id for row in after[:3]]

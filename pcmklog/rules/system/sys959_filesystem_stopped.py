@@ -25,8 +25,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes, named
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -41,8 +41,8 @@ KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
 @rule("SYS959", "filesystem-stopped", "error", reads=(*KINDS, "kernel.booted"))
 def filesystem_stopped(store: Store) -> Iterator[Finding]:
     """What the kernel of one node says within minutes."""
-    told = list(named(timed(store.events(*KINDS, "kernel.io_error")), UNNAMED))
-    for node, group in episodes((event for event in told if event.kind in KINDS), EPISODE):
+    told = list(fill_in_node(fill_in_times(store.events(*KINDS, "kernel.io_error")), UNNAMED))
+    for node, group in group_episodes((event for event in told if event.kind in KINDS), EPISODE):
         stopped = [event for event in group if event.kind != ERROR]
         first, last = group[0].ts or 0.0, group[-1].ts or 0.0
         others = (event for event in told if event.kind in (ERROR, "kernel.io_error") and event.node == node)
@@ -50,7 +50,7 @@ def filesystem_stopped(store: Store) -> Iterator[Finding]:
         where = "" if node == UNNAMED else f" on {node}"
         did = "stopped" if stopped else "found errors in"
         stopped = stopped or group
-        at = moment(stopped[0].ts)
+        at = get_real_time(stopped[0].ts)
         yield Finding(
             node if node != UNNAMED else None,
             f"The kernel {did} {_names(stopped)}{where} at {clock(at)}{_why(errors)}.",

@@ -26,9 +26,9 @@ from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes, named
-from pcmklog.state.nodes.crash_dumps import crash_dumps
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.nodes.crash_dumps import find_crash_dumps
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -67,7 +67,7 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
         first = bugs[0] if bugs else panic
         if first is None or (panic and "watchdog" in panic.text.lower()):
             continue
-        at = moment(first.ts)
+        at = get_real_time(first.ts)
         often = f" ({times(len(bugs))})" if not panic and _count(bugs) > 1 else ""
         yield Finding(
             node if node != UNNAMED else None,
@@ -91,12 +91,12 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
 
 def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[Event]]]:
     """Group the lines of one crash; those of different crash dumps have no times, but never belong together."""
-    dumps = crash_dumps(store)
+    dumps = find_crash_dumps(store)
     by_dump: dict[int | None, list[Event]] = {}
     for event in events:
         by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
     for own in by_dump.values():
-        yield from episodes(named(timed(own), UNNAMED), EPISODE)
+        yield from group_episodes(fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
 
 
 def _count(bugs: list[Event]) -> int:

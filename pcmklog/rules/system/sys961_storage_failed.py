@@ -30,8 +30,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import episodes, named
-from pcmklog.state.undated import moment, timed
+from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -57,9 +57,13 @@ SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd
 @rule("SYS961", "storage-failed", "error", reads=(*LOST, BACK, LEFT, "kernel.booted"))
 def storage_failed(store: Store) -> Iterator[Finding]:
     """What one node says of its storage within minutes."""
-    told = [event for event in named(timed(store.events(*LOST, *TOLD_BY, BACK, LEFT)), UNNAMED) if _counts(event)]
+    told = [
+        event
+        for event in fill_in_node(fill_in_times(store.events(*LOST, *TOLD_BY, BACK, LEFT)), UNNAMED)
+        if _counts(event)
+    ]
     sbd = {row.disk.removeprefix("/dev/") for row in store.rows(SBD)} if told else set()
-    for node, group in episodes(told, EPISODE):
+    for node, group in group_episodes(told, EPISODE):
         lost = [event for event in group if event.kind in LOST and event.fields.get("device") not in sbd]
         if lost and not (any(event.kind in TOLD_BY for event in group) and all(event.kind == IO for event in lost)):
             yield _finding(node, lost, group)
@@ -71,11 +75,11 @@ def _counts(event: Event) -> bool:
 
 def _finding(node: str, lost: list[Event], group: list[Event]) -> Finding:
     gravest = min(lost, key=lambda event: LOST.index(event.kind))
-    first, last = moment(lost[0].ts), moment(lost[-1].ts)
+    first, last = get_real_time(lost[0].ts), get_real_time(lost[-1].ts)
     back = next((event for event in group if event.kind == BACK and event.id > lost[-1].id), None)
     left = next((event for event in reversed(group) if event.kind == LEFT), None)
     severity = "warning" if back or gravest.kind == PATH else None
-    again = f"; it was back at {clock(moment(back.ts))}" if back else ""
+    again = f"; it was back at {clock(get_real_time(back.ts))}" if back else ""
     return Finding(
         node if node != UNNAMED else None,
         f"{_what(node, gravest, clock(first), [event for event in lost if event.kind == gravest.kind])}{again}.",

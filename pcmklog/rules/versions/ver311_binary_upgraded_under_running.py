@@ -33,8 +33,8 @@ from itertools import pairwise
 from pcmklog.database.near import near
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.nodes.process_index import messaging
-from pcmklog.state.nodes.upgrades import Restart, upgrade_restarts
+from pcmklog.state.nodes.run_index import index_messaging_runs
+from pcmklog.state.nodes.upgrades import UpgradeRestart, find_upgrade_restarts
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
@@ -68,7 +68,7 @@ NAMES = {"pacemakerd.started": "Pacemaker", "corosync.started": "Corosync"}
 def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
     """Changes from one start to the next, plugin against daemons, packages against daemons."""
     starts = store.rows(STARTS)
-    restarts = upgrade_restarts(store)
+    restarts = find_upgrade_restarts(store)
     yield from map(_describe_restart, restarts)
     told = {restart.start.id for restart in restarts if restart.start}
     yield from (finding for finding in _changed(store, starts) if finding.evidence[0] not in told)
@@ -76,7 +76,7 @@ def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
     yield from _installed(store, starts)
 
 
-def _describe_restart(restart: Restart) -> Finding:
+def _describe_restart(restart: UpgradeRestart) -> Finding:
     change, sign, start, adopted = restart
     what = "restarted" if start or adopted else "stopped"
     kept = "; its daemons of the old release kept running" if adopted else ""
@@ -107,9 +107,9 @@ def _changed(store: Store, starts: list[Row]) -> Iterator[Finding]:
 
 def _stayed(store: Store, before: Row, after: Row) -> Iterator[str]:
     """The other nodes whose messaging layer ran from one start to the other."""
-    lives = messaging(store)
+    lives = index_messaging_runs(store)
     for node in lives.nodes:
-        life = lives.first(node, after.ts)
+        life = lives.find_first(node, after.ts)
         if node != after.node and life is not None and (life.began or 0.0) < before.ts:
             yield node
 

@@ -21,10 +21,10 @@ HARMLESS = re.compile(
 # What the operating system or the device answered, which says more than that the agent failed.
 SPECIFIC = re.compile(r"(?i)no such file|permission denied|connection refused|no route to host")
 # What logging of the agent puts before its own sentence.
-LEAD = re.compile(
+LOG_PREFIX = re.compile(
     r"(?:\d{4}-\d\d-\d\d[ T][\d:.,]+ *)?(?:(?:ERROR|CRITICAL|WARNING|Error)\b *:? *)?(?:Failed: *)?(?:Message: *)?"
 )
-SAID = Query(
+AGENT_OUTPUT = Query(
     requires="fencing.agent_failed | fencing.agent_said | log.unexplained | agent.complained",
     sql="""
 select id, ts, node, coalesce(fields->>'agent', daemon) as agent, coalesce(fields->>'text', text) as said,
@@ -40,15 +40,15 @@ order by ts nulls first, id
 """,
 )
 
-CALLED = re.compile(r"(?i)stonith|fence_|fencing")
+DEVICE_NAME = re.compile(r"(?i)stonith|fence_|fencing")
 DEVICES = """
 select fields->>'device' as name from event where kind like 'fencing.device%'
 union select name from snapshot_fact where subject = 'resource' and action like 'stonith:%'
 """
 
 
-class Complaint(NamedTuple):
-    """A line that an agent wrote on its standard error, without what its logging puts before it."""
+class AgentError(NamedTuple):
+    """A line that a fence agent wrote on its standard error, without the prefix of its logging."""
 
     event: int
     ts: float | None
@@ -58,52 +58,52 @@ class Complaint(NamedTuple):
 
 
 @once
-def complaints(store: Store) -> list[Complaint]:
-    """All of them, in the order of time; those without a time come first."""
+def list_agent_errors(store: Store) -> list[AgentError]:
+    """Return the errors of all fence agents in order of time; those without a time come first."""
     return [
-        Complaint(row.id, row.ts, row.node, row.agent or "of the device", plain(row.said))
-        for row in store.rows(SAID)
-        if row.said and _is_complaint(row) and not HARMLESS.search(row.said)
+        AgentError(row.id, row.ts, row.node, row.agent or "of the device", strip_log_prefix(row.said))
+        for row in store.rows(AGENT_OUTPUT)
+        if row.said and _is_error(row) and not HARMLESS.search(row.said)
     ]
 
 
-def _is_complaint(row: Row) -> bool:
-    """Whether it names a trouble; `Failed: 0 units` is no agent's, but a line of `systemctl status`."""
+def _is_error(row: Row) -> bool:
+    """Return whether a line names an error; `Failed: 0 units` is a line of `systemctl status`."""
     if row.failed and row.agent:
         return True
-    return TROUBLE.search(row.said if row.agent else plain(row.said)) is not None
+    return TROUBLE.search(row.said if row.agent else strip_log_prefix(row.said)) is not None
 
 
-def plain(text: str) -> str:
-    """The agent's own sentence.
+def strip_log_prefix(text: str) -> str:
+    """Return the agent's own sentence.
 
-    >>> plain("2026-05-12 08:41:53,398 ERROR: Failed: Unable to connect/login to fencing device")
+    >>> strip_log_prefix("2026-05-12 08:41:53,398 ERROR: Failed: Unable to connect/login to fencing device")
     'Unable to connect/login to fencing device'
     """
-    return text[LEAD.match(text).end() :].strip(" .") or text.strip()  # type: ignore[union-attr]
+    return text[LOG_PREFIX.match(text).end() :].strip(" .") or text.strip()  # type: ignore[union-attr]
 
 
-def between(store: Store, first: float, last: float) -> list[Complaint]:
-    """Those of a time range."""
-    known = complaints(store)
-    return known[bisect_left(known, first, key=_time) : bisect_left(known, last, key=_time)]
+def select_agent_errors(store: Store, first: float, last: float) -> list[AgentError]:
+    """Return the errors of fence agents in a time range."""
+    known = list_agent_errors(store)
+    return known[bisect_left(known, first, key=_get_time) : bisect_left(known, last, key=_get_time)]
 
 
-def reason(said: list[Complaint]) -> str:
-    """What was said most often; of equals the fullest answer of the system, else the first.  Empty for nothing."""
-    counts = Counter(one.text for one in said)
+def choose_reason(errors: list[AgentError]) -> str:
+    """Return the most frequent error, or ""; among equals the most specific one, else the first."""
+    counts = Counter(one.text for one in errors)
     return max(counts, key=lambda text: (counts[text], len(text) if SPECIFIC.search(text) else 0), default="")
 
 
-def _time(one: Complaint) -> float:
+def _get_time(one: AgentError) -> float:
     return one.ts if one.ts is not None else float("-inf")
 
 
 @once
-def _devices(store: Store) -> frozenset[str]:
+def _find_devices(store: Store) -> frozenset[str]:
     return frozenset(row.name for row in store.rows(DEVICES) if row.name)
 
 
-def is_device(store: Store, resource: str) -> bool:
-    """Whether a resource is a fencing device; where nothing else says so, people call them so."""
-    return resource in _devices(store) or CALLED.search(resource) is not None
+def is_fence_device(store: Store, resource: str) -> bool:
+    """Return whether a resource is a fencing device, by the logs, by status output, or else by its name."""
+    return resource in _find_devices(store) or DEVICE_NAME.search(resource) is not None

@@ -1,4 +1,4 @@
-"""What each line says about the fencing of a node, in the same columns whoever wrote it."""
+"""Normalise the lines about fencing, so that they have the same fields whichever daemon wrote them."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from math import inf
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole, record
 from pcmklog.model import Event
-from pcmklog.state.nodes.members import names
+from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.store import Row, Store
 
-Said = tuple[Event, str, str | None]  # with its target, and a reason
+_Targeted = tuple[Event, str, str | None]  # with its target, and a reason
 HARMLESS = ("on", "monitor", "status", "list", "metadata")
 WITH_ID = ("fencing.initiated", "fencing.succeeded", "fencing.failed", "fencing.result")
 WORKED = re.compile(r"(?i:ok|done|complete)\b")
@@ -20,24 +20,28 @@ OPERATION = re.compile(r"(?:^|=)([0-9a-f]{8})(?:-|$)")
 OF_CLIENT = re.compile(r"[^@]*@.*\.([0-9a-f]{8})$")
 
 
-def lines(store: Store, results: Collection[str]) -> list[Row]:
-    """In the order of time.
+def read_fencing_lines(store: Store, results: Collection[str]) -> list[Row]:
+    """Return the lines about fencing in order of time.
 
     Where no event of the kinds `results` tells how the fencing of a node ended, what its device returned does, and what
     Proxmox HA did next.
     """
-    said = [*_of_fencers(store), *_of_dlm(store)]
-    ended = {target for event, target, _ in said if event.kind in results}
-    said = [(event if target in ended else _by_device(store, event), target, why) for event, target, why in said]
+    events = [*_list_fencer_events(store), *_list_dlm_events(store)]
+    ended = {target for event, target, _ in events if event.kind in results}
+    events = [
+        (event if target in ended else _take_as_result(store, event), target, why) for event, target, why in events
+    ]
     for event in store.events("ha.service_recovered", "ha.recovery_failed"):
         if (target := hole(event, "source")) not in ended:
-            said.append((event._replace(kind="fenced.succeeded", fields={}), target, None))
-    rows = [row for one in said if (row := _row(*one)).action not in HARMLESS and "unfenc" not in row.text.lower()]
+            events.append((event._replace(kind="fenced.succeeded", fields={}), target, None))
+    rows = [
+        row for one in events if (row := _normalize(*one)).action not in HARMLESS and "unfenc" not in row.text.lower()
+    ]
     return sorted(rows, key=lambda row: (coalesce(row.ts, -inf), row.id))
 
 
-def _of_fencers(store: Store) -> Iterator[Said]:
-    """Without a device a node may be left to its own watchdog, which is no failure."""
+def _list_fencer_events(store: Store) -> Iterator[_Targeted]:
+    """Yield the events of fencers; a node without a device may use its watchdog, which is no failure."""
     watchdogs = Near(event._replace(node=hole(event, "target")) for event in store.events("fencing.self"))
     for event in store.events("fencing.*", "fenced.*"):
         target, ts = hole(event, "target"), coalesce(event.ts, inf)
@@ -46,9 +50,9 @@ def _of_fencers(store: Store) -> Iterator[Said]:
             yield event, target, "an operator has to reset it by hand" if by_hand else hole(event, "reason")
 
 
-def _of_dlm(store: Store) -> Iterator[Said]:
-    """dlm_controld knows nodes by their ids, and gives the exit status of its fence agent."""
-    known = names(store)
+def _list_dlm_events(store: Store) -> Iterator[_Targeted]:
+    """Yield the events of dlm_controld, which knows nodes by id and logs the exit status of its agent."""
+    known = map_node_ids(store)
     # Pacemaker, which is then asked for it, names the node.
     named = store.has("dlm.fence_requested") and any(hole(event, "target") for event in store.events("fencing.*"))
     for event in store.events("dlm.fence_requested", "dlm.fence_result", "dlm.fence_no_actor"):
@@ -63,8 +67,8 @@ def _of_dlm(store: Store) -> Iterator[Said]:
             yield event._replace(kind="fenced.fencing"), target, None
 
 
-def _by_device(store: Store, event: Event) -> Event:
-    """What a device returned as the result; what its agent complained of tells more of the device (FEN608)."""
+def _take_as_result(store: Store, event: Event) -> Event:
+    """Take what a device returned as the result, unless its agent logged more about it (FEN608)."""
     returned = event.kind in ("fencing.device_result", "fencing.device_failed")
     if not returned or hole(event, "action") not in ("reboot", "off", "poweroff"):
         return event
@@ -73,7 +77,7 @@ def _by_device(store: Store, event: Event) -> Event:
     return event if store.has("fencing.agent_said", "fencing.agent_failed") else event._replace(kind="fencing.failed")
 
 
-def _row(event: Event, target: str, reason: str | None) -> Row:
+def _normalize(event: Event, target: str, reason: str | None) -> Row:
     kind, field = event.kind, event.fields.get
     assumed = kind == "fencing.self" and "assumed complete" in event.text
     worked = assumed or (kind == "fencing.failed" and WORKED.match(reason or ""))

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
-from pcmklog.state.fencing.lines import lines
+from pcmklog.state.fencing.lines import read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.store import Row, Store, once
 
-ASKED = (
+REQUEST_KINDS = (
     "fencing.wanted",
     "fencing.initiated",
     "fencing.requested",
@@ -26,8 +26,8 @@ ASKED = (
     "fencing.scheduled",
     "fenced.fencing",
 )
-DONE = ("fencing.succeeded", "fenced.succeeded", "fencing.confirmed_by_hand", "fenced.overridden")
-FAILED = (
+SUCCESS_KINDS = ("fencing.succeeded", "fenced.succeeded", "fencing.confirmed_by_hand", "fenced.overridden")
+FAILURE_KINDS = (
     "fencing.failed",
     "fencing.all_failed",
     "fencing.gave_up",
@@ -37,7 +37,7 @@ FAILED = (
     "fenced.failed",
     "fenced.needs_operator",
 )
-TOLD = (
+PROGRESS_KINDS = (
     "fencing.device_result",
     "fencing.device_failed",
     "fencing.device_called",
@@ -46,13 +46,17 @@ TOLD = (
     "fencing.result",
     "fencing.cman_told",
 )
-READS = (*ASKED, *DONE, *FAILED, *TOLD, "fenced.started", "fencing.device_added", "dlm.fence_result",
-         "ha.service_recovered", "ha.recovery_failed")  # fmt: skip
-SOURCES = {kind: n for n, kinds in enumerate((DONE, FAILED, TOLD, ASKED)) for kind in kinds}
+FENCING_KINDS = (
+    *REQUEST_KINDS, *SUCCESS_KINDS, *FAILURE_KINDS, *PROGRESS_KINDS, "fenced.started", "fencing.device_added",
+    "dlm.fence_result", "ha.service_recovered", "ha.recovery_failed",
+)  # fmt: skip
+EVIDENCE_RANKS = {
+    kind: n for n, kinds in enumerate((SUCCESS_KINDS, FAILURE_KINDS, PROGRESS_KINDS, REQUEST_KINDS)) for kind in kinds
+}
 
-LONG = 180.0  # seconds of silence after which a new word is about a new request
-TRAIL = 5.0  # seconds in which all nodes and daemons tell of one result
-TRIED = (
+MAX_GAP_S = 180.0  # seconds of silence after which a new word is about a new request
+SAME_RESULT_S = 5.0  # seconds in which all nodes and daemons tell of one result
+ATTEMPT_KINDS = (
     "fencing.wanted",
     "fencing.initiated",
     "fencing.requested",
@@ -60,15 +64,15 @@ TRIED = (
     "fencing.asked_by_cman",
     "fenced.fencing",
 )
-PLANS = ("fencing.scheduled", "fencing.planned")
-DEVICE_RESULTS = ("fencing.device_result", "fencing.device_failed", "fencing.device_called", "fenced.agent_result")
-BY_HAND = ("fencing.confirmed_by_hand", "fenced.overridden")
+PLAN_KINDS = ("fencing.scheduled", "fencing.planned")
+DEVICE_KINDS = ("fencing.device_result", "fencing.device_failed", "fencing.device_called", "fenced.agent_result")
+CONFIRMATION_KINDS = ("fencing.confirmed_by_hand", "fenced.overridden")
 NOBODY = ("", "<no-one>", "<anyone>", "any device", "(any)", "a peer", "<anyone>:")
 
 
 @dataclass
 class Request:
-    """A request and all that is said of it."""
+    """A request to fence a node, with all lines about it."""
 
     target: str
     rows: list[Row] = field(default_factory=list)
@@ -77,8 +81,8 @@ class Request:
     returned: float | None = None
     returned_event: int | None = None
 
-    def of(self, kinds: tuple[str, ...]) -> list[Row]:
-        """The rows of some kinds, in order of time."""
+    def select_lines(self, kinds: tuple[str, ...]) -> list[Row]:
+        """Return the lines of some kinds, in order of time."""
         return [row for row in self.rows if row.kind in kinds]
 
     @property
@@ -87,140 +91,146 @@ class Request:
 
         The fencer's notification waits for a new membership if the target was a member until then.
         """
-        done = self.of(DONE)
+        done = self.select_lines(SUCCESS_KINDS)
         if not done:
-            return next(iter(self.of(FAILED)), None)
-        if done[0].kind not in BY_HAND:
+            return next(iter(self.select_lines(FAILURE_KINDS)), None)
+        if done[0].kind not in CONFIRMATION_KINDS:
             for row in reversed(self.rows[: self.rows.index(done[0])]):
                 if row.kind == "fencing.device_result" and row.rc == "0" and row.ts is not None:
                     return row
-                if row.kind in ("fencing.asked_peer", "fencing.device_result", "fencing.device_failed", *FAILED):
+                if row.kind in ("fencing.asked_peer", "fencing.device_result", "fencing.device_failed", *FAILURE_KINDS):
                     break
         return done[0]
 
-    def take(self, row: Row) -> None:
-        """Adds a row; a result closes the request."""
+    def add_line(self, row: Row) -> None:
+        """Add a line; a result closes the request."""
         self.rows.append(row)
         self.operation = self.operation or row.operation
-        if row.kind in (*DONE, *FAILED):
+        if row.kind in (*SUCCESS_KINDS, *FAILURE_KINDS):
             self.closed = row.ts
 
-    def goes_on(self, row: Row) -> bool:
-        """Whether a row without an id of its own is about this request."""
+    def is_continued_by(self, row: Row) -> bool:
+        """Return whether a line without an operation id is about this request."""
         last = self.rows[-1].ts
         if row.ts is None or last is None:
             return True
         if self.closed is None:
-            return bool(row.ts - last < LONG)
-        return (row.kind not in ASKED and bool(row.ts - last < TRAIL)) or row.kind == "fencing.gave_up"
+            return bool(row.ts - last < MAX_GAP_S)
+        return (row.kind not in REQUEST_KINDS and bool(row.ts - last < SAME_RESULT_S)) or row.kind == "fencing.gave_up"
 
 
-def note_fencing(store: Store) -> None:
-    """Fills `fencing`."""
+def fill_fencing(store: Store) -> None:
+    """Fill the table `fencing`."""
     columns: dict[str, list[object]] = {}
-    for number, request in enumerate(requests(store), 1):
-        for name, value in {"id": number, **_row(store, request)}.items():
+    for number, request in enumerate(list_requests(store), 1):
+        for name, value in {"id": number, **_build_row(store, request)}.items():
             columns.setdefault(name, []).append(value)
     store.insert("fencing", columns)
 
 
 @once
-def told(store: Store) -> tuple[Row, ...]:
-    """What was logged about the fencing of nodes, in the order of time."""
-    return tuple(row for row in lines(store, {*DONE, *FAILED}) if row.kind in SOURCES)
+def _list_lines(store: Store) -> tuple[Row, ...]:
+    """Return the lines about the fencing of nodes, in order of time."""
+    return tuple(
+        row for row in read_fencing_lines(store, {*SUCCESS_KINDS, *FAILURE_KINDS}) if row.kind in EVIDENCE_RANKS
+    )
 
 
 @once
-def requests(store: Store) -> list[Request]:
-    """The requests in order of time."""
+def list_requests(store: Store) -> list[Request]:
+    """Return the fencing requests in order of time."""
     found: list[Request] = []
     by_target: dict[str, list[Request]] = {}
-    for row in told(store):
+    for row in _list_lines(store):
         mine = by_target.setdefault(row.target, [])
-        request = _mine(mine, row)
+        request = _find_request(mine, row)
         if request is None:
             request = Request(row.target)
             mine.append(request)
             found.append(request)
-        request.take(row)
-    _come_back(store, found)
+        request.add_line(row)
+    _date_returns(store, found)
     return found
 
 
-def _mine(known: list[Request], row: Row) -> Request | None:
+def _find_request(known: list[Request], row: Row) -> Request | None:
     if not known:
         return None
     if row.operation:
         same = next((request for request in reversed(known) if request.operation == row.operation), None)
-        free = known[-1] if not known[-1].operation and known[-1].goes_on(row) else None
+        free = known[-1] if not known[-1].operation and known[-1].is_continued_by(row) else None
         return same or free
-    return known[-1] if known[-1].goes_on(row) else None
+    return known[-1] if known[-1].is_continued_by(row) else None
 
 
-def _come_back(store: Store, found: list[Request]) -> None:
-    """When the target was seen alive after its fencing."""
+def _date_returns(store: Store, found: list[Request]) -> None:
+    """Set when the target of each successful request was seen alive again."""
     signs = [(row.node, row.back, row.back_event) for row in store.table("departure")]
     signs += [(boot.node, boot.ts, boot.event) for boot in store.table("boot")]
     signs += [(one.node, one.began, one.began_event) for one in store.table("life") if one.role in ("messaging", "mcp")]
     seen = Near(record(id=place, node=node, ts=ts, event=event) for place, (node, ts, event) in enumerate(signs))
     for request in found:
-        tried = request.of(TRIED)
+        tried = request.select_lines(ATTEMPT_KINDS)
         since = (tried[0] if tried else request.rows[0]).ts
         back = None if since is None else seen.after(request.target, since)
-        if back is not None and request.of(DONE):
+        if back is not None and request.select_lines(SUCCESS_KINDS):
             request.returned, request.returned_event = back.ts, back.event
 
 
-def _row(store: Store, request: Request) -> dict[str, object]:
-    done, failed, tried = request.of(DONE), request.of(FAILED), request.of(TRIED)
+def _build_row(store: Store, request: Request) -> dict[str, object]:
+    done, failed, tried = (
+        request.select_lines(SUCCESS_KINDS),
+        request.select_lines(FAILURE_KINDS),
+        request.select_lines(ATTEMPT_KINDS),
+    )
     results, result = done or failed, request.result
-    origin, client = _asker(request)
-    ordered = sorted(request.rows, key=lambda row: (SOURCES[row.kind], row.id))
+    origin, client = _find_requester(request)
+    ordered = sorted(request.rows, key=lambda row: (EVIDENCE_RANKS[row.kind], row.id))
     return {
         "target": request.target,
         "action": next((row.action for row in request.rows if row.action in ("reboot", "off", "poweroff")), None),
         "operation": request.operation or None,
         "origin": origin,
         "client": client,
-        "reason": next((row.reason for row in request.of(PLANS) if row.reason), None),
+        "reason": next((row.reason for row in request.select_lines(PLAN_KINDS) if row.reason), None),
         "device": _name_device(request),
-        "executor": _first(row.device for row in results if row.kind.startswith("fencing.")),
+        "executor": _pick_name(row.device for row in results if row.kind.startswith("fencing.")),
         "wanted": request.rows[0].ts,
         "wanted_event": request.rows[0].id,
         "tried": tried[0].ts if tried else None,
         "ended": result.ts if result else None,
-        "outcome": _outcome(request),
-        "said": None if done else _first(row.reason for row in failed),
+        "outcome": _judge_outcome(request),
+        "said": None if done else _pick_name(row.reason for row in failed),
         "returned": request.returned,
         "returned_event": request.returned_event,
         "events": [row.id for row in ordered],
         "notified": results[0].ts if results else None,
-        "is_startup": is_startup_fencing(store, request.of(PLANS)),
+        "is_startup": is_startup_fencing(store, request.select_lines(PLAN_KINDS)),
     }
 
 
 def _name_device(request: Request) -> str | None:
-    """Levels are tried until one works, so a success is that of the last device."""
-    last = request.of(DEVICE_RESULTS)[::-1] if request.of(DONE) else []
-    return _first(row.device for row in (*last, *request.of(TOLD)))
+    """Return the device; levels are tried until one works, so a success is that of the last one."""
+    last = request.select_lines(DEVICE_KINDS)[::-1] if request.select_lines(SUCCESS_KINDS) else []
+    return _pick_name(row.device for row in (*last, *request.select_lines(PROGRESS_KINDS)))
 
 
-def _outcome(request: Request) -> str:
-    done = request.of(DONE)
+def _judge_outcome(request: Request) -> str:
+    done = request.select_lines(SUCCESS_KINDS)
     if done:
-        return "confirmed" if {row.kind for row in done} <= set(BY_HAND) else "succeeded"
-    if request.of(FAILED):
+        return "confirmed" if {row.kind for row in done} <= set(CONFIRMATION_KINDS) else "succeeded"
+    if request.select_lines(FAILURE_KINDS):
         return "failed"
-    return "no result" if request.of(TRIED) else "not tried"
+    return "no result" if request.select_lines(ATTEMPT_KINDS) else "not tried"
 
 
-def _asker(request: Request) -> tuple[str | None, str | None]:
-    """The node and the daemon that asked: the fencer that was asked first says so best, then the result."""
-    for row in request.of(("fencing.wanted",)):
+def _find_requester(request: Request) -> tuple[str | None, str | None]:
+    """Return the node and the daemon that asked, preferably from the fencer that was asked first."""
+    for row in request.select_lines(("fencing.wanted",)):
         return row.node, row.client
-    for row in request.of(("fenced.fencing", "fencing.asked_by_cman")):
+    for row in request.select_lines(("fenced.fencing", "fencing.asked_by_cman")):
         return row.node, row.daemon
-    for row in (*request.of((*DONE, *FAILED)), *request.of(TRIED)):
+    for row in (*request.select_lines((*SUCCESS_KINDS, *FAILURE_KINDS)), *request.select_lines(ATTEMPT_KINDS)):
         client, _, node = str(row.client or "").partition("@")
         if node or row.origin:
             return (node.removesuffix(f".{row.operation}") or row.origin), (client if node else None)
@@ -229,5 +239,5 @@ def _asker(request: Request) -> tuple[str | None, str | None]:
     return None, None
 
 
-def _first(values: Iterable[str | None]) -> str | None:
+def _pick_name(values: Iterable[str | None]) -> str | None:
     return next((value for value in values if value and value not in NOBODY), None)

@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import extended, hole, record
-from pcmklog.state.nodes.intervals import during, spells
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Row, Store, once
 
 UNSEEN = "has not been seen"
@@ -25,7 +25,7 @@ def is_startup_fencing(store: Store, plans: Sequence[Row]) -> bool:
     run = _index_controllers(store).last(dc, planned)
     if run is None or dc == target or (run.ended or inf) < planned:
         return False
-    views = during(_get_views(store).get(dc, []), run.ts, planned)
+    views = select_intervals(_get_views(store).get(dc, []), run.ts, planned)
     return not any(target in view.value.split(", ") for view in views) and not has_met(
         store, dc, target, run.ts, planned
     )
@@ -39,12 +39,12 @@ def has_met(store: Store, node: str, peer: str, since: float, until: float) -> b
 
 @once
 def _get_views(store: Store) -> dict[str, list[Row]]:
-    return spells(store, "members")
+    return group_intervals(store, "members")
 
 
 @once
 def _index_controllers(store: Store) -> Near:
-    return Near(extended(life, ts=life.began) for life in store.table("life") if life.role == "controller")
+    return Near(extended(run, ts=run.began) for run in store.table("life") if run.role == "controller")
 
 
 @once

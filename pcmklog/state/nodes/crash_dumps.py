@@ -16,7 +16,7 @@ FOLDER_TIME = re.compile(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_]?(\
 
 
 @once
-def crash_dumps(store: Store) -> dict[int, float | None]:
+def find_crash_dumps(store: Store) -> dict[int, float | None]:
     """Return the time of each dump by the id of its source; None where the name of its folder has none."""
     sources = [source for source in store.table("source") if DUMP.search(source.path)]
     zones = LocalTimes(store).nodes if sources else {}

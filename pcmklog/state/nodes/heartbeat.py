@@ -1,4 +1,4 @@
-"""What Heartbeat knew of its peers: which are ping nodes, and when one was heard, dead or taken over."""
+"""What Heartbeat knew of its peers: which are ping nodes, and when one was seen, dead or taken over."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ import re
 from pcmklog.database.near import Near
 from pcmklog.store import Store, once
 
-GAP = 60.0
+TAKEOVER_S = 60.0
 ADDRESS = re.compile(r"\d+(?:\.\d+){3}")
-INITDEAD = 180.0  # seconds; a starting Heartbeat mostly waits 120 for its peers
+INITDEAD_S = 180.0  # seconds; a starting Heartbeat mostly waits 120 for its peers
 
 
 @once
-def ping_nodes(store: Store) -> set[str]:
-    """Routers and the like, which Heartbeat calls nodes too: members have host names, and links named as interfaces."""
+def find_ping_nodes(store: Store) -> set[str]:
+    """Return the routers that Heartbeat calls nodes too; members have host names, and interfaces as links."""
     kinds = ("heartbeat.node_dead", "heartbeat.node_status", "heartbeat.link", "heartbeat.link_dead")
     return {
         name
@@ -25,11 +25,11 @@ def ping_nodes(store: Store) -> set[str]:
 
 
 @once
-def _about(store: Store) -> dict[str, Near]:
-    """Startups, signs of life, deaths and takeovers, by the node that each is about."""
+def _index_events(store: Store) -> dict[str, Near]:
+    """Index startups, signs of life, deaths and takeovers by the node that each is about."""
     kinds = {
         "started": ("heartbeat.started",),
-        "heard": ("heartbeat.node_up", "heartbeat.node_status", "heartbeat.link", "heartbeat.link_dead"),
+        "seen": ("heartbeat.node_up", "heartbeat.node_status", "heartbeat.link", "heartbeat.link_dead"),
         "dead": ("heartbeat.node_dead",),
         "taken": ("heartbeat.group_taken_over",),
     }
@@ -39,17 +39,21 @@ def _about(store: Store) -> dict[str, Near]:
     }
 
 
-def never_heard(store: Store, node: str, peer: str, ts: float) -> bool:
-    """Whether Heartbeat had just started, and had logged nothing of the peer since."""
-    start = _about(store)["started"].last(node, ts)
-    return start is not None and ts - start.ts <= INITDEAD and not _about(store)["heard"].has(peer, start.ts, ts + 2)
+def was_never_seen(store: Store, node: str, peer: str, ts: float) -> bool:
+    """Return whether Heartbeat had just started, and had logged nothing of the peer since."""
+    start = _index_events(store)["started"].last(node, ts)
+    return (
+        start is not None
+        and ts - start.ts <= INITDEAD_S
+        and not _index_events(store)["seen"].has(peer, start.ts, ts + 2)
+    )
 
 
-def took_over(store: Store, peer: str, ts: float | None) -> bool:
-    """Whether the takeover from a dead peer was completed."""
-    return ts is not None and _about(store)["taken"].has(peer, ts, ts + GAP)
+def was_taken_over(store: Store, peer: str, ts: float | None) -> bool:
+    """Return whether the takeover from a dead peer was completed."""
+    return ts is not None and _index_events(store)["taken"].has(peer, ts, ts + TAKEOVER_S)
 
 
 def was_declared_dead(store: Store, peer: str, ts: float) -> bool:
     """Return whether a peer was declared dead within two seconds of a time."""
-    return _about(store)["dead"].has(peer, ts - 2, ts + 2)
+    return _index_events(store)["dead"].has(peer, ts - 2, ts + 2)

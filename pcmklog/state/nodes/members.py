@@ -1,4 +1,4 @@
-"""Who a node id is: the table `member_name`, from what the logs and the configuration say."""
+"""The name of each node id, from the logs and the configuration: the table `member_name`."""
 
 from __future__ import annotations
 
@@ -46,11 +46,11 @@ update snapshot_fact set node = m.name from member_name m where node in (m.nodei
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 
 
-def name_members(store: Store) -> None:
+def fill_member_names(store: Store) -> None:
     """Fill `member_name`, and put the names in place of the ids in status output."""
     votes: dict[str, Counter[str]] = defaultdict(Counter)
     alias = dict(store.table("node_alias"))
-    for nodeid, name, trust, n in _said(store, alias):
+    for nodeid, name, trust, n in _list_candidates(store, alias):
         if nodeid and name and name not in NAMELESS:
             votes[nodeid][name] += trust * 1000 + min(n, 900)
     known = {nodeid: max(sorted(count), key=count.__getitem__) for nodeid, count in sorted(votes.items())}
@@ -60,28 +60,28 @@ def name_members(store: Store) -> None:
         store.execute(STATUS_IDS)
 
 
-def names(store: Store) -> dict[str, str]:
-    """The name of each node id."""
+def map_node_ids(store: Store) -> dict[str, str]:
+    """Return the name of each node id."""
     return dict(store.table("member_name"))
 
 
-def listed(text: str | None, known: dict[str, str]) -> set[str]:
-    """The names of a list of node ids, `1 3` or `1, 3`."""
+def resolve_node_ids(text: str | None, known: dict[str, str]) -> set[str]:
+    """Return the names for a list of node ids, `1 3` or `1, 3`."""
     return {known.get(word, f"node {word}") for word in (text or "").replace(",", " ").split()}
 
 
-def _said(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, Any, int, int]]:
-    """Ids with a name, how far that is trusted, and how often it is said."""
+def _list_candidates(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, Any, int, int]]:
+    """Yield ids with a name, how far that is trusted, and how often it occurs."""
     for query in (LOGGED, PROXMOX, CIB):
         yield from store.rows(query)
     yield from ((node.nodeid, node.name, 3, 1) for node in store.table("node"))
     # A member that is alone is the node itself, which counts as two witnesses.
     alone = [(hole(e, "members"), e.node) for e in store.events("quorum.members") if hole(e, "count") == "1"]
-    for trust, pairs in ((1, alone), (1, alone), (2, _configured(store, alias)), (0, _lost(store))):
+    for trust, pairs in ((1, alone), (1, alone), (2, _list_configured(store, alias)), (0, _list_sole_losses(store))):
         yield from ((nodeid, name, trust, n) for (nodeid, name), n in Counter(pairs).items())
 
 
-def _configured(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, Any]]:
+def _list_configured(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, Any]]:
     rows = [*store.settings("corosync.conf"), *store.settings("cluster.conf")]
     values = {(row.source, row.path): row.value for row in reversed(rows)}
     for row in rows:
@@ -90,8 +90,8 @@ def _configured(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, A
             yield row.value, coalesce(name, alias.get(host or ""), host)
 
 
-def _lost(store: Store) -> Iterator[tuple[Any, Any]]:
-    """One member left, and one node is called lost."""
+def _list_sole_losses(store: Store) -> Iterator[tuple[Any, Any]]:
+    """Yield an id and a name where one member left and one node is called lost."""
     lost = Near(event for event in store.events("node.state") if hole(event, "state") == "lost")
     for ring in store.events("totem.membership_formed"):
         if (left := hole(ring, "left")) and left.isdigit() and ring.node is not None and ring.ts is not None:

@@ -15,13 +15,13 @@ from typing import NamedTuple
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
 from pcmklog.database.stamps import stamps
-from pcmklog.state.nodes.members import names
+from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.state.onset import Onset, read_timeout
-from pcmklog.state.sequences.life import seconds, whole
+from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int
 from pcmklog.store import Query, Row, Store, once
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
-HOLD = 0.2
+TOKEN_HOLD_SHARE = 0.2
 """The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
 TOKEN_COEFFICIENT_MS = 650  # is added to totem.token for each node of the nodelist beyond two (totemconfig.c)
 CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
@@ -31,7 +31,7 @@ QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
 FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
 MAX_SEARCHED = 20
 """Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
-MINDERS = ("controller", "executor", "remote")
+MANAGER_ROLES = ("controller", "executor", "remote")
 POLLS = r"""
 select id, ts, fields->>'ms' as ms, fields->>'after' as waited,
   try_cast(regexp_extract(fields->>'op_key', '_monitor_(\d+)$', 1) as double) / 1000 as interval
@@ -92,7 +92,7 @@ class _Silence(NamedTuple):
     @property
     def by(self) -> float:
         """When the node had certainly stopped responding."""
-        return self.expired if self.began is None else self.began + HOLD * (self.expired - self.began)
+        return self.expired if self.began is None else self.began + TOKEN_HOLD_SHARE * (self.expired - self.began)
 
 
 @once
@@ -101,7 +101,7 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
     every = sorted(_collect_signs(store), key=lambda signs: -coalesce(signs.departed, signs.off))
     if not every:
         return []
-    dater = _Dater(store)
+    dater = _LossDater(store)
     found = filter(None, (dater.date(signs, search=n < MAX_SEARCHED) for n, signs in enumerate(every)))
     return sorted(found, key=lambda loss: (loss.since, loss.node))
 
@@ -109,7 +109,7 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
 @once
 def list_departures(store: Store) -> list[Row]:
     """Return the rows of `departure` that count, and the lost connections to remote nodes, each with `is_planned`."""
-    faults = {*unplanned(store)} if store.table("departure") else ()
+    faults = {*list_unplanned_departures(store)} if store.table("departure") else ()
     fenced = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     ends = [*((row.target, row.notified) for row in fenced), *((boot.node, boot.last) for boot in store.table("boot"))]
     resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
@@ -168,7 +168,7 @@ def _collect_signs(store: Store) -> Iterator[_Signs]:
     yield from (_Signs(boot.node, None, None, boot) for boot in boots.values())
 
 
-class _Dater:
+class _LossDater:
     """Dates losses; holds the rows that they are looked up in."""
 
     def __init__(self, store: Store) -> None:
@@ -179,8 +179,8 @@ class _Dater:
         self._rings = Near(store.events("totem.membership_formed", "plugin.membership_stable"))
         self._startups = Near(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
         self._survivals = Near(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
-        lives = [life for life in store.table("life") if life.role in MINDERS]
-        self._minders = Near(extended(life, ts=life.last) for life in lives)
+        runs = [run for run in store.table("life") if run.role in MANAGER_ROLES]
+        self._minders = Near(extended(run, ts=run.last) for run in runs)
         states = store.events("node.state", "node.status")
         lost = (e for e in states if e.fields.get("state") == "lost" and "cache_refresh" not in e.text)
         self._reports = Near(record(id=event.id, node=hole(event, "node"), ts=event.ts) for event in lost)
@@ -214,8 +214,8 @@ class _Dater:
     def _is_managed(self, departure: Row) -> bool:
         """Return whether the daemons that log the results of operations outlived the departure."""
         back = coalesce(departure.back, inf)
-        lives = self._minders.between([departure.node], departure.ts + SLACK_S, inf)
-        return any((life.began or 0.0) <= departure.ts and (life.ts < back or life.how != "lost") for life in lives)
+        runs = self._minders.between([departure.node], departure.ts + SLACK_S, inf)
+        return any((run.began or 0.0) <= departure.ts and (run.ts < back or run.how != "lost") for run in runs)
 
     def _has_survived(self, node: str, missed: float, last: float | None) -> bool:
         """Return whether the machine ran on: it logged after its peers missed it, or logged the end of Corosync."""
@@ -254,10 +254,10 @@ class _Dater:
 
     def _find_last_token(self, timeout: Row) -> float | None:
         """Return when the token had come by for the last time before it timed out."""
-        if ms := whole(timeout.fields.get("ms")):
+        if ms := parse_int(timeout.fields.get("ms")):
             return float(timeout.ts - ms / 1000)
         warning = self._warnings.last(timeout.node, timeout.ts)
-        waited = (whole(warning.fields.get("ms")) or 0) / 1000 if warning else 0.0
+        waited = (parse_int(warning.fields.get("ms")) or 0) / 1000 if warning else 0.0
         if warning and timeout.ts - warning.ts <= waited:
             return float(warning.ts - waited)
         ms = _read_token_timeout(self._store, timeout.node)
@@ -268,7 +268,7 @@ class _Dater:
         until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SLACK_S)
         since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
         if since is not None and (startup := self._startups.after(signs.node, since)):
-            until = min(until, startup.ts - seconds(startup.fields.get("duration", "")) - SLACK_S)
+            until = min(until, startup.ts - parse_boot_duration(startup.fields.get("duration", "")) - SLACK_S)
         last = stamps(self._store)[signs.node].last(before=until)
         last = max(last or -inf, signs.boot.last) if signs.boot else last
         if last is not None and search_from is not None and (begin := max(last, search_from - SLACK_S)) < until:
@@ -324,19 +324,19 @@ class _Dater:
 def _read_token_timeout(store: Store, node: str) -> int | None:
     """Return the token timeout in milliseconds that the bundle's configuration sets."""
     if running := store.setting("cmap", "runtime.config.totem.token", node):
-        return whole(running.value)
+        return parse_int(running.value)
     token = store.setting("corosync.conf", "totem.token", node) or store.setting("cluster.conf", "totem.token", node)
-    if token is None or not (ms := whole(token.value)):
+    if token is None or not (ms := parse_int(token.value)):
         return None
     addresses = store.settings("corosync.conf", "nodelist.node[%].ring0_addr")
     members = sum(row.source == token.source for row in addresses)
     coefficient = store.setting("corosync.conf", "totem.token_coefficient", node)
-    return ms + max(0, members - 2) * int(coalesce(coefficient and whole(coefficient.value), TOKEN_COEFFICIENT_MS))
+    return ms + max(0, members - 2) * int(coalesce(coefficient and parse_int(coefficient.value), TOKEN_COEFFICIENT_MS))
 
 
-def unplanned(store: Store) -> Iterator[Row]:
-    """The departures that no shutdown explains."""
-    known = names(store)
+def list_unplanned_departures(store: Store) -> Iterator[Row]:
+    """Yield the departures that no shutdown explains."""
+    known = map_node_ids(store)
     stops = (row for row in store.table("operation") if row.kind == "shutdown" and None not in (row.began, row.ended))
     planned = [(row.node, row.began - 10, row.ended) for row in stops]
     asked = (row for row in store.table("state") if row.aspect == "shutdown" and row.value == "asked")

@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, grouped, hole, record
-from pcmklog.state.nodes.intervals import VOID, spells
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.node_losses import list_departures
 from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Row, Store, once
@@ -104,10 +104,10 @@ def _list_leaves(store: Store) -> Iterator[Row]:
     # The news of its fencing, too, makes a node leave: it may have rejoined meanwhile.
     signs = [(row.target, ts, True, False, False) for row in fenced for ts in dict.fromkeys((row.ended, row.notified))]
     signs += [(boot.node, boot.last, False, True, False) for boot in store.table("boot")]
-    lives = (life for life in store.table("life") if life.role == "messaging")
-    ran = (life for life in lives if life.how != "failed" or life.ready is not None or life.began is None)
-    ended = (life for life in ran if life.how not in ("running", *NO_START))
-    signs += [(life.node, coalesce(life.ended, life.last), False, True, life.how == "stopped") for life in ended]
+    runs = (run for run in store.table("life") if run.role == "messaging")
+    ran = (run for run in runs if run.how != "failed" or run.ready is not None or run.began is None)
+    ended = (run for run in ran if run.how not in ("running", *NO_START))
+    signs += [(run.node, coalesce(run.ended, run.last), False, True, run.how == "stopped") for run in ended]
     signs += [(row.node, row.ts, False, False, row.is_planned) for row in list_departures(store)]
     for number, (node, ts, is_fencing, is_own, is_planned) in enumerate(signs):
         if ts is not None:
@@ -117,22 +117,24 @@ def _list_leaves(store: Store) -> Iterator[Row]:
 def _list_joins(store: Store) -> Iterator[Row]:
     """Yield the signs that a node had become a member."""
     signs = [(row.node, row.back) for row in list_departures(store)]
-    views = spells(store, "members")
+    views = group_intervals(store, "members")
     for observer, own in views.items():
         before: set[str] = set()
         for view in own:
-            now = set() if view.value in VOID else set(view.value.split(", "))
+            now = set() if view.value in NO_VALUE else set(view.value.split(", "))
             if len(now) > 1:
                 signs += [(node, view.since) for node in now - (before if len(before) > 1 else set())]
             before = now
         # A node that starts alone is a cluster once it has quorum.
         if len(store.table("node")) == 1 or all(", " not in view.value for view in own[-1:]):
-            restarts = [life.began for life in store.table("life") if (life.node, life.role) == (observer, "messaging")]
+            restarts = [run.began for run in store.table("life") if (run.node, run.role) == (observer, "messaging")]
             last = max(filter(None, restarts), default=inf)
-            quorate = (one for one in spells(store, "quorum")[observer] if one.value == "yes" and one.since >= last)
+            quorate = (
+                one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
+            )
             signs += [(observer, one.since) for one in quorate][:1]
-    for node, own in spells(store, "dc").items():  # where the lines of Corosync are missing
-        signs += [(node, spell.since) for spell in own if node not in views and spell.value not in VOID]
+    for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
+        signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
     for event in store.events("node.state", "node.status"):
         if event.node not in views and hole(event, "state") == "member" and hole(event, "node") != event.node:
             signs.append((hole(event, "node"), event.ts))
@@ -149,22 +151,20 @@ def _list_boots(store: Store) -> Iterator[Row]:
 def find_node_states(store: Store) -> dict[str, NodeState]:
     """Return the states of the nodes that left the cluster at some time, or whose Pacemaker is down."""
     absences = {absence.node: absence for absence in find_absences(store)}
-    lives = grouped((life for life in store.table("life") if life.how not in NO_START), "node", "role")
+    runs = grouped((run for run in store.table("life") if run.how not in NO_START), "node", "role")
     shown = {fact.name: fact for fact in stated(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
     for node in sorted({*absences, *logged}):
         absence, fact = absences.get(node), shown.get(node)
-        corosync, pacemaker = (lives[node, role][-1] if lives[node, role] else None for role in ("messaging", "mcp"))
+        corosync, pacemaker = (runs[node, role][-1] if runs[node, role] else None for role in ("messaging", "mcp"))
         if absence and absence.rejoined is None:
             is_online = fact is not None and fact.state in ("online", "standby", "maintenance") and fact.host != node
             if is_online and fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S:
                 found[node] = NodeState(node, "member", absence)
             else:
                 found[node] = _describe_absent(store, absence, corosync)
-        elif (
-            pacemaker and pacemaker.how != "running" and not _is_controller_alive(lives[node, "controller"], pacemaker)
-        ):
+        elif pacemaker and pacemaker.how != "running" and not _is_controller_alive(runs[node, "controller"], pacemaker):
             found[node] = NodeState(node, "no pacemaker", absence, coalesce(pacemaker.ended, pacemaker.last))
         elif absence:
             found[node] = NodeState(node, "member", absence)
@@ -173,7 +173,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
 
 def _is_controller_alive(controllers: list[Row], pacemakerd: Row) -> bool:
     """Return whether Pacemaker may work on although pacemakerd has ended: its children outlive a kill."""
-    return pacemakerd.how != "stopped" and any(life.how == "running" for life in controllers[-1:])
+    return pacemakerd.how != "stopped" and any(run.how == "running" for run in controllers[-1:])
 
 
 def _describe_absent(store: Store, absence: Absence, corosync: Row | None) -> NodeState:
@@ -184,7 +184,9 @@ def _describe_absent(store: Store, absence: Absence, corosync: Row | None) -> No
         return NodeState(node, "booted", absence)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
-            is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in spells(store, "members")
+            is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in group_intervals(
+                store, "members"
+            )
             return NodeState(node, "unknown" if is_restarted else "separated", absence)
         if corosync.how not in ("running", "lost"):
             return NodeState(node, "stopped" if corosync.how == "stopped" else "no corosync", absence, corosync.ended)

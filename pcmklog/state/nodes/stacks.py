@@ -13,8 +13,8 @@ PACEMAKER = Query(
 select distinct node from event join daemon d on d.name = event.daemon where d.family = 'pacemaker'
 """,
 )
-SPOKE = "select distinct d.family from event join daemon d on d.name = event.daemon"
-TOOLS = {
+LOGGING_FAMILIES = "select distinct d.family from event join daemon d on d.name = event.daemon"
+STACK_BY_TOOL = {
     "ha-manager status": "proxmox", "ha-manager": "proxmox", "pvecm status": "proxmox",
     "the task log of Proxmox VE": "proxmox", "clustat": "rgmanager",
 }  # fmt: skip
@@ -29,18 +29,18 @@ WITHOUT_PACEMAKER = frozenset({"proxmox", "rgmanager", "heartbeat"})
 
 
 def has_pacemaker(store: Store, stack: str | None) -> bool:
-    """Whether Pacemaker may manage the resources: Heartbeat runs with it and without."""
-    return stack not in WITHOUT_PACEMAKER or (stack == "heartbeat" and bool(_managed(store)))
+    """Return whether Pacemaker may manage the resources: Heartbeat runs with it and without."""
+    return stack not in WITHOUT_PACEMAKER or (stack == "heartbeat" and bool(_find_pacemaker_nodes(store)))
 
 
 @once
-def _managed(store: Store) -> set[str]:
+def _find_pacemaker_nodes(store: Store) -> set[str]:
     return {row.node for row in store.rows(PACEMAKER)}
 
 
-def stack_of(store: Store, finding: Finding | None = None) -> str | None:
-    """The stack of the nodes concerned, of all nodes if none is named; None where they differ or it is not known."""
-    known = _stacks(store)
+def find_stack(store: Store, finding: Finding | None = None) -> str | None:
+    """Return the stack of a finding's nodes, or of all nodes; None where they differ or it is not known."""
+    known = _map_stacks(store)
     named = (finding.node, *finding.nodes) if finding else ()
     found = {known[name] for name in named if name is not None and name in known}
     found = found or {*known.values()}
@@ -48,10 +48,10 @@ def stack_of(store: Store, finding: Finding | None = None) -> str | None:
 
 
 @once
-def _stacks(store: Store) -> Mapping[str, str]:
-    """The stack of each node; of a log that names no host by who wrote it."""
+def _map_stacks(store: Store) -> Mapping[str, str]:
+    """Return the stack of each node; for a log that names no host, judge by the daemons that wrote it."""
     known = {
-        row.name: "rgmanager" if row.stack == "cman" and row.name not in _managed(store) else row.stack
+        row.name: "rgmanager" if row.stack == "cman" and row.name not in _find_pacemaker_nodes(store) else row.stack
         for row in store.table("node")
         if row.stack is not None
     }
@@ -59,11 +59,11 @@ def _stacks(store: Store) -> Mapping[str, str]:
         return known
     if store.has("plugin.*"):
         return {"": "plugin"}  # of unknown mode
-    ran = {TOOLS.get(row.tool) for row in store.rows("select distinct tool from snapshot")}
+    ran = {STACK_BY_TOOL.get(row.tool) for row in store.rows("select distinct tool from snapshot")}
     if len(ran) == 1 and (stack := ran.pop()):
         return {"": stack}
     if store.one("select 1 from node"):
         return known
-    spoke = {row.family for row in store.rows(SPOKE)}
-    alone = [stack for stack, other in ALONE.items() if stack in spoke and other not in spoke]
+    families = {row.family for row in store.rows(LOGGING_FAMILIES)}
+    alone = [stack for stack, other in ALONE.items() if stack in families and other not in families]
     return {"": alone[0]} if alone else {}

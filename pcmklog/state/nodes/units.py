@@ -1,4 +1,4 @@
-"""What systemd says of the units of Corosync and Pacemaker: one that failed, and whether it was starting or running."""
+"""Failures of the systemd units of Corosync and Pacemaker, and whether the unit was starting or running."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pcmklog.model import Event
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-NAMES = {
+UNIT_NAMES = {
     "corosync.service": "Corosync",
     "pacemaker.service": "Pacemaker",
     "pve-cluster.service": "pve-cluster",
@@ -17,9 +17,9 @@ NAMES = {
     "Pacemaker High Availability Cluster Manager": "Pacemaker",
     "The Proxmox VE cluster filesystem": "pve-cluster",
 }
-DISTINCT = 16  # letters that tell these descriptions from those of other units
+MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
 # exec/util.h of Corosync: why it ends by itself
-STATUS = {
+EXIT_STATUSES = {
     "7": "the key or the configuration of the log could not be read",
     "8": "the configuration could not be read",
     "9": "the log could not be set up",
@@ -30,12 +30,12 @@ STATUS = {
     "20": "a service could not be loaded",
     "21": "the number of the membership could not be stored",
 }
-FAILURES = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed")
-EPISODE = 900.0  # seconds between failures of one story
-BEFORE = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
+FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed")
+EPISODE_S = 900.0  # seconds between failures of one story
+BEFORE_S = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
 HARMLESS = ("dependency", "start-limit-hit", "success")
 # What says more than systemd does; a rule of its own reports each.
-TOLD = """
+EXPLANATIONS = """
 select id, node, ts from event
 where kind in ('corosync.config_error', 'corosync.duplicate', 'corosync.failed', 'pacemakerd.gave_up',
     'pacemakerd.duplicate', 'pacemakerd.start_failed', 'pacemakerd.no_messaging', 'pacemakerd.needs_plugin_v1',
@@ -44,11 +44,11 @@ where kind in ('corosync.config_error', 'corosync.duplicate', 'corosync.failed',
     'sbd.watchdog_refused')
   or kind = 'unit.main_exited' and fields->>'code' in ('killed', 'dumped')
 """
-_telling = near(TOLD)
+_index_explanations = near(EXPLANATIONS)
 
 
 @dataclass
-class Failure:
+class UnitFailure:
     """A unit that failed; `starting` if it had not been up."""
 
     node: str
@@ -67,78 +67,81 @@ class Failure:
         return {"Pacemaker": "pacemakerd", "pve-cluster": "pmxcfs"}.get(self.name, self.name.lower())
 
     @property
-    def why(self) -> str:
-        """`exit status 8`, `exit-code`, as systemd gives it; nothing if it does not."""
+    def reason(self) -> str:
+        """The reason as systemd gives it, `exit status 8` or `exit-code`; empty if it gives none."""
         for event in self.events:
             if event.kind == "unit.main_exited":
                 status = event.fields.get("status", "").split("/")[0]
-                words = f", {STATUS[status]}" if self.name == "Corosync" and status in STATUS else ""
+                words = f", {EXIT_STATUSES[status]}" if self.name == "Corosync" and status in EXIT_STATUSES else ""
                 return f"exit status {status}{words}"
         return next((event.fields["result"] for event in self.events if event.fields.get("result")), "")
 
-    def words(self) -> str:
-        """The failure as a title."""
-        said = next((event.text for event in self.events if event.kind.startswith("pmxcfs.")), "")
-        if said:
-            return f"{self.name} on {self.node} failed to start at {clock(self.at)}: {said}."
-        why = f" ({self.why})" if self.why else ""
+    def describe(self) -> str:
+        """Return the failure as the title of a finding."""
+        text = next((event.text for event in self.events if event.kind.startswith("pmxcfs.")), "")
+        if text:
+            return f"{self.name} on {self.node} failed to start at {clock(self.at)}: {text}."
+        why = f" ({self.reason})" if self.reason else ""
         how = "failed to start" if self.starting else "failed"
         return f"{self.name} on {self.node} {how} at {clock(self.at)}{why}, according to systemd."
 
 
-def failures(store: Store) -> list[Failure]:
-    """Failures of the two units that no other line explains, those of one story as one."""
-    found: dict[tuple[str, str], list[Failure]] = {}
-    for event in store.events(*FAILURES):
-        name = _name(event)
-        if event.node is None or name is None or not _grave(event):
+def find_unit_failures(store: Store) -> list[UnitFailure]:
+    """Return the failures of these units that no other line explains, one for each episode."""
+    found: dict[tuple[str, str], list[UnitFailure]] = {}
+    for event in store.events(*FAILURE_KINDS):
+        name = _name_service(event)
+        if event.node is None or name is None or not _is_severe(event):
             continue
         known = found.setdefault((event.node, name), [])
-        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > EPISODE:
-            known.append(Failure(event.node, name))
+        if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > EPISODE_S:
+            known.append(UnitFailure(event.node, name))
         known[-1].events.append(event)
-    starts = [event for event in store.events("unit.starting", "unit.started") if _name(event)]
+    starts = [event for event in store.events("unit.starting", "unit.started") if _name_service(event)]
     every = [failure for known in found.values() for failure in known]
     database = Near(store.events("pmxcfs.database_failed"))
     for failure in every:
-        failure.starting = _starting(failure, starts)
+        failure.starting = _was_starting(failure, starts)
         if failure.events[0].kind == "pmxcfs.failed" and failure.at is not None:
             failure.events[:0] = database.between([failure.node], failure.at - 1, failure.at)[:1]
-    return [failure for failure in every if not _told(store, failure)]
+    return [failure for failure in every if not _is_explained(store, failure)]
 
 
-def _name(event: Event) -> str | None:
+def _name_service(event: Event) -> str | None:
     if event.kind == "pmxcfs.failed":
         return "pve-cluster"
-    return unit(event.fields.get("unit") or event.fields.get("description", ""))
+    return identify_unit(event.fields.get("unit") or event.fields.get("description", ""))
 
 
-def unit(said: str) -> str | None:
-    """Which of ours a unit is, by its name or its description, which a narrow window may have cut."""
-    begun = said.removesuffix("(...)")
+def identify_unit(text: str) -> str | None:
+    """Return the cluster service that a unit's name or description means; a narrow window may have cut it."""
+    begun = text.removesuffix("(...)")
     cut = (
-        name for whole, name in NAMES.items() if begun != said and len(begun) >= DISTINCT and whole.startswith(begun)
+        name
+        for whole, name in UNIT_NAMES.items()
+        if begun != text and len(begun) >= MIN_PREFIX_LENGTH and whole.startswith(begun)
     )
-    return NAMES.get(said.rstrip(".")) or next(cut, None)
+    return UNIT_NAMES.get(text.rstrip(".")) or next(cut, None)
 
 
-def _grave(event: Event) -> bool:
+def _is_severe(event: Event) -> bool:
     if event.kind == "unit.main_exited":
         return event.fields.get("code") == "exited" and event.fields.get("status", "").split("/")[0] not in ("0", "100")
     return event.fields.get("result") not in HARMLESS
 
 
-def _starting(failure: Failure, starts: list[Event]) -> bool:
-    """Whether its last word before was `Starting`, not `Started`."""
+def _was_starting(failure: UnitFailure, starts: list[Event]) -> bool:
+    """Return whether the last line about the unit before its failure was `Starting`, not `Started`."""
     if any(event.kind in ("unit.start_failed", "pmxcfs.failed") for event in failure.events):
         return True
     before = [
         event for event in starts
-        if event.node == failure.node and _name(event) == failure.name and (event.ts or 0.0) <= (failure.at or 0.0)
+        if event.node == failure.node and _name_service(event) == failure.name
+        and (event.ts or 0.0) <= (failure.at or 0.0)
     ]  # fmt: skip
     return bool(before) and before[-1].kind == "unit.starting"
 
 
-def _told(store: Store, failure: Failure) -> bool:
+def _is_explained(store: Store, failure: UnitFailure) -> bool:
     at, last = failure.at, failure.events[-1].ts
-    return at is not None and bool(_telling(store).between([failure.node], at - BEFORE, (last or at) + 5))
+    return at is not None and bool(_index_explanations(store).between([failure.node], at - BEFORE_S, (last or at) + 5))

@@ -24,7 +24,7 @@ STARTS = ("pacemakerd.started", "corosync.started")
 ADOPTED = ("child.adopted", "unit.leftover_found", "unit.process_remains", "scheduler.replaced", "daemon.waited_for")
 
 
-class Change(NamedTuple):
+class PackageUpgrade(NamedTuple):
     """A package that was changed; `text` says it in a clause."""
 
     node: str
@@ -33,41 +33,43 @@ class Change(NamedTuple):
     proof: int | Line
 
 
-class Restart(NamedTuple):
+class UpgradeRestart(NamedTuple):
     """The first `sign` of a stop or restart after a change, the next start, and the lines about remaining daemons."""
 
-    change: Change
+    change: PackageUpgrade
     sign: Event
     start: Event | None
     adopted: tuple[Event, ...]
 
 
 @once
-def upgrade_restarts(store: Store) -> list[Restart]:
+def find_upgrade_restarts(store: Store) -> list[UpgradeRestart]:
     """Return the restarts in the order of time, one for all packages of an upgrade."""
     changes = sorted(_find_changes(store), key=lambda change: change.ts)
     if not changes:
         return []
     events = store.events(*STOPS, *STARTS, *ADOPTED)
-    turns = Near(event for event in events if event.kind != "unit.stopping" or UNIT.search(event.text))
-    found: list[Restart] = []
-    told: dict[str, float] = {}
+    index = Near(event for event in events if event.kind != "unit.stopping" or UNIT.search(event.text))
+    found: list[UpgradeRestart] = []
+    reported_until: dict[str, float] = {}
     for change in changes:
-        near = turns.between([change.node], change.ts - LOGGED_LATE_S, change.ts + TRANSACTION_S)
+        near = index.between([change.node], change.ts - LOGGED_LATE_S, change.ts + TRANSACTION_S)
         adopted = tuple(event for event in near if event.kind in ADOPTED)
         # After a start without remaining daemons the cluster had been stopped for the upgrade.
-        if not near or (near[0].kind in STARTS and not adopted) or near[0].ts <= told.get(change.node, 0.0):
+        if not near or (near[0].kind in STARTS and not adopted) or near[0].ts <= reported_until.get(change.node, 0.0):
             continue
-        told[change.node] = near[-1].ts
-        found.append(Restart(change, near[0], next((event for event in near if event.kind in STARTS), None), adopted))
+        reported_until[change.node] = near[-1].ts
+        found.append(
+            UpgradeRestart(change, near[0], next((event for event in near if event.kind in STARTS), None), adopted)
+        )
     return found
 
 
-def _find_changes(store: Store) -> Iterator[Change]:
+def _find_changes(store: Store) -> Iterator[PackageUpgrade]:
     for event in store.events("package.updated"):
         found = UPDATED.search(event.text)
         if found and event.node and event.ts is not None:
-            yield Change(event.node, event.ts, f"package {found[1]} was updated to {found[2]}", event.id)
+            yield PackageUpgrade(event.node, event.ts, f"package {found[1]} was updated to {found[2]}", event.id)
     if not any(HISTORY.search(source.path) for source in store.table("source")):
         return
     nodes = [node for node in store.table("node") if node.first_ts is not None]
@@ -75,4 +77,4 @@ def _find_changes(store: Store) -> Iterator[Change]:
     for one in read_package_changes(store, since - TRANSACTION_S, until + LOGGED_LATE_S) if nodes else ():
         node = one.node or (nodes[0].name if len(nodes) == 1 else None)
         if node and one.kind == "package" and PACKAGE.fullmatch(one.subject) and not one.text.endswith("removed"):
-            yield Change(node, one.ts, one.text, one.proof)
+            yield PackageUpgrade(node, one.ts, one.text, one.proof)

@@ -8,18 +8,18 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import record
-from pcmklog.state.nodes.intervals import during, spells
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Row, Store
 
-STEADY = 5.0  # seconds: what is shorter is a change under way
+STEADY_S = 5.0  # seconds: what is shorter is a change under way
 FILES = {"corosync.conf": "%", "cluster.conf": "%", "cib.xml": "property.expected-quorum-votes"}
 NAMED = re.compile(r"(nodelist\.node|cluster\.clusternodes\.clusternode)\[.*\]\.name")
 VOTES = re.compile(r"(\.quorum_votes|clusternode\[.*\]\.votes)$")
 NUMBER = re.compile(r" *[-+]?[0-9]{1,9} *")
 
 
-class Contradiction(NamedTuple):
-    """A spell in which a node logged what its votes do not make."""
+class QuorumMismatch(NamedTuple):
+    """An interval in which the quorum that a node logged does not follow from its votes."""
 
     node: str
     logged: str
@@ -31,31 +31,41 @@ class Contradiction(NamedTuple):
     members_proof: int
 
 
-def quorum_by_votes(store: Store) -> tuple[list[Contradiction], int, str]:
-    """The contradictions, the number of spells compared, and why there were none."""
-    nodes = {node.name: _configured(store, node) for node in store.table("node")}
-    found: list[Contradiction] = []
+def check_quorum_votes(store: Store) -> tuple[list[QuorumMismatch], int, str]:
+    """Return the mismatches, the number of intervals compared, and why there were none to compare."""
+    nodes = {node.name: _read_vote_settings(store, node) for node in store.table("node")}
+    found: list[QuorumMismatch] = []
     compared = 0
     lacks: set[str] = set()
-    for spell in _spells(store):
-        node = nodes.get(spell.node)
-        expected, why = _expected(node)
+    for interval in _list_steady_intervals(store):
+        node = nodes.get(interval.node)
+        expected, why = _count_expected_votes(node)
         if node is None or expected is None:
             lacks.add(why)
             continue
-        votes = len(spell.members.split(", "))
+        votes = len(interval.members.split(", "))
         needed = 1 if node.two_node else expected // 2 + 1
         # wait_for_all holds quorum back, and a member without the plugin has no vote: then `no` contradicts nothing
         waits = node.wait_for_all or node.two_node or (node.stack or "").startswith("plugin")
         compared += 1
-        if (spell.logged == "yes") != (votes >= needed) and not (spell.logged == "no" and waits):
-            found.append(Contradiction(spell.node, spell.logged, votes, max(expected, votes), needed, spell.ts,
-                                       spell.proof, spell.members_proof))  # fmt: skip
+        if (interval.logged == "yes") != (votes >= needed) and not (interval.logged == "no" and waits):
+            found.append(
+                QuorumMismatch(
+                    interval.node,
+                    interval.logged,
+                    votes,
+                    max(expected, votes),
+                    needed,
+                    interval.ts,
+                    interval.proof,
+                    interval.members_proof,
+                )
+            )
     return found, compared, "; ".join(sorted(lacks)) or "no node logged quorum and members for the same time"
 
 
-def _expected(node: Row | None) -> tuple[int | None, str]:
-    """The votes that the configuration of a node expects, or why they cannot be told."""
+def _count_expected_votes(node: Row | None) -> tuple[int | None, str]:
+    """Return the votes that the configuration of a node expects, or why they are not known."""
     if node is None:
         return None, "no configuration of the node"
     if node.device:
@@ -70,20 +80,26 @@ def _expected(node: Row | None) -> tuple[int | None, str]:
     ), "no corosync.conf or cluster.conf with expected votes (collect /etc/corosync/corosync.conf)"
 
 
-def _spells(store: Store) -> Iterator[Row]:
-    """The times in which a node had the same quorum and the same members."""
-    members = spells(store, "members")
-    for node, own in spells(store, "quorum").items():
-        for quorum in during(own, -inf, inf):
-            for one in during(members[node], quorum.since, quorum.until):
+def _list_steady_intervals(store: Store) -> Iterator[Row]:
+    """Yield the intervals in which a node had the same quorum and the same members."""
+    members = group_intervals(store, "members")
+    for node, own in group_intervals(store, "quorum").items():
+        for quorum in select_intervals(own, -inf, inf):
+            for one in select_intervals(members[node], quorum.since, quorum.until):
                 ts = max(quorum.since, one.since)
-                if min(quorum.until, one.until) - ts >= STEADY:
-                    yield record(node=node, logged=quorum.value, members=one.value, ts=ts, proof=quorum.proof,
-                                 members_proof=one.proof)  # fmt: skip
+                if min(quorum.until, one.until) - ts >= STEADY_S:
+                    yield record(
+                        node=node,
+                        logged=quorum.value,
+                        members=one.value,
+                        ts=ts,
+                        proof=quorum.proof,
+                        members_proof=one.proof,
+                    )
 
 
-def _configured(store: Store, node: Row) -> Row:
-    """What the files of a node say of votes; of each kind the first counts."""
+def _read_vote_settings(store: Store, node: Row) -> Row:
+    """Return what the files of a node say about votes; the first of each kind counts."""
     kinds = (store.settings(file, pattern, node.name) for file, pattern in FILES.items())
     rows = [row for own in kinds for row in own if row.source == own[0].source]
     on = {row.path for row in rows if row.value == "1"}

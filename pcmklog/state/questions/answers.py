@@ -1,4 +1,4 @@
-"""What a question of upstream's troubleshooting guide is answered with: yes, no or unknown, in words, with proofs."""
+"""The answer to a question of upstream's troubleshooting guide: yes, no or unknown, with a text and evidence."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pcmklog.words import duration
 YES, NO, UNKNOWN = "yes", "no", "unknown"
 THE_DC, OTHER_NODES = "<DC>", "<other nodes>"
 """Stand for nodes in a request, where the bundle does not tell a node's name."""
-LEAD, TRAIL = 600, 300  # seconds before and after that a report should cover
+LEAD_S, TRAIL_S = 600, 300  # seconds before and after that a report should cover
 
 
 @dataclass(frozen=True)
@@ -62,17 +62,17 @@ class Case:
     answers: tuple[Answer, ...]
 
 
-def cannot_say(question: str, missing: str, collect: Request) -> Answer:
-    """What is missing in the bundle, and how to collect it."""
+def answer_missing(question: str, missing: str, collect: Request) -> Answer:
+    """Return the answer that something is missing in the bundle, with how to collect it."""
     return Answer(question, UNKNOWN, f"Not in this log: there is no {missing}.", (), collect)
 
 
-def ends_too_soon(question: str, seconds: float | None, collect: Request) -> Answer:
-    """What would be logged later than the logs go on."""
+def answer_log_ends(question: str, seconds: float | None, collect: Request) -> Answer:
+    """Return the answer that the logs end before they would show it."""
     ends = f"it ends {duration(seconds)} after that" if seconds is not None and seconds >= 0 else "it ends before that"
     return Answer(question, UNKNOWN, f"Not in this log: {ends}.", (), collect)
 
 
-def report_of(node: str, ts: float | None) -> LogRequest:
-    """Ask for the logs of a node around a time."""
-    return LogRequest((node,)) if ts is None else LogRequest((node,), ts - LEAD, ts + TRAIL)
+def request_logs(node: str, ts: float | None) -> LogRequest:
+    """Return a request for the logs of a node around a time."""
+    return LogRequest((node,)) if ts is None else LogRequest((node,), ts - LEAD_S, ts + TRAIL_S)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.state.nodes.stacks import stack_of
+from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.questions.answers import (
     NO,
     THE_DC,
@@ -17,13 +17,13 @@ from pcmklog.state.questions.answers import (
     Answer,
     Case,
     CommandRequest,
-    cannot_say,
-    report_of,
+    answer_missing,
+    request_logs,
 )
 from pcmklog.state.resources.failures import DECLARED, Failure, failures
 from pcmklog.state.resources.reasons import OP_KEY
 from pcmklog.state.resources.transitions import Move, Results, Transition, transitions
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, dated, listing, times
 
@@ -80,7 +80,7 @@ class Facts:
         self.results = Results(store)
         self.fenced = store.rows(FENCED)
         self.banned = store.rows(BANNED)
-        self.covered = coverage(store)
+        self.covered = find_coverage(store)
 
 
 def failed_resources(store: Store) -> tuple[list[Case], int]:
@@ -132,8 +132,8 @@ def _result(failure: Failure, told: list[Row]) -> Answer:
         return Answer(question, YES, f"{rc} ({name}, {meaning}){reason}.", proof)
     if failure.reason:
         return Answer(question, YES, f"{failure.reason}.", proof)
-    return cannot_say(question, "log line with the exit code",
-                      report_of(failure.node, failure.ts))  # fmt: skip
+    return answer_missing(question, "log line with the exit code",
+                      request_logs(failure.node, failure.ts))  # fmt: skip
 
 
 def _code(text: str) -> str | None:
@@ -162,14 +162,14 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
     """Where the output would be, on this stack."""
     if _has_detail_log(facts.store, failure):
         return Answer(question, NO, f"pacemaker.log of {failure.node} has no output of this operation.")
-    missing, stack = "output of the agent", stack_of(facts.store)
+    missing, stack = "output of the agent", find_stack(facts.store)
     if stack == "proxmox":
         missing = "task log of the guest"
     elif stack not in ("rgmanager", "heartbeat", "plugin-v0"):
         missing += f"; pacemaker.log of {failure.node} has it, at the level info"
     resource = failure.rsc if stack == "proxmox" else INSTANCE.sub("", failure.rsc)  # only the scheduler numbers them
     arguments = {"node": failure.node, "resource": resource, "task": task}
-    return cannot_say(question, missing, CommandRequest("read-agent-output", arguments))
+    return answer_missing(question, missing, CommandRequest("read-agent-output", arguments))
 
 
 def _has_detail_log(store: Store, failure: Failure) -> bool:
@@ -204,7 +204,7 @@ def _done(facts: Facts, failure: Failure) -> Answer:
     if again is not None:
         did.append(f"it was started on {again.node} at {clock(again.ts)}")
         proofs.append(again.id)
-    if again is None and not facts.covered.shows(failure.ts, SOON):
+    if again is None and not facts.covered.covers(failure.ts, SOON):
         known = f"{listing(did)}; " if did else ""
         return Answer(question, UNKNOWN, f"{known[:1].upper()}{known[1:]}the log ends here.", tuple(proofs))
     if did:
@@ -212,7 +212,7 @@ def _done(facts: Facts, failure: Failure) -> Answer:
         end = "" if again is not None else "; no later start in this log"
         return Answer(question, YES if again is not None else NO, f"{text[0].upper()}{text[1:]}{end}.", tuple(proofs))
     if not any(plan.ts >= failure.ts - 2 for plan in facts.plans):
-        return cannot_say(question, "line of the scheduler after the failure", report_of(THE_DC, failure.ts))
+        return answer_missing(question, "line of the scheduler after the failure", request_logs(THE_DC, failure.ts))
     return Answer(question, NO, "No recovery was scheduled, and there is no later start in this log.")
 
 

@@ -12,9 +12,9 @@ from math import inf
 
 from pcmklog.model import Line
 from pcmklog.state.config.properties import fencing_disabled
-from pcmklog.state.nodes.node_losses import unplanned
+from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.state.nodes.presence import describe_return, find_absence, find_absences
-from pcmklog.state.nodes.stacks import has_pacemaker, stack_of
+from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.state.questions.answers import (
     NO,
     OTHER_NODES,
@@ -24,23 +24,23 @@ from pcmklog.state.questions.answers import (
     Answer,
     Case,
     CommandRequest,
-    cannot_say,
-    ends_too_soon,
-    report_of,
+    answer_log_ends,
+    answer_missing,
+    request_logs,
 )
 from pcmklog.state.resources.transitions import Transition, transitions
-from pcmklog.state.sequences.coverage import coverage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
 
-MOMENT = 10.0  # seconds in which the members see one loss
-REACTION = 300.0  # seconds in which the cluster reacts
-ANSWERED = 60.0  # seconds of logs after a loss that show whether it does
-FENCED = 120.0  # seconds between the loss of a node and its fencing, in either order
-SLACK = 2.0
-LIVED_ON = 15.0  # seconds after which a node that still logs was alive
-HOUR = 3600.0
-MOST = 20
+SAME_LOSS_S = 10.0  # seconds in which the members see one loss
+REACTION_S = 300.0  # seconds in which the cluster reacts
+MIN_LOG_AFTER_S = 60.0  # seconds of logs after a loss that show whether it does
+FENCING_S = 120.0  # seconds between the loss of a node and its fencing, in either order
+SLACK_S = 2.0
+SURVIVAL_S = 15.0  # seconds after which a node that still logs was alive
+HOUR_S = 3600.0
+MAX_CASES = 20
 LAST = "select id, ts, daemon, text from event where node = ? and ts <= ?::double order by ts desc, id desc limit 1"
 NEXT = """
 select id, ts from event
@@ -50,7 +50,7 @@ BOOT = """
 select e.id, e.ts, e.daemon, e.text from boot b join event e on e.id = b.last_event
 where b.node = ? and b.ts > ?::double - 30 and b.last < ?::double + 30 order by b.ts, b.last_event limit 1
 """
-SAID_GONE = """
+REPORTED_LOST = """
 select id, ts, node from event
 where (kind = 'heartbeat.node_dead' or (kind = 'ha.node_state' and fields->>'to' = 'unknown')
     or (kind in ('node.state', 'node.status', 'node.updated') and fields->>'state' in ('lost', 'offline')))
@@ -70,7 +70,7 @@ where (kind = 'fencing.blocked' or kind = 'scheduler.no_fencing') and ts between
 
 
 @dataclass
-class Lost:
+class _Loss:
     """A node that others missed, or that was fenced, at one time."""
 
     node: str
@@ -81,22 +81,22 @@ class Lost:
     def near(self, first: float, last: float) -> bool:
         """Whether a request of this time is about this loss, or goes on with its fencing."""
         ended = max((row.notified or row.wanted for row in self.fencing), default=None)
-        return first - FENCED <= self.ts <= last + FENCED or (ended is not None and first - ended <= FENCED)
+        return first - FENCING_S <= self.ts <= last + FENCING_S or (ended is not None and first - ended <= FENCING_S)
 
 
-def lost_nodes(store: Store) -> tuple[list[Case], int]:
-    """The cases in order of time, and how many more there were."""
-    found = _lost(store)
+def list_node_cases(store: Store) -> tuple[list[Case], int]:
+    """Return the cases of lost or fenced nodes in order of time, and how many more there were."""
+    found = _collect_losses(store)
     plans = transitions(store) if found else []
-    return [_case(store, lost, plans) for lost in found[:MOST]], max(0, len(found) - MOST)
+    return [_build_case(store, lost, plans) for lost in found[:MAX_CASES]], max(0, len(found) - MAX_CASES)
 
 
-def _lost(store: Store) -> list[Lost]:
-    found: list[Lost] = []
-    for row in unplanned(store):
-        lost = next((one for one in found if one.node == row.node and row.ts - one.ts <= MOMENT), None)
+def _collect_losses(store: Store) -> list[_Loss]:
+    found: list[_Loss] = []
+    for row in list_unplanned_departures(store):
+        lost = next((one for one in found if one.node == row.node and row.ts - one.ts <= SAME_LOSS_S), None)
         if lost is None:
-            lost = Lost(row.node, row.ts)
+            lost = _Loss(row.node, row.ts)
             found.append(lost)
         lost.seen.append(row)
     for row in store.table("fencing"):
@@ -106,54 +106,58 @@ def _lost(store: Store) -> list[Lost]:
         last = row.notified if row.notified is not None else first
         lost = next((one for one in found if one.node == row.target and one.near(first, last)), None)
         if lost is None:
-            lost = Lost(row.target, first)
+            lost = _Loss(row.target, first)
             found.append(lost)
         lost.ts = min(lost.ts, first)
         lost.fencing.append(row)
     return sorted(found, key=lambda lost: (lost.ts, lost.node))
 
 
-def _case(store: Store, lost: Lost, plans: list[Transition]) -> Case:
+def _build_case(store: Store, lost: _Loss, plans: list[Transition]) -> Case:
     fenced = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
     did = "was fenced" if fenced and not lost.seen else "was lost and fenced" if fenced else "was lost"
     if not fenced and not lost.seen:
         did = "was to be fenced"
     was_member = fenced and fenced.ended is not None and all(row.ts > fenced.ended for row in lost.seen)
     title = f"was fenced at {clock(fenced.ended)}" if fenced and was_member else f"{did} at {clock(lost.ts)}"
-    plan = _plan(lost, plans)
-    tried = _tried(store, lost, plan)
-    scheduled = has_pacemaker(store, stack_of(store)) or bool(plans)  # other stacks calculate no transitions
+    plan = _find_transition(lost, plans)
+    tried = _answer_attempted(store, lost, plan)
+    scheduled = has_pacemaker(store, find_stack(store)) or bool(plans)  # other stacks calculate no transitions
     answers = (
-        _sign(store, lost),
-        _noticed(store, lost),
-        *((_computed(store, lost, plans, plan), _planned(store, lost, plans, plan)) if scheduled else ()),
+        _answer_last_line(store, lost),
+        _answer_noticed(store, lost),
+        *(
+            (_answer_calculated(store, lost, plans, plan), _answer_scheduled(store, lost, plans, plan))
+            if scheduled
+            else ()
+        ),
         tried,
-        _worked(store, lost, tried),
+        _answer_succeeded(store, lost, tried),
     )
     return Case("node", lost.node, lost.node, lost.ts, f"{lost.node} {title}", answers)
 
 
-def _later(store: Store, lost: Lost) -> float | None:
-    """For how long the logs of the other nodes go on after the loss."""
-    return coverage(store).after(lost.ts, but=lost.node)
+def _measure_log_after(store: Store, lost: _Loss) -> float | None:
+    """Return for how many seconds the logs of the other nodes go on after the loss."""
+    return find_coverage(store).measure_after(lost.ts, but=lost.node)
 
 
-def _sign(store: Store, lost: Lost) -> Answer:
+def _answer_last_line(store: Store, lost: _Loss) -> Answer:
     question = "When did the node last log anything?"
-    until = min([lost.ts, *(row.ts for row in lost.seen)]) + SLACK
+    until = min([lost.ts, *(row.ts for row in lost.seen)]) + SLACK_S
     boot = store.one(BOOT, lost.node, until, until)
     last = boot or store.one(LAST, lost.node, until)
     if last is None:
-        return cannot_say(question, f"log of {lost.node} from before that time", report_of(lost.node, lost.ts))
-    said = f"{last.daemon}: {last.text[:100]}"
-    later = store.one(NEXT, lost.node, until + LIVED_ON, until + REACTION) if boot is None else None
+        return answer_missing(question, f"log of {lost.node} from before that time", request_logs(lost.node, lost.ts))
+    reported = f"{last.daemon}: {last.text[:100]}"
+    later = store.one(NEXT, lost.node, until + SURVIVAL_S, until + REACTION_S) if boot is None else None
     if later is not None:
-        text = f"It kept running: it logged at {clock(last.ts)} ({said}) and again at {clock(later.ts)}."
+        text = f"It kept running: it logged at {clock(last.ts)} ({reported}) and again at {clock(later.ts)}."
         return Answer(question, YES, text, (last.id, later.id))
-    return Answer(question, YES, f"At {clock(last.ts)} ({said}).", (last.id,))
+    return Answer(question, YES, f"At {clock(last.ts)} ({reported}).", (last.id,))
 
 
-def _noticed(store: Store, lost: Lost) -> Answer:
+def _answer_noticed(store: Store, lost: _Loss) -> Answer:
     question = "Did the other nodes notice the loss?"
     if lost.seen:
         who = listing(sorted({row.observer for row in lost.seen}))
@@ -163,49 +167,52 @@ def _noticed(store: Store, lost: Lost) -> Answer:
         return Answer(question, NO, "There was no loss to notice: it had not joined since the DC started.")
     returns = (one.rejoined or inf for one in find_absences(store) if one.node == lost.node)
     rejoined = max((ts for ts in returns if ts < lost.ts), default=0.0)
-    said = store.rows(SAID_GONE, lost.node, lost.node, max(lost.ts - FENCED, rejoined), lost.ts + FENCED)
-    if said:
-        who = listing(sorted({row.node for row in said}))
+    reported = store.rows(REPORTED_LOST, lost.node, lost.node, max(lost.ts - FENCING_S, rejoined), lost.ts + FENCING_S)
+    if reported:
+        who = listing(sorted({row.node for row in reported}))
         return Answer(
-            question, YES, f"{who} reported it as lost at {clock(said[0].ts)}.", tuple(row.id for row in said[:4])
+            question,
+            YES,
+            f"{who} reported it as lost at {clock(reported[0].ts)}.",
+            tuple(row.id for row in reported[:4]),
         )
     others = store.one("select count(distinct node) as n from state where aspect = 'members' and node <> ?", lost.node)
     if others is None or others.n == 0:
-        return cannot_say(question, "list of members of any other node", report_of(OTHER_NODES, lost.ts))
-    if not coverage(store).shows(lost.ts, MOMENT, but=lost.node):
-        return ends_too_soon(question, _later(store, lost), report_of(OTHER_NODES, lost.ts))
+        return answer_missing(question, "list of members of any other node", request_logs(OTHER_NODES, lost.ts))
+    if not find_coverage(store).covers(lost.ts, SAME_LOSS_S, but=lost.node):
+        return answer_log_ends(question, _measure_log_after(store, lost), request_logs(OTHER_NODES, lost.ts))
     return Answer(question, NO, "No other node logged a membership without it around that time.")
 
 
-def _plan(lost: Lost, plans: list[Transition]) -> Transition | None:
-    """The first transition that fences the node; else the first after its loss, of a peer or because of the node."""
-    near = [plan for plan in plans if lost.ts - SLACK <= plan.ts <= lost.ts + REACTION]
+def _find_transition(lost: _Loss, plans: list[Transition]) -> Transition | None:
+    """Return the first transition that fences the node, else the first after its loss that may concern it."""
+    near = [plan for plan in plans if lost.ts - SLACK_S <= plan.ts <= lost.ts + REACTION_S]
     # A fencing after its return is that of a later loss, unless it was carried out for this one.
     back = inf if lost.fencing else max((row.back or inf for row in lost.seen), default=inf)
-    fencing = next((plan for plan in near if lost.node in plan.fences and plan.ts <= back + MOMENT), None)
+    fencing = next((plan for plan in near if lost.node in plan.fences and plan.ts <= back + SAME_LOSS_S), None)
     after = (plan for plan in near if plan.scheduler != lost.node or plan.concerns(lost.node))
     return fencing or next(after, None)
 
 
-def _computed(store: Store, lost: Lost, plans: list[Transition], plan: Transition | None) -> Answer:
+def _answer_calculated(store: Store, lost: _Loss, plans: list[Transition], plan: Transition | None) -> Answer:
     question = "Was recovery calculated?"
     if plan is not None:
         did = listing(f"{move.action} {move.resource}" for move in plan.moves[:4])
         proofs = tuple(event for event in (plan.event, *plan.events[:3]) if event is not None)
         text = f"{plan.scheduler} calculated transition {plan.number} at {clock(plan.ts)}{f': {did}' if did else ''}."
         return Answer(question, YES, text, proofs)
-    later = _later(store, lost)
-    if later is not None and later < ANSWERED:
-        return ends_too_soon(question, later, report_of(THE_DC, lost.ts))
-    if any(other.ts >= lost.ts - HOUR and other.scheduler != lost.node for other in plans):
-        return Answer(question, NO, f"No scheduler calculated a transition within {duration(REACTION)}.")
-    dc = store.one(DC, lost.node, lost.ts, lost.ts + REACTION)
+    later = _measure_log_after(store, lost)
+    if later is not None and later < MIN_LOG_AFTER_S:
+        return answer_log_ends(question, later, request_logs(THE_DC, lost.ts))
+    if any(other.ts >= lost.ts - HOUR_S and other.scheduler != lost.node for other in plans):
+        return Answer(question, NO, f"No scheduler calculated a transition within {duration(REACTION_S)}.")
+    dc = store.one(DC, lost.node, lost.ts, lost.ts + REACTION_S)
     who = f"the DC {dc.value}" if dc is not None else "the DC"
-    collect = report_of(dc.value if dc is not None else THE_DC, lost.ts)
-    return cannot_say(question, f"scheduler's line of {who} for that time", collect)
+    collect = request_logs(dc.value if dc is not None else THE_DC, lost.ts)
+    return answer_missing(question, f"scheduler's line of {who} for that time", collect)
 
 
-def _planned(store: Store, lost: Lost, plans: list[Transition], plan: Transition | None) -> Answer:
+def _answer_scheduled(store: Store, lost: _Loss, plans: list[Transition], plan: Transition | None) -> Answer:
     question = "Was fencing scheduled?"
     reason = next((row.reason for row in lost.fencing if row.reason), None)
     if any(row.is_startup for row in lost.fencing):
@@ -213,17 +220,17 @@ def _planned(store: Store, lost: Lost, plans: list[Transition], plan: Transition
     planned = plan is not None and lost.node in plan.fences
     if planned or any(row.reason for row in lost.fencing):
         proofs = tuple(plan.events[:4]) if planned and plan is not None else tuple(lost.fencing[0].events[-2:])
-        return Answer(question, YES, f"Yes{f', because {_plain(reason)}' if reason else ''}.", proofs)
-    blocked = store.rows(BLOCKED, lost.ts - SLACK, lost.ts + REACTION, lost.node, lost.node)  # fmt: skip
+        return Answer(question, YES, f"Yes{f', because {_trim_reason(reason)}' if reason else ''}.", proofs)
+    blocked = store.rows(BLOCKED, lost.ts - SLACK_S, lost.ts + REACTION_S, lost.node, lost.node)  # fmt: skip
     off = fencing_disabled(store, lost.ts)[:2]
     if lost.fencing and plans:
         text = f"{lost.fencing[0].client or 'A client'} requested it, not a transition in this bundle."
         return Answer(question, NO, text, tuple(lost.fencing[0].events[-2:]))
     if plan is None:
-        return cannot_say(
+        return answer_missing(
             question,
             "transition of a scheduler after the loss",
-            report_of(THE_DC, lost.ts),
+            request_logs(THE_DC, lost.ts),
         )
     why = " The scheduler logged that it cannot fence." if blocked else ""
     why += " Fencing is disabled." if off else ""
@@ -232,11 +239,11 @@ def _planned(store: Store, lost: Lost, plans: list[Transition], plan: Transition
     )
 
 
-def _plain(reason: str) -> str:
+def _trim_reason(reason: str) -> str:
     return reason.removeprefix("because ").rstrip(".")
 
 
-def _tried(store: Store, lost: Lost, plan: Transition | None) -> Answer:
+def _answer_attempted(store: Store, lost: _Loss, plan: Transition | None) -> Answer:
     question = "Was fencing attempted?"
     tried = [row for row in lost.fencing if row.tried is not None or row.outcome != "not tried"]
     if tried:
@@ -251,14 +258,14 @@ def _tried(store: Store, lost: Lost, plan: Transition | None) -> Answer:
     fencers = store.one("select count(distinct node) as n from event where role in ('fencer', 'fenced') and node <> ?",
                         lost.node)  # fmt: skip
     if (fencers is None or not fencers.n) and plan is None:
-        return cannot_say(question, "log line of the fencer of any other node", report_of(OTHER_NODES, lost.ts))
-    later = _later(store, lost)
-    if later is not None and later < ANSWERED:
-        return ends_too_soon(question, later, report_of(OTHER_NODES, lost.ts))
+        return answer_missing(question, "log line of the fencer of any other node", request_logs(OTHER_NODES, lost.ts))
+    later = _measure_log_after(store, lost)
+    if later is not None and later < MIN_LOG_AFTER_S:
+        return answer_log_ends(question, later, request_logs(OTHER_NODES, lost.ts))
     return Answer(question, NO, "No fencer was requested to fence it.")
 
 
-def _worked(store: Store, lost: Lost, tried: Answer) -> Answer:
+def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
     question = "Did fencing succeed?"
     done = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
     if done is not None:
@@ -274,11 +281,11 @@ def _worked(store: Store, lost: Lost, tried: Answer) -> Answer:
         return Answer(question, YES, f"{how}, at {clock(done.ended)}{by}{took}{back}.", proofs)
     failed = [row for row in lost.fencing if row.outcome == "failed"]
     if failed:
-        said = next((f": {row.said}" for row in failed if row.said), "")
+        error = next((f": {row.said}" for row in failed if row.said), "")
         return Answer(
             question,
             NO,
-            f"No, {len(failed)} of {len(lost.fencing)} requests failed{said}.",
+            f"No, {len(failed)} of {len(lost.fencing)} requests failed{error}.",
             tuple(failed[0].events[:3]),
         )
     if any(row.outcome == "no result" for row in lost.fencing):
@@ -289,8 +296,8 @@ def _worked(store: Store, lost: Lost, tried: Answer) -> Answer:
     return Answer(question, NO, "It was not attempted.")
 
 
-def proofs_of(cases: list[Case]) -> Iterator[int | Line]:
-    """All proofs, to be looked up at once."""
+def list_evidence(cases: list[Case]) -> Iterator[int | Line]:
+    """Yield the evidence of all answers, to be looked up at once."""
     for case in cases:
         for answer in case.answers:
             yield from answer.proofs

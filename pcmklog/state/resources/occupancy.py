@@ -13,9 +13,9 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.state.fencing.agents import is_device
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.transitions import RESULTS
-from pcmklog.state.sequences.coverage import Coverage, coverage
+from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.store import Query, Row, Store
 
 SLACK = 2.0  # seconds: stamps of whole seconds, and clocks
@@ -67,7 +67,7 @@ class Twice(NamedTuple):
 
 def twice_active(store: Store) -> tuple[list[Twice], int]:
     """The starts of primitives that ran elsewhere at that time, and how many starts were looked at."""
-    single = {row.rsc for row in store.rows(SINGLE) if not is_device(store, row.rsc)}
+    single = {row.rsc for row in store.rows(SINGLE) if not is_fence_device(store, row.rsc)}
     gone: dict[str, list[float]] = {}
     down: dict[str, list[float]] = {}  # the machine itself
     for node, ts, machine in _unknown(store):
@@ -95,7 +95,7 @@ def twice_active(store: Store) -> tuple[list[Twice], int]:
                     events = [began.id, row.id, *([mark.id] if stays and mark is not None else [])]
                     found.append(Twice(row.rsc, node, row.node, began.ts, row.ts, None, events, stays))
             places[row.node] = row
-    covered = coverage(store)
+    covered = find_coverage(store)
     return [twice for twice in found if _known(twice, covered)], compared
 
 
@@ -103,7 +103,7 @@ def _known(twice: Twice, covered: Coverage) -> bool:
     """Whether the log goes on so long that a stop would stand in it, or shows one after the start elsewhere."""
     if twice.until is not None:
         return twice.until > twice.ts
-    return twice.left or covered.shows(twice.ts, STOPPING, twice.node)
+    return twice.left or covered.covers(twice.ts, STOPPING, twice.node)
 
 
 def _end(found: list[Twice], stop: Row, errors: Mapping[str, float]) -> None:

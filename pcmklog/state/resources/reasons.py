@@ -152,9 +152,9 @@ def _devices(store: Store, failures: Sequence[tuple[float, str, str, str]]) -> d
     """What a fence agent said on the node in the seconds in which a fencing device failed there."""
     found = {}
     for n, (ts, node, rsc, _) in enumerate(failures):
-        said = [one for one in agents.between(store, ts - 3, ts + 1) if one.node == node]
-        if said and ("fenc" in rsc.lower() or agents.is_device(store, rsc)):
-            found[n] = Words(plain(agents.reason(said)), tuple(one.event for one in said[:3]))
+        said = [one for one in agents.select_agent_errors(store, ts - 3, ts + 1) if one.node == node]
+        if said and ("fenc" in rsc.lower() or agents.is_fence_device(store, rsc)):
+            found[n] = Words(plain(agents.choose_reason(said)), tuple(one.event for one in said[:3]))
     return found
 
 

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, record
-from pcmklog.state.nodes.intervals import during, spells
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses, list_departures
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.monitors import Monitors
@@ -189,7 +189,7 @@ class _Tracker:
     def __init__(self, store: Store) -> None:
         self.services: dict[str, Service] = {}
         self._store = store
-        self._quorum = spells(store, "quorum")
+        self._quorum = group_intervals(store, "quorum")
         self._recovering_until = -inf
         self._departures = Near(
             record(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
@@ -312,7 +312,7 @@ class _Tracker:
         shutdown = self._shutdowns.last(row.node, row.ts)
         if shutdown and row.ts <= shutdown.until:
             return "stopped"
-        quorum = during(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
+        quorum = select_intervals(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
         if quorum and quorum[0].value == "no":
             departure = self._departures.first(row.node, quorum[0].since - REACTION_S, quorum[0].since + REACTION_S)
             return "stopped" if departure and departure.is_planned else "no quorum"

@@ -1,4 +1,4 @@
-"""From events to the lives of daemons, and to the starts and stops of each node.
+"""From events to the runs of daemons, and to the startups and shutdowns of each node.
 
 Makes the tables `node`, `life`, `boot`, `sequence`, `step`, `deviation` and `membership`, which
 `sql/sequences.sql` describes.
@@ -10,55 +10,61 @@ from collections.abc import Collection
 from itertools import count
 
 from pcmklog.parsers.daemons import family
-from pcmklog.state.sequences.companions import accompany
+from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
-from pcmklog.state.sequences.coverage import coverage
-from pcmklog.state.sequences.fold import sequences
-from pcmklog.state.sequences.heard import heard
-from pcmklog.state.sequences.lives import NodeLives
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.endings import LogGap, correct_endings
 from pcmklog.state.sequences.lookalikes import mark_lookalikes
-from pcmklog.state.sequences.model import child_order, model, version_key, within
-from pcmklog.state.sequences.profile import Profile, profile
-from pcmklog.state.sequences.settle import Hole, settle
-from pcmklog.state.sequences.tables import Writer
+from pcmklog.state.sequences.model import get_child_order, is_version_in, load_stack_model, version_key
+from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
+from pcmklog.state.sequences.reconstruct import reconstruct_sequences
+from pcmklog.state.sequences.relevant_events import select_relevant_events
+from pcmklog.state.sequences.run_tracker import RunTracker
+from pcmklog.state.sequences.tables import TableWriter
 from pcmklog.store import Query, Store
 
-HOLES = Query("select began, until from log_hole where node = ? and began < until order by began", requires="rotation")
+LOG_GAPS = Query(
+    "select began, until from log_hole where node = ? and began < until order by began", requires="rotation"
+)
 
-__all__ = ["child_order", "fold", "version_key", "within"]
+__all__ = ["derive_sequences", "get_child_order", "is_version_in", "version_key"]
 
 
-def fold(store: Store) -> None:
-    """Fills the tables from the events of the store."""
+def derive_sequences(store: Store) -> None:
+    """Fill the tables from the events of the store."""
     mark_config_checks(store)
     mark_lookalikes(store)
-    writer = Writer(store)
+    writer = TableWriter(store)
     numbers = count(1)
-    words = heard(store)
-    nodes: list[Profile] = []
+    by_node = select_relevant_events(store)
+    nodes: list[NodeProfile] = []
     pacemaker = False
-    for node, told in words.items():
-        events = [event for event in told if event.ts is not None]
-        folded = NodeLives(node, numbers)
-        lives = accompany(folded.fold(events), events, node, numbers)
-        holes = [Hole(row.began, row.until) for row in store.rows(HOLES, node)]
-        settle(lives, events, holes)
-        known = profile(store, node, lives, events, [event for event in told if event.ts is None])
+    for node, own in by_node.items():
+        events = [event for event in own if event.ts is not None]
+        tracker = RunTracker(node, numbers)
+        runs = complete_companions(tracker.track(events), events, node, numbers)
+        gaps = [LogGap(row.began, row.until) for row in store.rows(LOG_GAPS, node)]
+        correct_endings(runs, events, gaps)
+        known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])
         nodes.append(known)
-        pacemaker |= any(family(event.daemon) == "pacemaker" for event in told)
-        writer.lives(lives, known.stacks)
-        writer.boots(node, folded.boots)
-        writer.sequences(sequences(node, lives, events, model(known.stack or ""), known.pacemaker, coverage(store)))
-    nodes += [profile(store, name, [], []) for name in silent_members(store, words)]
+        pacemaker |= any(family(event.daemon) == "pacemaker" for event in own)
+        writer.add_runs(runs, known.stacks)
+        writer.add_boots(node, tracker.boots)
+        writer.add_sequences(
+            reconstruct_sequences(
+                node, runs, events, load_stack_model(known.stack or ""), known.pacemaker, find_coverage(store)
+            )
+        )
+    nodes += [build_profile(store, name, [], []) for name in _list_silent_members(store, by_node)]
     if not pacemaker and any(known.stack == "proxmox" for known in nodes):
         for known in nodes:  # of some there is nothing but Corosync's log
             known.stack = "proxmox" if known.stack in (None, "corosync") else known.stack
     for known in nodes:
-        writer.row("node", **known.row())
+        writer.add_row("node", **known.build_row())
     writer.finish()
 
 
-def silent_members(store: Store, heard: Collection[str]) -> list[str]:
-    """Members that a configuration or a folder names, of which no line was read."""
+def _list_silent_members(store: Store, logged: Collection[str]) -> list[str]:
+    """Return the members that a configuration or a folder names, and of which no line was read."""
     named = {row.node for row in (*store.table("node_alias"), *store.table("source"))}
-    return sorted(named - {None, *heard})
+    return sorted(named - {None, *logged})

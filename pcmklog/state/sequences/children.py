@@ -13,9 +13,9 @@ from math import inf
 from pcmklog.database.near import within
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.life import Life
+from pcmklog.state.sequences.daemon_run import DaemonRun
 
-STAMP_S = 1.0
+TIMESTAMP_S = 1.0
 
 
 class UnloggedChildren:
@@ -26,39 +26,39 @@ class UnloggedChildren:
         self._starts = sorted(event.ts or 0.0 for event in events if event.kind == "pacemakerd.started")
         self._asked: dict[str, float | None] = {}  # when each role was told to stop
 
-    def is_new(self, event: Event, before: Life | None, parent: Life | None) -> bool:
+    def is_new(self, event: Event, before: DaemonRun | None, parent: DaemonRun | None) -> bool:
         """Return whether a line is the first of a daemon whose fork is not logged; `before` had its role so far."""
-        if parent is None or not parent.open or before is None:
+        if parent is None or not parent.is_open or before is None:
             return False
         is_older = parent.began is not None and before.parent != parent.id
-        if before.open:
+        if before.is_open:
             is_other = is_older and event.pid != before.pid
         else:
             is_other = parent.stopping is None and (is_older or event.pid != before.pid)
         return is_other and not self._has_forks(parent)
 
-    def date_fork(self, life: Life, event: Event, before: Life | None, parent: Life | None) -> None:
+    def date_fork(self, run: DaemonRun, event: Event, before: DaemonRun | None, parent: DaemonRun | None) -> None:
         """Let a daemon begin with its parent, or with the end of its predecessor, if its fork is not logged."""
-        if parent is None or not parent.open or self._has_forks(parent):
+        if parent is None or not parent.is_open or self._has_forks(parent):
             return
-        life.parent = parent.id
+        run.parent = parent.id
         if known := [ts for ts in (parent.began, before.ended if before else None) if ts is not None]:
-            life.began, life.events["began"] = max(known), event.id
+            run.began, run.events["began"] = max(known), event.id
 
     def note_stop_request(self, event: Event) -> None:
         """Remember when a daemon was told to stop."""
         self._asked[daemons.role(event.fields.get("child", ""))] = event.ts
 
-    def end_all(self, lives: Iterable[Life], parent: Life, complete: Event) -> None:
+    def end_all(self, runs: Iterable[DaemonRun], parent: DaemonRun, complete: Event) -> None:
         """End the daemons that are left at `Shutdown complete`: with their last line after they were told to stop."""
-        for life in lives:
-            if life.open and life.role in daemons.PACEMAKER_CHILDREN and life.parent in (None, parent.id):
-                asked = self._asked.get(life.role)
-                life.end(complete, "stopped", asked and max(asked, life.last or asked))
+        for run in runs:
+            if run.is_open and run.role in daemons.PACEMAKER_CHILDREN and run.parent in (None, parent.id):
+                asked = self._asked.get(run.role)
+                run.end(complete, "stopped", asked and max(asked, run.last or asked))
         self._asked.clear()
 
-    def _has_forks(self, parent: Life) -> bool:
+    def _has_forks(self, parent: DaemonRun) -> bool:
         """Return whether forks are logged in the run of a pacemakerd."""
-        since = -inf if parent.began is None else parent.began - STAMP_S
+        since = -inf if parent.began is None else parent.began - TIMESTAMP_S
         following = bisect_right(self._starts, parent.last or -inf)
         return within(self._forks, since, self._starts[following] if following < len(self._starts) else inf)

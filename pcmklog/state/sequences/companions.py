@@ -1,4 +1,4 @@
-"""Completes the lives of daemons beside Corosync and Pacemaker: when they were ready, asked to stop, and ended.
+"""Complete the runs of daemons beside Corosync and Pacemaker: when they were ready, asked to stop, and ended.
 
 Which events say so stands in `companions.toml`.
 """
@@ -12,49 +12,56 @@ from itertools import count
 from pcmklog import packaged
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.life import Life, whole
+from pcmklog.state.sequences.daemon_run import DaemonRun, parse_int
 
-Turns = Mapping[str, Sequence[str]]
+Milestones = Mapping[str, Sequence[str]]
 
 
 @cache
-def turns() -> dict[str, Turns]:
-    """The kinds of each turn, by the role of the daemon."""
-    data: dict[str, Turns] = packaged.table("pcmklog.state.sequences", "companions.toml")
+def _load_milestones() -> dict[str, Milestones]:
+    """Return the kinds of events that mark each milestone, by the role of the daemon."""
+    data: dict[str, Milestones] = packaged.table("pcmklog.state.sequences", "companions.toml")
     return data
 
 
 @cache
-def kinds() -> frozenset[str]:
-    """The kinds of events that are a turn."""
-    return frozenset(kind for by_turn in turns().values() for kinds in by_turn.values() for kind in kinds)
+def list_milestone_kinds() -> frozenset[str]:
+    """Return the kinds of events that mark a milestone of any of these daemons."""
+    return frozenset(
+        kind for by_milestone in _load_milestones().values() for kinds in by_milestone.values() for kind in kinds
+    )
 
 
-def accompany(lives: list[Life], events: Sequence[Event], node: str, numbers: count[int]) -> list[Life]:
-    """The lives of a node with what their daemons said of themselves; `lives` have begun as the log shows it."""
+def complete_companions(
+    runs: list[DaemonRun], events: Sequence[Event], node: str, numbers: count[int]
+) -> list[DaemonRun]:
+    """Add the milestones that these daemons logged to the runs of a node, and return the runs."""
     for event in events:
-        role = daemons.role(event.daemon) if event.kind in kinds() else ""
-        for turn, known in turns().get(role, {}).items():
+        role = daemons.role(event.daemon) if event.kind in list_milestone_kinds() else ""
+        for milestone, known in _load_milestones().get(role, {}).items():
             if event.kind in known:
-                _turn(_life(lives, event, role, node, numbers), turn, event)
-    return lives
+                _record_milestone(_find_run(runs, event, role, node, numbers), milestone, event)
+    return runs
 
 
-def _life(lives: list[Life], event: Event, role: str, node: str, numbers: count[int]) -> Life:
-    """The life that the event belongs to: the last that had begun by then; one of which only the end is in the log."""
-    for life in reversed(lives):
-        if life.role == role and (life.began is None or life.began <= (event.ts or 0.0)):
-            return life
-    life = Life(next(numbers), node, event.daemon, role, event.pid, last=event.ts, last_event=event.id)
-    lives.append(life)
-    return life
+def _find_run(runs: list[DaemonRun], event: Event, role: str, node: str, numbers: count[int]) -> DaemonRun:
+    """Return the last run that had begun by an event, or a new one of which only the end is in the log."""
+    for run in reversed(runs):
+        if run.role == role and (run.began is None or run.began <= (event.ts or 0.0)):
+            return run
+    run = DaemonRun(next(numbers), node, event.daemon, role, event.pid, last=event.ts, last_event=event.id)
+    runs.append(run)
+    return run
 
 
-def _turn(life: Life, turn: str, event: Event) -> None:
-    if turn == "ended":
-        if life.how in ("running", "lost"):
-            life.status = whole(event.fields.get("status"))
-            life.end(event, "failed" if life.status else "stopped")
-    elif turn not in life.events:
-        setattr(life, turn, event.ts)
-        life.events[turn] = event.id
+def _record_milestone(run: DaemonRun, milestone: str, event: Event) -> None:
+    if milestone == "ended":
+        if run.how in ("running", "lost"):
+            run.status = parse_int(event.fields.get("status"))
+            run.end(event, "failed" if run.status else "stopped")
+    elif milestone not in run.events:
+        if milestone == "ready":
+            run.ready = event.ts
+        else:
+            run.stopping = event.ts
+        run.events[milestone] = event.id

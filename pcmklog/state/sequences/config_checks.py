@@ -7,21 +7,21 @@ The daemon unloads its services before it logs the same.
 from __future__ import annotations
 
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.state.sequences.lives import CONFIG_CHECKED, turns
+from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS
 from pcmklog.store import Store
 
-MAX_CHECK_SECONDS = 2.0  # a check may log warnings before its last line
-MAX_STOP_SECONDS = 120.0  # from the last line about unloading to the exit
+MAX_CHECK_S = 2.0  # a check may log warnings before its last line
+MAX_STOP_S = 120.0  # from the last line about unloading to the exit
 # The daemon forks after its banner, so the pid of those lines says nothing.
 EXITS = """
-with said as (select id, node, ts, pid, kind from event where role = 'messaging' and pid is not null),
-exits as (select * from said where kind = 'corosync.exited'),
+with logged as (select id, node, ts, pid, kind from event where role = 'messaging' and pid is not null),
+exits as (select * from logged where kind = 'corosync.exited'),
 stops as (select node, ts from event where kind in (select unnest($1::varchar[]))),
-own as (select node, pid, ts from said semi join exits using (node, pid)),
-running as (select node, ts, pid from said where kind not in ('corosync.started', 'corosync.features')),
+own as (select node, pid, ts from logged semi join exits using (node, pid)),
+running as (select node, ts, pid from logged where kind not in ('corosync.started', 'corosync.features')),
 ends as (select node, ts, pid from exits)
 select e.id, r.pid <> e.pid as follows_another,
-  exists (select 1 from said o where o.node = e.node and o.ts < e.ts - $2) as follows_any
+  exists (select 1 from logged o where o.node = e.node and o.ts < e.ts - $2) as follows_any
 from exits e
 asof left join stops s on s.node = e.node and s.ts <= e.ts + $2
 asof left join ends x on x.node = e.node and x.ts < e.ts - $2
@@ -36,7 +36,7 @@ def mark_config_checks(store: Store) -> None:
     """Give those events a kind of their own, so that no later stage takes them for a stop or for a sign of life."""
     if not store.one("select 1 as one from event where kind = 'corosync.exited' and pid is not null limit 1"):
         return
-    exits = store.rows(EXITS, turns()["messaging_stopping"], MAX_CHECK_SECONDS, MAX_STOP_SECONDS)
+    exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, MAX_STOP_S)
     # An excerpt may have nothing but the last line of the daemon.
     checks = [row.id for row in exits if row.follows_another or not (row.follows_any or is_excerpt(store))]
     if checks:

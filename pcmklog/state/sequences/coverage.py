@@ -1,6 +1,6 @@
 """How far the logs reach.
 
-What would be logged behind their end, or in a hole, is unknown, and never told as a fact.  Sequences, states, answers,
+What would be logged behind their end, or in a gap, is unknown, and never stated as a fact.  Sequences, states, answers,
 invariants and rules ask here.
 """
 
@@ -12,29 +12,29 @@ from dataclasses import dataclass, field
 from pcmklog.database.stamps import stamps
 from pcmklog.store import Query, Store, once
 
-SLACK = 1.0  # seconds: timestamps of whole seconds
-HOLES = Query("select node, began, until from log_hole where began < until order by began", requires="rotation")
+SLACK_S = 1.0  # seconds: timestamps of whole seconds
+LOG_GAPS = Query("select node, began, until from log_hole where began < until order by began", requires="rotation")
 
 Span = tuple[float, float]
 
 
 @dataclass(frozen=True)
 class Coverage:
-    """From when to when each node's log goes on without a hole."""
+    """The time ranges that each node's log covers without a gap."""
 
     spans: Mapping[str, tuple[Span, ...]] = field(default_factory=dict)
 
-    def after(self, ts: float, node: str = "", *, but: str = "") -> float | None:
-        """For how many seconds after a time the log of a node goes on, or that of any node (`but` one).
+    def measure_after(self, ts: float, node: str = "", *, but: str = "") -> float | None:
+        """Return for how many seconds after a time the log of a node goes on, or that of any node `but` one.
 
         Negative if it ended before that time, None if no log had begun by then.
         """
-        ends = [end - ts for begin, end in self._spans(node, but) if begin <= ts + SLACK]
+        ends = [end - ts for begin, end in self._spans(node, but) if begin <= ts + SLACK_S]
         return max(ends, default=None)
 
-    def shows(self, ts: float, seconds: float, node: str = "", *, but: str = "") -> bool:
-        """Whether what is logged within so many seconds after a time would stand in these logs."""
-        after = self.after(ts, node, but=but)
+    def covers(self, ts: float, seconds: float, node: str = "", *, but: str = "") -> bool:
+        """Return whether the logs cover so many seconds after a time."""
+        after = self.measure_after(ts, node, but=but)
         return after is not None and after >= seconds
 
     def _spans(self, node: str, but: str) -> Iterator[Span]:
@@ -44,22 +44,22 @@ class Coverage:
 
 
 @once
-def coverage(store: Store) -> Coverage:
-    """The coverage of all nodes."""
-    holes: dict[str, list[Span]] = {}
-    for row in store.rows(HOLES):
-        holes.setdefault(row.node, []).append((row.began, row.until))
+def find_coverage(store: Store) -> Coverage:
+    """Return the time ranges that the logs of each node cover."""
+    gaps: dict[str, list[Span]] = {}
+    for row in store.rows(LOG_GAPS):
+        gaps.setdefault(row.node, []).append((row.began, row.until))
     ends = {node: [own.first(), own.last()] for node, own in stamps(store).items()}
     # A log that goes on with the lines of other programs would show those of the cluster too.
     for row in store.table("source"):
         if row.role == "log" and row.classified and row.node is not None:
             ends.setdefault(row.node, []).extend((row.first_ts, row.last_ts))
     known = {node: [end for end in ends[node] if end is not None] for node in sorted(ends)}
-    return Coverage({node: _parts(min(own), max(own), holes.get(node, [])) for node, own in known.items() if own})
+    return Coverage({node: _cut_gaps(min(own), max(own), gaps.get(node, [])) for node, own in known.items() if own})
 
 
-def _parts(first: float, last: float, holes: Sequence[Span]) -> tuple[Span, ...]:
-    """The time from the first line to the last without the holes, which are in the order of time."""
-    begins = [first, *(until for _, until in holes)]
-    ends = [*(began for began, _ in holes), last]
+def _cut_gaps(first: float, last: float, gaps: Sequence[Span]) -> tuple[Span, ...]:
+    """Return the time from the first line to the last without the gaps, which are in order of time."""
+    begins = [first, *(until for _, until in gaps)]
+    ends = [*(began for began, _ in gaps), last]
     return tuple((begin, end) for begin, end in zip(begins, ends, strict=True) if begin <= end)

@@ -15,7 +15,7 @@ from pcmklog.database.rows import grouped
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.lives import turns
+from pcmklog.state.sequences.run_tracker import START_KINDS
 from pcmklog.store import Store
 
 STARTED, STOPPED = "syslog.started", "syslog.stopped"
@@ -25,19 +25,21 @@ MIN_REBOOT_S = 10.0  # a syslog daemon that is back sooner was restarted
 BOOT_S = 120.0  # between the kernel's first line and that of the syslog daemon
 SERVICES_S = 600.0  # from a boot to the start of the cluster
 MAX_DOWN_S = 1800.0  # from the loss of a node to its boot
-STAMP_S = 1.0
+TIMESTAMP_S = 1.0
 CLUSTER_FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "proxmox", "sbd")
 PEER_LOST = ("totem.token_lost", "totem.left_without_leave", "fencing.succeeded", "heartbeat.node_dead")
 # The first line of a cluster daemon after each event, if the same process had logged before it.
 SURVIVORS = """
-with said as (select node, daemon, pid, ts from event where role in (select unnest($1::varchar[])) and pid is not null),
+with logged as (
+  select node, daemon, pid, ts from event where role in (select unnest($1::varchar[])) and pid is not null
+),
 asked as (select id, node, ts from event where id in (select unnest($2::bigint[]))),
 following as (
   select a.id, a.node, a.ts as asked, s.daemon, s.pid, s.ts
-  from asked a asof join said s on s.node = a.node and s.ts > a.ts
+  from asked a asof join logged s on s.node = a.node and s.ts > a.ts
 )
 select f.id, f.ts, f.pid from following f
-asof join said s on s.node = f.node and s.daemon = f.daemon and s.pid = f.pid and s.ts <= f.asked
+asof join logged s on s.node = f.node and s.daemon = f.daemon and s.pid = f.pid and s.ts <= f.asked
 """
 
 
@@ -64,7 +66,7 @@ def _find_syslog_restarts(store: Store) -> Iterator[int]:
     restarts = [pair for pair in restarts if stamps(store)[pair[1].node or ""].last(roles, _time(pair[1])) is not None]
     if not restarts:
         return
-    signs = _Signs(store, roles, [start.id for _, start in restarts])
+    signs = _BootDetector(store, roles, [start.id for _, start in restarts])
     for stop, start in restarts:
         if not signs.is_boot(stop, start):
             yield from (event.id for event in (stop, start) if event is not None)
@@ -83,12 +85,11 @@ def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Ev
         yield stop, event
 
 
-class _Signs:
+class _BootDetector:
     """What the other lines of the bundle say about the starts of syslog daemons."""
 
     def __init__(self, store: Store, roles: Sequence[str], starts: Sequence[int]) -> None:
-        started = (kind for turn in ("messaging_started", "mcp_started", "other_started") for kind in turns()[turn])
-        self._daemon_starts = Near(store.events(*started))
+        self._daemon_starts = Near(store.events(*START_KINDS))
         self._kernel_boots = Near(store.events("kernel.booted"))
         self._losses = Near(store.events(*PEER_LOST))
         self._nodes = {*stamps(store)}
@@ -104,14 +105,14 @@ class _Signs:
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
         lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
-        return bool(lost) or self._daemon_starts.has(node, at - STAMP_S, at + SERVICES_S)
+        return bool(lost) or self._daemon_starts.has(node, at - TIMESTAMP_S, at + SERVICES_S)
 
     def _has_survivor(self, start: Event) -> bool:
         """Return whether a cluster daemon went on logging; after a boot a new one may get the same pid."""
         survivor = self._survivors.get(start.id)
         if survivor is None:
             return False
-        fresh = self._daemon_starts.between([start.node or ""], _time(start) - SAME_START_S, survivor.ts + STAMP_S)
+        fresh = self._daemon_starts.between([start.node or ""], _time(start) - SAME_START_S, survivor.ts + TIMESTAMP_S)
         return not any(event.ts <= survivor.ts or event.pid == survivor.pid for event in fresh)
 
 

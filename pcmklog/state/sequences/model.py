@@ -11,7 +11,7 @@ from typing import Any
 from pcmklog import packaged
 from pcmklog.words import version_key
 
-__all__ = ["Model", "StepModel", "child_order", "model", "version_key", "within"]
+__all__ = ["StackModel", "StepModel", "get_child_order", "is_version_in", "load_stack_model", "version_key"]
 
 
 @dataclass(frozen=True)
@@ -36,41 +36,41 @@ class StepModel:
 
 
 @dataclass(frozen=True)
-class Model:
-    """All steps of one stack."""
+class StackModel:
+    """The steps of the startup and of the shutdown of one stack."""
 
     stack: str
     startup: tuple[StepModel, ...]
     shutdown: tuple[StepModel, ...]
 
 
-def within(version: str | None, versions: str) -> bool:
-    """Whether a release lies in a range such as `1.1.7-1.1.24` (both ends included)."""
+def is_version_in(version: str | None, versions: str) -> bool:
+    """Return whether a release lies in a range such as `1.1.7-1.1.24`, both ends included."""
     low, _, high = versions.partition("-")
     key = version_key(version)[:3]
     return bool(key) and version_key(low) <= key <= version_key(high)
 
 
 @cache
-def model(stack: str) -> Model:
-    """The steps of a stack: those of its files, in the order of the files' names."""
-    used = [data for data in _written() if stack in data.get("stacks", [stack])]
+def load_stack_model(stack: str) -> StackModel:
+    """Load the steps of a stack from its files, in the order of their names."""
+    used = [data for data in _load_files() if stack in data.get("stacks", [stack])]
     startup, shutdown = (
-        tuple(_step(row) for data in used for row in data.get(kind, [])) for kind in ("startup", "shutdown")
+        tuple(_parse_step(row) for data in used for row in data.get(kind, [])) for kind in ("startup", "shutdown")
     )
-    return Model(stack, startup, shutdown)
+    return StackModel(stack, startup, shutdown)
 
 
 @cache
-def kinds() -> frozenset[str]:
-    """The kinds of events that are a step of any stack."""
-    rows = [row for data in _written() for kind in ("startup", "shutdown") for row in data.get(kind, [])]
+def list_step_kinds() -> frozenset[str]:
+    """Return the kinds of events that are a step of any stack."""
+    rows = [row for data in _load_files() for kind in ("startup", "shutdown") for row in data.get(kind, [])]
     return frozenset(kind for row in rows for kind in row["kinds"])
 
 
 @cache
-def _written() -> tuple[Mapping[str, Any], ...]:
-    """The files of the models in the order of their names."""
+def _load_files() -> tuple[Mapping[str, Any], ...]:
+    """Load the files of the models in the order of their names."""
     folder = files("pcmklog.state.sequences").joinpath("models")
     written = sorted((entry for entry in folder.iterdir() if entry.name.endswith(".toml")), key=lambda e: e.name)
     return tuple(
@@ -81,16 +81,16 @@ def _written() -> tuple[Mapping[str, Any], ...]:
 
 
 @cache
-def child_order(parent: str, version: str | None) -> tuple[str, ...]:
-    """The roles in the order in which a parent (`messaging`, `mcp`) of this Pacemaker forks them; () if unknown."""
+def get_child_order(parent: str, version: str | None) -> tuple[str, ...]:
+    """Return the roles in the order in which a parent (`messaging`, `mcp`) forks them; () if it is not known."""
     data = packaged.table("pcmklog.state.sequences", "models/orders.toml")
     for row in data["order"]:
-        if row["parent"] == parent and within(version, row["versions"]):
+        if row["parent"] == parent and is_version_in(version, row["versions"]):
             return tuple(row["roles"])
     return ()
 
 
-def _step(row: Mapping[str, Any]) -> StepModel:
+def _parse_step(row: Mapping[str, Any]) -> StepModel:
     values = dict(row)
     for name in ("kinds", "daemon"):
         values[name] = frozenset(values.get(name, ()))

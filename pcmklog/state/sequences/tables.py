@@ -1,4 +1,4 @@
-"""Writes what was folded into the tables of `sql/sequences.sql`."""
+"""Write daemon runs and sequences into the tables of `sql/sequences.sql`."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from itertools import count
 
 from pcmklog.model import Event
-from pcmklog.state.sequences.fold import Rebuilt
-from pcmklog.state.sequences.life import Life
+from pcmklog.state.sequences.daemon_run import DaemonRun
+from pcmklog.state.sequences.reconstruct import NodeSequence
 from pcmklog.store import Store
 
-LIFE = (
+RUN_COLUMNS = (
     "id",
     "node",
     "daemon",
@@ -30,7 +30,7 @@ LIFE = (
 )
 
 
-class Writer:
+class TableWriter:
     """Collects rows as columns; `finish` writes them."""
 
     def __init__(self, store: Store) -> None:
@@ -39,32 +39,32 @@ class Writer:
         self.numbers = count(1)
         store.script("sequences")
 
-    def row(self, table: str, **values: object) -> None:
-        """Adds one row."""
+    def add_row(self, table: str, **values: object) -> None:
+        """Add one row."""
         columns = self.columns.setdefault(table, {})
         for name, value in values.items():
             columns.setdefault(name, []).append(value)
 
-    def lives(self, lives: Iterable[Life], stack_of: dict[int, str | None]) -> None:
-        """The lives of a node, each of the messaging layer with its stack."""
-        for life in lives:
+    def add_runs(self, runs: Iterable[DaemonRun], stack_of: dict[int, str | None]) -> None:
+        """Add the runs on a node, each of the messaging layer with its stack."""
+        for run in runs:
             named = {
-                f"{name}_event": life.events.get(name)
+                f"{name}_event": run.events.get(name)
                 for name in ("began", "ready", "stopping", "ended", "refused", "adopted")
             }
-            plain = {name: getattr(life, name) for name in LIFE}
-            self.row("life", **plain, **named, last_event=life.last_event, stack=stack_of.get(life.id))
+            plain = {name: getattr(run, name) for name in RUN_COLUMNS}
+            self.add_row("life", **plain, **named, last_event=run.last_event, stack=stack_of.get(run.id))
 
-    def boots(self, node: str, boots: Iterable[tuple[Event, float | None, int | None]]) -> None:
-        """The boots in the middle of a node's log, each with the last sign of life before it."""
+    def add_boots(self, node: str, boots: Iterable[tuple[Event, float | None, int | None]]) -> None:
+        """Add the boots in the middle of a node's log, each with the last line before it."""
         for event, last, last_event in boots:
-            self.row("boot", node=node, ts=event.ts, event=event.id, last=last, last_event=last_event)
+            self.add_row("boot", node=node, ts=event.ts, event=event.id, last=last, last_event=last_event)
 
-    def sequences(self, found: Sequence[Rebuilt]) -> None:
-        """Starts and stops with their steps and deviations."""
+    def add_sequences(self, found: Sequence[NodeSequence]) -> None:
+        """Add startups and shutdowns with their steps and deviations."""
         for sequence in found:
             number = next(self.numbers)
-            self.row(
+            self.add_row(
                 "sequence",
                 id=number,
                 node=sequence.node,
@@ -75,11 +75,11 @@ class Writer:
                 outcome=sequence.outcome,
                 layers="+".join(sequence.layers),
                 version=sequence.version,
-                messaging=next((life.id for life in sequence.lives if life.role == "messaging"), None),
-                mcp=next((life.id for life in sequence.lives if life.role == "mcp"), None),
+                messaging=next((run.id for run in sequence.runs if run.role == "messaging"), None),
+                mcp=next((run.id for run in sequence.runs if run.role == "mcp"), None),
             )
             for n, step in enumerate(sequence.steps):
-                self.row(
+                self.add_row(
                     "step",
                     sequence=number,
                     n=n,
@@ -90,7 +90,7 @@ class Writer:
                     event=step.event,
                 )
             for n, deviation in enumerate(sequence.deviations):
-                self.row(
+                self.add_row(
                     "deviation",
                     sequence=number,
                     n=n,
@@ -102,6 +102,6 @@ class Writer:
                 )
 
     def finish(self) -> None:
-        """Writes all rows."""
+        """Write all rows."""
         for table, columns in self.columns.items():
             self.store.insert(table, columns)

@@ -5,9 +5,9 @@ from itertools import count
 import pytest
 
 from pcmklog.analyze import examine, load
-from pcmklog.state.sequences import child_order, version_key, within
-from pcmklog.state.sequences.heard import heard
-from pcmklog.state.sequences.lives import NodeLives
+from pcmklog.state.sequences import get_child_order, is_version_in, version_key
+from pcmklog.state.sequences.relevant_events import select_relevant_events
+from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.store import Store
 from tests.support.logs import (
     CHILDREN,
@@ -152,25 +152,25 @@ def test_a_daemon_that_dies_of_a_signal_is_killed_and_lives_again(tmp_path):
     ],
 )
 def test_the_release_decides_which_daemon_is_first(parent, version, first):
-    assert child_order(parent, version)[0] == first
+    assert get_child_order(parent, version)[0] == first
 
 
 def test_releases_compare_as_numbers():
     assert version_key("1.1.10") > version_key("1.1.9")
     assert version_key("subrev 1152 version 0.80") == (0, 80)
-    assert within("1.1.7-6.el6", "1.1.7-1.1.24")
-    assert not within("1.1.6", "1.1.7-1.1.24")
-    assert not within(None, "1.1.7-1.1.24")
+    assert is_version_in("1.1.7-6.el6", "1.1.7-1.1.24")
+    assert not is_version_in("1.1.6", "1.1.7-1.1.24")
+    assert not is_version_in(None, "1.1.7-1.1.24")
 
 
 @pytest.mark.parametrize("sample", ["ORD109/bad", "FRK205/bad", "MEM403/bad", "FRK203/bad", "ORD102/bad"])
-def test_what_is_heard_of_a_node_gives_the_lives_that_all_its_events_give(root, sample):
+def test_the_relevant_events_of_a_node_give_the_runs_that_all_its_events_give(root, sample):
     store = Store()
     load([root / "sample_logs/rules" / sample], store)
-    for node, events in heard(store).items():
-        few, whole = NodeLives(node, count(1)), NodeLives(node, count(1))
+    for node, events in select_relevant_events(store).items():
+        few, whole = RunTracker(node, count(1)), RunTracker(node, count(1))
         all_of_them = [event for event in store.events(node=node) if event.ts is not None]
-        assert few.fold(event for event in events if event.ts is not None) == whole.fold(all_of_them)
+        assert few.track(event for event in events if event.ts is not None) == whole.track(all_of_them)
         assert few.boots == whole.boots
 
 

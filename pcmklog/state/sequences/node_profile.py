@@ -1,4 +1,4 @@
-"""What is known of a node: stack, releases, addresses, per life and in all."""
+"""What is known about a node: its stack, releases and addresses."""
 
 from __future__ import annotations
 
@@ -8,12 +8,17 @@ from dataclasses import dataclass, field
 
 from pcmklog.database.rows import ordered
 from pcmklog.model import Event
-from pcmklog.state.sequences import stacks
-from pcmklog.state.sequences.life import MESSAGING, Life
-from pcmklog.state.sequences.stacks import Configured, Signs, configured, speaker
+from pcmklog.state.sequences import stack_detection
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun
+from pcmklog.state.sequences.stack_detection import (
+    ConfiguredStack,
+    StackMarkers,
+    identify_component,
+    read_configured_stack,
+)
 from pcmklog.store import Store
 
-TELLING = (
+PROFILE_KINDS = (
     "feature_set.incompatible", "dc.set", "totem.interface_up", "totem.link_configured", "knet.link_configured",
     "plugin.local_nodeid",
 )  # fmt: skip
@@ -21,11 +26,11 @@ TELLING = (
 
 
 @dataclass
-class Profile:
-    """The row of the table `node`, and the stack of each life of the messaging layer."""
+class NodeProfile:
+    """The row of the table `node`, and the stack of each run of the messaging layer."""
 
     name: str
-    configured: Configured
+    configured: ConfiguredStack
     stack: str | None = None
     plugin_ver: int | None = None
     corosync: str | None = None
@@ -39,8 +44,8 @@ class Profile:
     has_logs: bool = False
     stacks: dict[int, str | None] = field(default_factory=dict)
 
-    def row(self) -> dict[str, object]:
-        """The columns of the table `node`."""
+    def build_row(self) -> dict[str, object]:
+        """Return the columns of the table `node`."""
         return {
             "name": self.name,
             "nodeid": self.nodeid,
@@ -58,69 +63,74 @@ class Profile:
         }
 
 
-def profile(
-    store: Store, node: str, lives: Sequence[Life], events: Sequence[Event], undated: Sequence[Event] = ()
-) -> Profile:
-    """All that events and configuration tell of a node; `undated` are those of a log without time stamps."""
-    known = Profile(node, configured(store, node))
-    _stacks(known, lives, events, undated)
-    _releases(known, store, node, events)
-    _identity(known, store, node, events)
+def build_profile(
+    store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[Event], undated: Sequence[Event] = ()
+) -> NodeProfile:
+    """Collect what events and configuration say about a node; `undated` are events without timestamps."""
+    known = NodeProfile(node, read_configured_stack(store, node))
+    _detect_stacks(known, runs, events, undated)
+    _find_releases(known, store, node, events)
+    _find_identity(known, store, node, events)
     if events:
         known.first_ts, known.last_ts, known.has_logs = events[0].ts, events[-1].ts, True
     return known
 
 
-def _stacks(known: Profile, lives: Sequence[Life], events: Sequence[Event], undated: Sequence[Event]) -> None:
-    """Signs are gathered per life of the messaging layer, and once over the whole log."""
-    messaging = [life for life in lives if life.role == MESSAGING]
-    per_life = {life.id: Signs() for life in messaging}
-    whole = Signs()
+def _detect_stacks(
+    known: NodeProfile, runs: Sequence[DaemonRun], events: Sequence[Event], undated: Sequence[Event]
+) -> None:
+    """Detect the stack of each run of the messaging layer, and that of the whole log."""
+    messaging = [run for run in runs if run.role == MESSAGING]
+    per_run = {run.id: StackMarkers() for run in messaging}
+    overall_signs = StackMarkers()
     for event in undated:
-        for signs in (whole, *per_life.values()):
-            signs.note(event)
-    telling, spoken = [event for event in events if event.kind in stacks.TELLING], _spoken(events)
-    for event in (*telling, *(said[0] for said in spoken)):
-        whole.note(event)
-    for life in messaging:
-        for said in spoken:
-            for event in _during(life, said)[:1]:
-                per_life[life.id].note(event)
-        for event in _during(life, telling):
-            per_life[life.id].note(event)
-    overall = whole.stack(known.configured)
-    for life in messaging:
-        own = per_life[life.id].stack(known.configured)
+        for signs in (overall_signs, *per_run.values()):
+            signs.add_event(event)
+    markers, by_component = (
+        [event for event in events if event.kind in stack_detection.STACK_KINDS],
+        _group_by_component(events),
+    )
+    for event in (*markers, *(own_events[0] for own_events in by_component)):
+        overall_signs.add_event(event)
+    for run in messaging:
+        for own_events in by_component:
+            for event in _select_during(run, own_events)[:1]:
+                per_run[run.id].add_event(event)
+        for event in _select_during(run, markers):
+            per_run[run.id].add_event(event)
+    overall = overall_signs.detect_stack(known.configured)
+    for run in messaging:
+        own = per_run[run.id].detect_stack(known.configured)
         # Proxmox VE need not log anything while its Corosync runs.
-        known.stacks[life.id] = overall if (own, overall) == ("corosync", "proxmox") else own or overall
-    lasting = [life for life in messaging if life.how not in ("refused", "failed")] or messaging
+        known.stacks[run.id] = overall if (own, overall) == ("corosync", "proxmox") else own or overall
+    lasting = [run for run in messaging if run.how not in ("refused", "failed")] or messaging
     known.stack = (known.stacks[lasting[-1].id] if lasting else None) or overall
     if known.stack in ("plugin-v0", "plugin-v1"):
         known.plugin_ver = int(known.stack[-1])
 
 
-def _spoken(events: Sequence[Event]) -> list[list[Event]]:
-    """Events by who logged them, where that is a sign."""
-    by_speaker: dict[str, list[Event]] = {}
+def _group_by_component(events: Sequence[Event]) -> list[list[Event]]:
+    """Group events by the component of a stack that logged them."""
+    groups: dict[str, list[Event]] = {}
     for event in events:
-        if who := speaker(event):
-            by_speaker.setdefault(who, []).append(event)
-    return [*by_speaker.values()]
+        if component := identify_component(event):
+            groups.setdefault(component, []).append(event)
+    return [*groups.values()]
 
 
-def _during(life: Life, events: Sequence[Event]) -> Sequence[Event]:
-    """Those of the events, which are in the order of time, that were logged in this life or a second beside it."""
-    low = 0 if life.began is None else bisect_left(events, life.began - 1, key=_ts)
-    return events[low : None if life.ended is None else bisect_right(events, life.ended + 1, key=_ts)]
+def _select_during(run: DaemonRun, events: Sequence[Event]) -> Sequence[Event]:
+    """Return the events, which are in order of time, that were logged in a run or within a second of it."""
+    low = 0 if run.began is None else bisect_left(events, run.began - 1, key=_get_time)
+    return events[low : None if run.ended is None else bisect_right(events, run.ended + 1, key=_get_time)]
 
 
-def _ts(event: Event) -> float:
+def _get_time(event: Event) -> float:
     return event.ts or 0.0
 
 
-def _releases(known: Profile, store: Store, node: str, events: Sequence[Event]) -> None:
-    told = {row.product: row.exact for row in store.table("release") if row.node == node}
-    known.corosync, known.pacemaker, known.cman = (told.get(name) for name in ("corosync", "pacemaker", "cman"))
+def _find_releases(known: NodeProfile, store: Store, node: str, events: Sequence[Event]) -> None:
+    releases = {row.product: row.exact for row in store.table("release") if row.node == node}
+    known.corosync, known.pacemaker, known.cman = (releases.get(name) for name in ("corosync", "pacemaker", "cman"))
     for event in events:
         if event.kind == "feature_set.incompatible":
             known.feature_set = event.fields.get("own") or known.feature_set
@@ -133,7 +143,7 @@ def _releases(known: Profile, store: Store, node: str, events: Sequence[Event]) 
         known.feature_set = head.value
 
 
-def _identity(known: Profile, store: Store, node: str, events: Sequence[Event]) -> None:
+def _find_identity(known: NodeProfile, store: Store, node: str, events: Sequence[Event]) -> None:
     addresses: dict[str, None] = {}
     for event in events:
         if event.kind in ("totem.interface_up", "totem.link_configured", "knet.link_configured"):

@@ -5,18 +5,27 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from pcmklog.state.fencing.requests import ASKED, DONE, FAILED, READS, SOURCES, Request, requests, told
+from pcmklog.state.fencing.requests import (
+    EVIDENCE_RANKS,
+    FAILURE_KINDS,
+    FENCING_KINDS,
+    REQUEST_KINDS,
+    SUCCESS_KINDS,
+    Request,
+    _list_lines,
+    list_requests,
+)
 from pcmklog.store import Row, Store, once
 
-__all__ = ["ASKED", "DONE", "READS", "Operation", "operations"]
-BEFORE = 180.0  # seconds from the request to the result at most; a longer silence separates two operations
+__all__ = ["FENCING_KINDS", "REQUEST_KINDS", "SUCCESS_KINDS", "FencingEpisode", "list_fencing_episodes"]
+MAX_GAP_S = 180.0  # seconds from the request to the result at most; a longer silence separates two operations
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
-HAND = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
+MANUAL_CLIENT = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
 CONFIRMED = ("fencing.confirmed_by_hand", "fenced.overridden")
 PLANNED = ("fencing.asked_by_cman", "fencing.scheduled", "fencing.planned", "fencing.requested")
 
 
-class Operation(NamedTuple):
+class FencingEpisode(NamedTuple):
     """What was logged about the fencing of one node until it succeeded or failed.
 
     `request` is the one of its requests that succeeded first.
@@ -26,14 +35,14 @@ class Operation(NamedTuple):
     rows: tuple[Row, ...]
     request: Request | None = None
 
-    def of(self, kinds: tuple[str, ...]) -> list[Row]:
-        """Those of some kinds, in order of time."""
+    def select_lines(self, kinds: tuple[str, ...]) -> list[Row]:
+        """Return the lines of some kinds, in order of time."""
         return [row for row in self.rows if row.kind in kinds]
 
     @property
     def done(self) -> list[Row]:
         """The rows that report success."""
-        return self.of(DONE)
+        return self.select_lines(SUCCESS_KINDS)
 
     @property
     def fenced(self) -> float | None:
@@ -44,16 +53,19 @@ class Operation(NamedTuple):
     @property
     def failed(self) -> list[Row]:
         """The rows that report failure."""
-        return self.of(FAILED)
+        return self.select_lines(FAILURE_KINDS)
 
     @property
     def by_hand(self) -> str:
         """The command with which a person requested it; empty if a daemon did."""
         if self.rows[0].daemon == "fence_node":
             return "fence_node"
-        if any(row.kind.startswith("fenced.") for row in self.rows) or self.of(ASKED)[:1] == self.of(PLANNED)[:1] != []:
+        if (
+            any(row.kind.startswith("fenced.") for row in self.rows)
+            or self.select_lines(REQUEST_KINDS)[:1] == self.select_lines(PLANNED)[:1] != []
+        ):
             return ""
-        return next((found[0] for row in self.rows if (found := HAND.search(row.client or ""))), "")
+        return next((found[0] for row in self.rows if (found := MANUAL_CLIENT.search(row.client or ""))), "")
 
     @property
     def confirmed(self) -> bool:
@@ -63,28 +75,28 @@ class Operation(NamedTuple):
     @property
     def began(self) -> float | None:
         """The first request, or else the first word."""
-        first: float | None = (self.of(ASKED) or self.rows)[0].ts
+        first: float | None = (self.select_lines(REQUEST_KINDS) or self.rows)[0].ts
         return first
 
     @property
     def events(self) -> list[int]:
         """The results first, then what the devices said, then the requests."""
-        return [row.id for row in sorted(self.rows, key=lambda row: (SOURCES.get(row.kind, 9), row.id))]
+        return [row.id for row in sorted(self.rows, key=lambda row: (EVIDENCE_RANKS.get(row.kind, 9), row.id))]
 
 
 @once
-def operations(store: Store) -> list[Operation]:
+def list_fencing_episodes(store: Store) -> list[FencingEpisode]:
     """The fencing operations in order of time; an operation ends with its success or with a long silence."""
     by_target: dict[str, list[list[Row]]] = {}
-    for row in told(store):
+    for row in _list_lines(store):
         groups = by_target.setdefault(row.target, [])
         if groups and _continues(groups[-1], row):
             groups[-1].append(row)
         else:
             groups.append([row])
-    succeeded = {row.id: request for request in requests(store) for row in request.of(DONE)[:1]}
+    succeeded = {row.id: request for request in list_requests(store) for row in request.select_lines(SUCCESS_KINDS)[:1]}
     found = [
-        Operation(target, tuple(group), next((succeeded[row.id] for row in group if row.id in succeeded), None))
+        FencingEpisode(target, tuple(group), next((succeeded[row.id] for row in group if row.id in succeeded), None))
         for target, groups in by_target.items()
         for group in groups
     ]
@@ -95,7 +107,7 @@ def _continues(group: list[Row], row: Row) -> bool:
     last = group[-1].ts
     if row.ts is None or last is None:
         return True
-    done = [r.ts for r in group if r.kind in DONE and r.ts is not None]
-    if done and row.kind in ASKED:
+    done = [r.ts for r in group if r.kind in SUCCESS_KINDS and r.ts is not None]
+    if done and row.kind in REQUEST_KINDS:
         return bool(row.ts - done[0] < 1.0)
-    return bool(row.ts - last < BEFORE)
+    return bool(row.ts - last < MAX_GAP_S)

@@ -1,4 +1,4 @@
-"""What a life is: one incarnation of a daemon on a node, from start to end."""
+"""One run of a daemon on a node, from its start to its end."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ UNITS = {"min": 60.0, "s": 1.0, "ms": 0.001}
 
 
 @dataclass
-class Life:
-    """One incarnation, see the module's page; times are cluster times, events are ids."""
+class DaemonRun:
+    """A run of a daemon while it is tracked; times are on the cluster clock, and `events` has ids."""
 
     id: int
     node: str
@@ -37,26 +37,26 @@ class Life:
     last_event: int | None = None
 
     @property
-    def open(self) -> bool:
-        """Whether nothing has been heard of its end yet."""
+    def is_open(self) -> bool:
+        """Whether no end of it has been seen yet."""
         return self.how == "running"
 
     def end(self, event: Event | None, how: str, ts: float | None = None) -> None:
-        """Closes the life."""
+        """End the run with an event, or else at a time or with its last line."""
         self.how = how
         self.ended = ts if ts is not None else (event.ts if event else self.last)
         if event is not None:
             self.events["ended"] = event.id
 
 
-def seconds(duration: str) -> float:
-    """What systemd says of the length of a boot: `1min 2.5s (kernel) + 3s (userspace) = 1min 5.5s.`, `692ms`."""
+def parse_boot_duration(duration: str) -> float:
+    """Return the seconds of a boot from systemd's `1min 2.5s (kernel) + 3s (userspace) = 1min 5.5s.` or `692ms`."""
     total = duration.rsplit("=", 1)[-1]
     return sum(float(number) * UNITS[unit] for number, unit in SPAN.findall(total))
 
 
-def whole(text: str | None) -> int | None:
-    """The number that a field holds, or None; no pid, exit status or signal has more than 32 bits."""
+def parse_int(text: str | None) -> int | None:
+    """Return the number in a field, or None; no pid, exit status or signal has more than 32 bits."""
     try:
         number = int(text or "")
     except ValueError:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pcmklog.store import Row, Store
 
-BEFORE, AFTER = 15.0, 2.0  # seconds around the first step of the shutdown
-MACHINE = 60.0  # seconds around it in which the machine's own shutdown is logged
-HEARD = """
+BEFORE_S, AFTER_S = 15.0, 2.0  # seconds around the first step of the shutdown
+MACHINE_SHUTDOWN_S = 60.0  # seconds around it in which the machine's own shutdown is logged
+REQUESTS = """
 select id, ts, node, kind, daemon, role, text, fields->>'unit' as unit, fields->>'child' as child,
   fields->>'origin' as origin, fields->>'name' as signal
 from event
@@ -18,7 +18,7 @@ where kind in (
 order by node, ts, id
 """
 # The first that is logged says who; the words take the values of the row.
-WORDS = (
+REQUESTERS = (
     ("child.fatal", "pacemakerd itself, after a fatal failure of {child}"),
     ("child.respawn_inhibited", "pacemakerd itself, after a fatal failure of {child}"),
     ("pacemakerd.respawn_inhibited", "pacemakerd itself, after a fatal error"),
@@ -35,52 +35,53 @@ WORDS = (
 )
 
 
-class Askers:
-    """What nodes logged about the reason of their shutdowns."""
+class ShutdownRequests:
+    """What the nodes logged about the reasons for their shutdowns."""
 
     def __init__(self, store: Store) -> None:
-        self.heard: dict[str, list[Row]] = {}
-        for row in store.rows(HEARD):
-            self.heard.setdefault(row.node, []).append(row)
+        self._by_node: dict[str, list[Row]] = {}
+        for row in store.rows(REQUESTS):
+            self._by_node.setdefault(row.node, []).append(row)
 
-    def of(self, node: str, began: float) -> tuple[str | None, list[int]]:
-        """Who requested the shutdown that began then, in words, and the events that prove it."""
-        near = [row for row in self.heard.get(node, ()) if _fits(row, began)]
-        for kind, words in WORDS:
-            said = [row for row in near if row.kind == kind]
-            if said:
-                row = said[0]
+    def find_requester(self, node: str, began: float) -> tuple[str | None, list[int]]:
+        """Return who requested the shutdown that began at a time, in words, and the events that show it."""
+        near = [row for row in self._by_node.get(node, ()) if _is_about_shutdown(row, began)]
+        for kind, words in REQUESTERS:
+            matching = [row for row in near if row.kind == kind]
+            if matching:
+                row = matching[0]
                 text = words.format(
                     child=row.child or "a daemon",
-                    unit=row.unit or _unit(row.text),
+                    unit=row.unit or _extract_unit(row.text),
                     origin=row.origin or "?",
                     signal=row.signal or "SIGTERM",
                 )
-                return text, [other.id for other in said[:2]]
+                return text, [other.id for other in matching[:2]]
         return None, []
 
 
-def _unit(text: str) -> str:
-    """The description of a unit in a line of an older systemd.
+def _extract_unit(text: str) -> str:
+    """Return the description of a unit from a line of an older systemd.
 
-    >>> _unit("Stopping Pacemaker High Availability Cluster Manager...")
+    >>> _extract_unit("Stopping Pacemaker High Availability Cluster Manager...")
     'Pacemaker High Availability Cluster Manager'
     """
     return text.removeprefix("Stopping ").rstrip(". ")
 
 
-def _fits(row: Row, began: float) -> bool:
+def _is_about_shutdown(row: Row, began: float) -> bool:
     if row.kind == "system.shutting_down":
         return (
-            bool(row.daemon.startswith("systemd") or "shutting down for" in row.text) and abs(row.ts - began) < MACHINE
+            bool(row.daemon.startswith("systemd") or "shutting down for" in row.text)
+            and abs(row.ts - began) < MACHINE_SHUTDOWN_S
         )
-    if row.kind == "unit.stopping" and not _cluster(row):
+    if row.kind == "unit.stopping" and not _is_cluster_unit(row):
         return False
     if row.kind == "pacemakerd.signalled" and row.role != "mcp":
         return False
-    return bool(began - BEFORE <= row.ts <= began + AFTER)
+    return bool(began - BEFORE_S <= row.ts <= began + AFTER_S)
 
 
-def _cluster(row: Row) -> bool:
-    said = f"{row.unit} {row.text}".lower()
-    return any(word in said for word in ("pacemaker", "corosync", "cman", "heartbeat"))
+def _is_cluster_unit(row: Row) -> bool:
+    matching = f"{row.unit} {row.text}".lower()
+    return any(word in matching for word in ("pacemaker", "corosync", "cman", "heartbeat"))

@@ -1,0 +1,75 @@
+"""Look up daemon runs by node and time, so that a rule need not query the database for each of its findings.
+
+The runs are in order of start, each with the latest end up to it.  That only grows, so a binary search finds the first
+run that had not ended by a time.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from itertools import accumulate
+from math import inf
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import extended, ordered
+from pcmklog.store import Row, Store, once
+
+
+class RunIndex:
+    """Rows of the table `life`; a run without a start began before the log, one without an end ran on."""
+
+    def __init__(self, rows: Iterable[Row]) -> None:
+        self._rows: dict[str | None, list[Row]] = defaultdict(list)
+        for row in sorted(rows, key=lambda row: (_get_start(row), row.id)):
+            self._rows[row.node].append(row)
+        self._begins = {node: [_get_start(row) for row in mine] for node, mine in self._rows.items()}
+        self._latest = {node: [*accumulate(map(_get_end, mine), max)] for node, mine in self._rows.items()}
+
+    @property
+    def nodes(self) -> list[str]:
+        """The nodes that have any runs, by name."""
+        return sorted(node for node in self._rows if node is not None)
+
+    def find_first(self, node: str | None, after: float) -> Row | None:
+        """Return the first run on a node that ended after a time."""
+        latest = self._latest.get(node, ())
+        place = bisect_right(latest, after)
+        return self._rows[node][place] if place < len(latest) else None
+
+    def list_running(self, node: str | None, ts: float, until: float | None = None) -> Iterator[Row]:
+        """Yield the runs on a node at a time, or from then `until` another; the latest start first."""
+        latest = self._latest.get(node, ())
+        for place in reversed(range(bisect_right(self._begins.get(node, ()), ts if until is None else until))):
+            if latest[place] < ts:
+                return
+            if _get_end(self._rows[node][place]) >= ts:
+                yield self._rows[node][place]
+
+
+def make_run_lookup(query: str) -> Callable[[Store], RunIndex]:
+    """Return a function that indexes the runs of a query, once for each store."""
+    return once(lambda store: RunIndex(store.rows(query)))
+
+
+def list_started_runs(store: Store, *roles: str) -> list[Row]:
+    """Return the runs of some roles that were not refused and did not fail to start, in order of start."""
+    mine = (run for run in store.table("life") if run.role in roles and run.how not in ("refused", "failed"))
+    return ordered(mine, "began", "node", "id")
+
+
+def index_starts(rows: Iterable[Row]) -> Near:
+    """Index runs by their node and start."""
+    return Near(extended(run, ts=run.began) for run in rows)
+
+
+index_messaging_runs = once(lambda store: RunIndex(list_started_runs(store, "messaging")))
+
+
+def _get_start(row: Row) -> float:
+    return row.began or 0.0
+
+
+def _get_end(row: Row) -> float:
+    return row.ended if row.ended is not None else inf

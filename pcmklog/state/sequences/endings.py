@@ -1,0 +1,121 @@
+"""Correct how daemon runs ended, where that shows only when the whole log is known.
+
+When clients say that they lost Corosync, either Corosync died, or (with the plugin's `ver: 1` and Pacemaker 1.1.7)
+pacemakerd did and took their connections with it.  What Corosync logs afterwards tells which.  And an end that was not
+logged is no fault when the log of that time is not in the bundle.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
+
+TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
+ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
+ORDERLY_STOP_S = 2.0  # seconds after its own last words in which a loss is the end of an orderly stop
+FATAL = re.compile(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
+SIGABRT = 6
+
+
+class LogGap(NamedTuple):
+    """A time for which the bundle has no log of the node, although there was one."""
+
+    began: float
+    until: float
+
+
+def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[LogGap] = ()) -> None:
+    """Correct how the runs ended, in place."""
+    for run in runs:
+        if run.how == "lost" and any(_may_end_in_gap(run, runs, gap) for gap in gaps):
+            run.how, run.ended = "running", None
+            run.events.pop("ended", None)
+    by_id = {event.id: event for event in events}
+    for run in runs:
+        if run.role == MCP and run.how == "lost" and (last := by_id.get(run.last_event or -1)) and _is_abort(last):
+            run.signal = SIGABRT  # only systemd would have logged it
+            run.end(last, "killed")
+    log = [event for event in events if event.ts is not None and daemons.role(event.daemon) == MESSAGING]
+    starts = sorted(run.began for run in runs if run.role == MESSAGING and run.began is not None)
+    for run in runs:
+        if run.role == MESSAGING and "clients_lost" in run.events:
+            lost = [by_id[run.events[name]] for name in ("clients_lost", "clients_lost_last")]
+            _end_messaging(run, runs, _MessagingLog(log, starts), lost)
+
+
+def _is_abort(event: Event) -> bool:
+    return event.kind == "child.fork_failed" or (event.kind == "daemon.asserted" and bool(FATAL.search(event.text)))
+
+
+def _may_end_in_gap(run: DaemonRun, runs: Sequence[DaemonRun], gap: LogGap) -> bool:
+    """Return whether the end of a run may be in a gap: it logged before it, and the next run after it."""
+    last = run.last if run.last is not None else run.began
+    following = (other.began for other in runs if other.role == run.role and other is not run and other.began)
+    return (
+        last is not None
+        and last <= gap.began + TIMESTAMP_S
+        and all(began <= last or began >= gap.until - TIMESTAMP_S for began in following)
+    )
+
+
+class _MessagingLog(NamedTuple):
+    """What the messaging layer logged, and when it was started, both in the order of time."""
+
+    events: Sequence[Event]
+    starts: Sequence[float]
+
+    def continues_after(self, ts: float) -> bool:
+        """Return whether the Corosync that its clients lost at this time went on to log."""
+        place = bisect_right(self.starts, ts)
+        following = self.starts[place] if place < len(self.starts) else inf
+        for place in range(bisect_left(self.events, ts - TIMESTAMP_S, key=_get_time), len(self.events)):
+            event = self.events[place]
+            if _get_time(event) >= following:
+                return False
+            if _get_time(event) > ts + TIMESTAMP_S / 10 or event.kind in ALIVE_KINDS:
+                return True
+        return False
+
+
+def _end_messaging(run: DaemonRun, runs: Sequence[DaemonRun], log: _MessagingLog, lost: Sequence[Event]) -> None:
+    """End a run of the messaging layer whose clients lost it."""
+    for event in lost:
+        if event.ts is None or (run.began is not None and event.ts < run.began):
+            continue
+        if run.stopping is not None and event.ts >= run.stopping - TIMESTAMP_S:
+            if run.how == "running" and not log.continues_after(event.ts):  # its last word is not in this log
+                run.how, run.ended = "stopped", event.ts
+                run.events["ended"] = event.id
+            continue
+        if log.continues_after(event.ts):
+            _end_mcp(runs, event)
+            continue
+        if run.how in ("running", "lost"):
+            run.how, run.ended = "killed", event.ts
+            run.events["ended"] = event.id
+            return
+
+
+def _get_time(event: Event) -> float:
+    return event.ts or 0.0
+
+
+def _end_mcp(runs: Sequence[DaemonRun], event: Event) -> None:
+    for run in runs:
+        if (
+            run.role != MCP
+            or run.stopping is not None
+            or run.how not in ("running", "lost", "unknown")
+            or event.ts is None
+        ):
+            continue
+        if (run.began is None or run.began < event.ts) and (run.last is None or run.last <= event.ts + TIMESTAMP_S):
+            run.how, run.ended = "killed", event.ts
+            run.events["ended"] = event.id

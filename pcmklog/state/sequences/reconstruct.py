@@ -1,0 +1,389 @@
+"""Reconstruct each startup and shutdown of a node: match events with the steps of its stack, and note deviations.
+
+A start begins when Corosync or, with Corosync up, Pacemaker begins; it ends when the node has joined, or when something
+puts an end to it.  A stop begins when Pacemaker or Corosync is asked to stop and ends with the last of them.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from itertools import zip_longest
+
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.coverage import Coverage
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_int
+from pcmklog.state.sequences.model import StackModel, StepModel, get_child_order, is_version_in
+
+SAME_STARTUP_S = 900.0  # seconds in which Pacemaker's start still belongs to the start of Corosync
+COROSYNC_WAIT_S = 60.0  # seconds that pacemakerd may wait for Corosync before it gives up
+SAME_SHUTDOWN_S = 180.0  # seconds in which Corosync's stop still belongs to the stop of Pacemaker
+SLACK_S = 1.0  # timestamps of whole seconds
+SILENCE_S = 30.0  # seconds without a step in which a log may end before anything is known to be missing
+LATE_STEPS_S = 180.0  # seconds after its goal in which a startup may have late steps
+PLACES = {"heartbeat": MESSAGING, "remote": MCP}  # daemons that stand in the place of Corosync or pacemakerd
+
+
+@dataclass
+class ObservedStep:
+    """A step of a startup or shutdown, with the event that shows it."""
+
+    step: str
+    daemon: str
+    pid: int | None
+    ts: float | None
+    event: int
+
+
+@dataclass
+class Deviation:
+    """What differs from the model: missing, out-of-order, unexpected, repeated or slow."""
+
+    kind: str
+    step: str
+    after: str | None = None
+    seconds: float | None = None
+    event: int | None = None
+
+
+@dataclass
+class NodeSequence:
+    """A startup or a shutdown of a node, with its steps and deviations."""
+
+    node: str
+    kind: str
+    stack: str
+    began: float
+    ended: float | None = None
+    outcome: str = "incomplete"
+    layers: tuple[str, ...] = ()
+    version: str | None = None
+    runs: list[DaemonRun] = field(default_factory=list)
+    steps: list[ObservedStep] = field(default_factory=list)
+    deviations: list[Deviation] = field(default_factory=list)
+
+
+def reconstruct_sequences(
+    node: str,
+    runs: Sequence[DaemonRun],
+    events: Sequence[Event],
+    model: StackModel,
+    version: str | None,
+    covered: Coverage,
+) -> list[NodeSequence]:
+    """Return all startups and shutdowns of a node, in order of time."""
+    end_of_log = events[-1].ts or 0.0 if events else 0.0
+    sequences = [
+        *_find_startups(node, runs, model.stack, end_of_log),
+        *_find_shutdowns(node, runs, model.stack, end_of_log),
+    ]
+    sequences.sort(key=lambda w: (w.began, w.kind))
+    step_kinds = {kind for step in (*model.startup, *model.shutdown) for kind in step.kinds}
+    events = [event for event in events if event.ts is not None and event.kind in step_kinds]
+    for sequence in sequences:
+        sequence.version = next((run.version for run in sequence.runs if run.role == MCP and run.version), version)
+        steps = model.startup if sequence.kind == "startup" else model.shutdown
+        _match_steps(sequence, steps, events, end_of_log)
+        _judge_outcome(sequence, steps)
+        if sequence.outcome == "incomplete" and _is_cut_off(sequence, covered):
+            sequence.outcome = "cut off"
+        _find_deviations(sequence, steps)
+    return sequences
+
+
+# ---------------------------------------------------------------------- windows
+
+
+def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[NodeSequence]:
+    found: list[NodeSequence] = []
+    begun = sorted(
+        (run for run in runs if _get_layer_role(run, stack) and run.began is not None),
+        key=lambda run: run.began or 0.0,
+    )
+    for run in begun:
+        assert run.began is not None
+        place = _get_layer_role(run, stack)
+        sequence = found[-1] if found else None
+        if sequence is not None and run.role == MCP and _is_same_startup(sequence, run):
+            sequence.runs.append(run)
+            sequence.layers = (MESSAGING, "pacemaker")
+            continue
+        if sequence is not None and run.role == MESSAGING and _is_awaited(sequence, run):
+            sequence.runs.insert(0, run)
+            sequence.layers = (MESSAGING, "pacemaker")
+            continue
+        layers = (
+            (MESSAGING, "pacemaker")
+            if place == MESSAGING and stack == "plugin-v0"
+            else (MESSAGING if place == MESSAGING else "pacemaker",)
+        )
+        found.append(NodeSequence(node, "startup", stack, run.began, layers=layers, runs=[run]))
+    for sequence, following in zip_longest(found, found[1:]):
+        ends = [end for run in sequence.runs for end in (run.stopping, _get_logged_end(run)) if end is not None]
+        limit = following.began - 0.001 if following is not None else end_of_log
+        sequence.ended = min([limit, *(end for end in ends if end >= sequence.began)])
+    return found
+
+
+def _get_layer_role(run: DaemonRun, stack: str) -> str | None:
+    """Return whose place a daemon has in a startup: Corosync's, pacemakerd's, or none."""
+    return run.role if run.role in (MESSAGING, MCP) else PLACES.get(run.role) if run.role == stack else None
+
+
+def _get_logged_end(run: DaemonRun) -> float | None:
+    """Return when the run ended, if a line says so: a healthy daemon may be silent long before it is lost."""
+    return None if run.how == "lost" and "ended" not in run.events else run.ended
+
+
+def _is_same_startup(sequence: NodeSequence, mcp: DaemonRun) -> bool:
+    """Return whether this start of Pacemaker belongs to the start of Corosync that is under way."""
+    first = sequence.runs[0]
+    if first.role != MESSAGING or any(run.role == MCP for run in sequence.runs) or mcp.began is None:
+        return False
+    alive = first.ended is None or first.ended > mcp.began
+    return alive and mcp.began - sequence.began < SAME_STARTUP_S
+
+
+def _is_awaited(sequence: NodeSequence, messaging: DaemonRun) -> bool:
+    """Return whether Pacemaker was started first and waits for this start of Corosync."""
+    mcp = sequence.runs[0]
+    if mcp.role != MCP or len(sequence.runs) > 1 or "waiting" not in mcp.events or messaging.began is None:
+        return False
+    return (mcp.ended is None or mcp.ended > messaging.began) and messaging.began - sequence.began < COROSYNC_WAIT_S
+
+
+def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[NodeSequence]:
+    found: list[NodeSequence] = []
+    asked = sorted(
+        (run for run in runs if _get_layer_role(run, stack) and run.stopping is not None),
+        key=lambda run: run.stopping or 0.0,
+    )
+    for run in asked:
+        assert run.stopping is not None
+        layer = MESSAGING if _get_layer_role(run, stack) == MESSAGING else "pacemaker"
+        sequence = found[-1] if found else None
+        if (
+            sequence is not None
+            and layer not in sequence.layers
+            and run.stopping - max(sequence.ended or 0.0, sequence.began) < SAME_SHUTDOWN_S
+        ):
+            sequence.runs.append(run)
+            sequence.layers = (*sequence.layers, layer)
+        else:
+            layers = (layer, "pacemaker") if layer == MESSAGING and stack == "plugin-v0" else (layer,)
+            sequence = NodeSequence(node, "shutdown", stack, run.stopping, layers=layers, runs=[run])
+            found.append(sequence)
+        sequence.ended = max(sequence.ended or 0.0, run.ended if run.ended is not None else end_of_log)
+    return found
+
+
+# ---------------------------------------------------------------------- steps
+
+
+def _match_steps(
+    sequence: NodeSequence, models: Sequence[StepModel], events: Sequence[Event], end_of_log: float
+) -> None:
+    low = sequence.began - SLACK_S
+    high = (sequence.ended if sequence.ended is not None else end_of_log) + SLACK_S
+    goal = _find_goal(sequence, models) if sequence.kind == "startup" else None
+    trail = LATE_STEPS_S if goal is not None and goal.layer == MESSAGING else 0.0
+    done: float | None = None
+    for event in events[bisect_left(events, low, key=_get_time) : bisect_right(events, high, key=_get_time)]:
+        if done is not None and _get_time(event) > done + trail:
+            break
+        for model in models:
+            if (done is not None and not (trail and model.late)) or not _is_step(model, event, sequence):
+                continue
+            sequence.steps.append(
+                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), event.ts, event.id)
+            )
+            if done is None and goal is not None and model.step == goal.step:
+                done = _get_time(event)
+            break
+    if done is not None:
+        sequence.ended = done
+
+
+def _get_time(event: Event) -> float:
+    return event.ts or 0.0
+
+
+def _find_goal(sequence: NodeSequence, models: Sequence[StepModel]) -> StepModel | None:
+    """Return the step that completes the sequence: that of the last layer that was started.
+
+    Old releases of Pacemaker do not log it, and another stands for it.
+    """
+    goal = next((m for m in reversed(models) if m.goal and m.layer in sequence.layers), None)
+    if goal is not None and is_version_in(sequence.version, goal.quiet):
+        return next((m for m in models if m.goal_of_quiet), goal)
+    return goal
+
+
+def _is_step(model: StepModel, event: Event, sequence: NodeSequence) -> bool:
+    if event.kind not in model.kinds or model.layer not in sequence.layers:
+        return False
+    if model.daemon and event.daemon not in model.daemon:
+        return False
+    if model.each_child and not daemons.role(event.fields.get("child", "")):
+        return False
+    return all(event.fields.get(name) in values for name, values in model.field.items())
+
+
+def _name_step(model: StepModel, event: Event) -> str:
+    return model.step.replace("<child>", event.fields.get("child", ""))
+
+
+def _get_pid(event: Event) -> int | None:
+    text = event.fields.get("pid", "")
+    return parse_int(text) if event.kind.startswith("child.") and text.isdigit() else event.pid
+
+
+# ---------------------------------------------------------------------- outcome and deviations
+
+
+def _judge_outcome(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
+    seen = {step.step for step in sequence.steps}
+    last = _find_goal(sequence, models)
+    goal = last.step if last is not None else None
+    if sequence.kind == "startup":
+        sequence.outcome = _judge_startup(sequence, reached=goal in seen)
+    else:
+        refused = any(model.unexpected and model.step in seen for model in models)
+        sequence.outcome = _judge_shutdown(sequence, refused=refused)
+
+
+def _is_cut_off(sequence: NodeSequence, covered: Coverage) -> bool:
+    """Return whether the node's log ends so soon after the last step that the next may lie behind its end."""
+    last = max((step.ts for step in sequence.steps if step.ts is not None), default=sequence.began)
+    return not covered.covers(last, SILENCE_S, sequence.node)
+
+
+def _judge_startup(sequence: NodeSequence, *, reached: bool) -> str:
+    endings = {run.how for run in sequence.runs}
+    if "refused" in endings:
+        return "refused"
+    if reached:
+        return "complete"
+    if "failed" in endings:
+        return "failed"
+    last = sequence.runs[-1]
+    ended_it = last.ended == sequence.ended or (last.how == "lost" and last.stopping is None)
+    return {"killed": "killed", "lost": "crashed"}.get(last.how, "incomplete") if ended_it else "incomplete"
+
+
+def _judge_shutdown(sequence: NodeSequence, *, refused: bool) -> str:
+    endings = {run.how for run in sequence.runs}
+    if "killed" in endings:
+        return "killed"
+    if refused and "running" in endings:
+        return "refused"
+    if endings <= {"stopped", "exited"}:
+        return "complete"
+    return "crashed" if "lost" in endings else "incomplete"
+
+
+def _find_deviations(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
+    first = {step.step: step for step in reversed(sequence.steps)}
+    _check_missing(sequence, models, first)
+    _check_order(sequence, models, first)
+    _check_child_order(sequence)
+    _check_repeats(sequence)
+    _check_durations(sequence, models)
+    for model in models:
+        if model.unexpected and model.step in first:
+            sequence.deviations.append(Deviation("unexpected", model.step, event=first[model.step].event))
+
+
+def _check_missing(sequence: NodeSequence, models: Sequence[StepModel], first: dict[str, ObservedStep]) -> None:
+    """Note the required steps that an unfinished sequence lacks."""
+    if sequence.outcome in ("complete", "cut off"):  # what a log ends before is not known to be missing
+        return
+    for model in models:
+        if not model.required or model.layer not in sequence.layers or is_version_in(sequence.version, model.quiet):
+            continue
+        if model.each_child:
+            if any(step.step.startswith(model.step.split("<")[0]) for step in sequence.steps):
+                roles = {daemons.role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
+                sequence.deviations.extend(
+                    Deviation("missing", model.step.replace("<child>", role))
+                    for role in _get_child_order(sequence)
+                    if role not in roles
+                )
+        elif model.step not in first:
+            sequence.deviations.append(Deviation("missing", model.step))
+
+
+def _get_child_order(sequence: NodeSequence) -> tuple[str, ...]:
+    return get_child_order(MESSAGING if sequence.stack == "plugin-v0" else MCP, sequence.version)
+
+
+def _check_order(sequence: NodeSequence, models: Sequence[StepModel], first: dict[str, ObservedStep]) -> None:
+    for model in models:
+        step = first.get(model.step)
+        if step is None or step.ts is None:
+            continue
+        pairs = [(earlier, model.step) for earlier in model.after] + [(model.step, later) for later in model.before]
+        for earlier, later in pairs:
+            a, b = first.get(earlier), first.get(later)
+            if a is None or b is None or a.ts is None or b.ts is None:
+                continue
+            if a.ts > b.ts + SLACK_S:
+                sequence.deviations.append(Deviation("out-of-order", later, earlier, round(a.ts - b.ts, 3), b.event))
+
+
+def _check_child_order(sequence: NodeSequence) -> None:
+    """Note forks and stops in another order than the release has; a single respawn is no start."""
+    order = _get_child_order(sequence)
+    prefix = "forked " if sequence.kind == "startup" else "stopping "
+    if sequence.kind == "shutdown":
+        order = tuple(reversed(order))
+    seen = [step for step in sequence.steps if step.step.startswith(prefix)]
+    place = {role: n for n, role in enumerate(order)}
+    known: list[tuple[int, ObservedStep]] = []
+    for step in seen:
+        rank = place.get(daemons.role(step.step.removeprefix(prefix)))
+        if rank is None or any(rank == other for other, _ in known):
+            continue
+        if known and rank < max(known, key=lambda k: k[0])[0]:
+            later = max(known, key=lambda k: k[0])[1]
+            sequence.deviations.append(Deviation("out-of-order", later.step, step.step, None, step.event))
+        known.append((rank, step))
+
+
+def _check_repeats(sequence: NodeSequence) -> None:
+    if sequence.kind != "startup":
+        return
+    counts: dict[str, int] = {}
+    for step in sequence.steps:
+        counts[step.step] = counts.get(step.step, 0) + 1
+    for name, n in counts.items():
+        if n > 1 and name.startswith("forked "):
+            again = [step for step in sequence.steps if step.step == name][1]
+            sequence.deviations.append(Deviation("repeated", name, None, None, again.event))
+
+
+def _check_durations(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
+    limits = {model.step: model.slow for model in models if model.slow}
+    before: ObservedStep | None = None
+    for step in sequence.steps:
+        limit = limits.get(step.step) or next(
+            (s for name, s in limits.items() if "<child>" in name and _matches_pattern(name, step.step)), None
+        )
+        if (
+            before is not None
+            and limit
+            and step.ts is not None
+            and before.ts is not None
+            and step.ts - before.ts > limit
+        ):
+            sequence.deviations.append(
+                Deviation("slow", step.step, before.step, round(step.ts - before.ts, 3), step.event)
+            )
+        before = step
+
+
+def _matches_pattern(pattern: str, name: str) -> bool:
+    head, _, tail = pattern.partition("<child>")
+    return name.startswith(head) and name.endswith(tail)

@@ -1,0 +1,479 @@
+"""Track the runs of the daemons of a node through its events.
+
+A run begins with the daemon's banner or its parent's `Forked child`, and ends with its own last words, its parent's
+report, or silence.  `how` says which:
+
+    stopped    asked to stop, and ended
+    exited     ended by itself, with `status`
+    killed     died of a signal (`signal` if known)
+    refused    the attempt to start was turned down (a second instance, no messaging layer, the wrong plugin mode)
+    failed     the start ended with an error
+    lost       no word about its end, but it is gone: a new run, a boot, or its clients say so
+    running    alive when the log ends, or where it breaks off because a rotated file is not in the bundle
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from itertools import count
+from typing import ClassVar
+
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.children import UnloggedChildren
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_boot_duration, parse_int
+
+START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
+DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
+SAME_BOOT_S = 2.0  # seconds in which a daemon and the syslog daemon of one boot may come up in either order
+TRAILING_LINES_S = 2.5  # seconds in which the last lines of a daemon may trail its end
+CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`
+BAD_CONFIG = 8  # COROSYNC_DONE_MAINCONFIGREAD, which only a process that is starting ends with
+MESSAGING_STOP_KINDS = (
+    "corosync.stopped_by_signal",
+    "corosync.stopped_by_admin",
+    "corosync.unloading",
+    "corosync.engine_unloaded",
+)
+OTHER_START_KINDS = (
+    "fenced.started",
+    "dlm.started",
+    "gfs.started",
+    "qdisk.started",
+    "heartbeat.started",
+    "sbd.started",
+    "qdevice.started",
+    "remote.started",
+    "pve.daemon_started",
+    "pmxcfs.started",
+    "rgmanager.started",
+)
+START_KINDS = ("corosync.started", "pacemakerd.started", *OTHER_START_KINDS)
+
+
+class RunTracker:
+    """Follows the events of one node in order of time; each handler is named after what happened."""
+
+    def __init__(self, node: str, numbers: count[int]) -> None:
+        self.node = node
+        self.numbers = numbers
+        self.runs: list[DaemonRun] = []
+        self.current: dict[str, DaemonRun] = {}
+        self.attempt: DaemonRun | None = None
+        self.boots: list[tuple[Event, float | None, int | None]] = []
+        self.last_logged: dict[int | None, float] = {}  # by the pid of a Corosync
+        self.syslog_stopped: float | None = None
+        self.children = UnloggedChildren()
+
+    def track(self, events: Iterable[Event]) -> list[DaemonRun]:
+        """Return all runs on the node in the order of their start."""
+        events = [event for event in events if event.kind != CONFIG_CHECKED]
+        self.last_logged = {event.pid: event.ts or 0.0 for event in events if daemons.role(event.daemon) == MESSAGING}
+        self.children = UnloggedChildren(events)
+        for event in events:
+            handler = self.HANDLERS.get(event.kind)
+            if handler is not None:
+                handler(self, event)
+            self._record_activity(event)
+        self._drop_attempt(None)
+        return self.runs
+
+    # ------------------------------------------------------------------ all daemons
+
+    def _begin_run(self, event: Event, daemon: str, role: str, pid: int | None, *, known: bool = True) -> DaemonRun:
+        run = DaemonRun(next(self.numbers), self.node, daemon, role, pid, began=event.ts if known else None)
+        if known:
+            run.events["began"] = event.id
+        run.last, run.last_event = event.ts, event.id
+        self.runs.append(run)
+        self.current[role] = run
+        return run
+
+    def _record_activity(self, event: Event) -> None:
+        """Take a line as a sign that its daemon runs."""
+        role = daemons.role(event.daemon)
+        if not role or role in ("systemd", "kernel", "syslog", "journal", "time", "init_script"):
+            return
+        run = self.current.get(role)
+        gone = run is None or (not run.is_open and not self._is_trailing(run, event))
+        is_child = role in daemons.PACEMAKER_CHILDREN and event.pid is not None
+        if gone and role == MESSAGING:
+            run = self._begin_run(event, event.daemon, role, event.pid, known=False)
+        elif is_child and (run is None or self.children.is_new(event, run, self.current.get(MCP))):
+            run = self._begin_unforked(event, event.daemon, role, event.pid)
+        if run is not None and run.is_open and (role == MESSAGING or event.pid is None or run.pid in (None, event.pid)):
+            run.last, run.last_event = event.ts, event.id
+
+    def _is_trailing(self, run: DaemonRun, event: Event) -> bool:
+        """Return whether a line only trails a run that has ended."""
+        soon = run.ended is not None and event.ts is not None and event.ts - run.ended < TRAILING_LINES_S
+        return soon or event.pid == run.pid or run.role != MESSAGING
+
+    def _get_open(self, role: str) -> DaemonRun | None:
+        run = self.current.get(role)
+        return run if run is not None and run.is_open else None
+
+    def _end_silently(self, role: str) -> None:
+        """End a run without a line about its end, because a new one begins.
+
+        A Corosync that its clients did not miss ended with them, however long it had nothing to say.
+        """
+        run = self._get_open(role)
+        if run is not None:
+            missed = role != MESSAGING or "clients_lost" in run.events
+            last_lines = [other.last for other in self.current.values() if other.is_open and other.last is not None]
+            run.end(None, "lost", None if missed else max(last_lines, default=None))
+
+    def _booted(self, event: Event) -> None:
+        """End what ran before the machine came up; pid 1 logs the boot only when all services have started."""
+        if event.daemon == "systemd" and event.pid not in (None, 1):
+            return
+        began = (event.ts or 0.0) - parse_boot_duration(event.fields.get("duration", ""))
+        running = [run for run in self.current.values() if run.is_open and run.last is not None and run.last <= began]
+        running = [run for run in running if run.began is None or run.began < began - SAME_BOOT_S]
+        if not running:
+            return
+        last = max(running, key=lambda run: run.last or 0.0)
+        self.boots.append((event, last.last, last.last_event))
+        for run in running:
+            run.end(None, "lost", last.last)
+            run.events["ended"] = event.id
+
+    def _syslog_stopped(self, event: Event) -> None:
+        self.syslog_stopped = event.ts
+
+    def _syslog_started(self, event: Event) -> None:
+        """Take the start of a syslog daemon that had not been stopped as a boot."""
+        stopped, self.syslog_stopped = self.syslog_stopped, None
+        if stopped is None:
+            self._booted(event)
+
+    def _other_started(self, event: Event) -> None:
+        role = daemons.role(event.daemon)
+        self._end_silently(role)
+        self._begin_run(event, event.daemon, role, event.pid)
+
+    # ------------------------------------------------------------------ messaging layer
+
+    def _messaging_started(self, event: Event) -> None:
+        run = self.current.get(MESSAGING)
+        if run is not None and run.is_open and run.stopping is None and run.began == event.ts is not None:
+            return
+        self._end_silently(MESSAGING)
+        new = self._begin_run(event, event.daemon, MESSAGING, event.pid)
+        new.version = event.fields.get("version")
+        new.parent = run.id if run is not None and run.how == "lost" else None
+
+    def _messaging_ready(self, event: Event) -> None:
+        run = self._get_open(MESSAGING)
+        if run is not None and run.ready is None:
+            run.ready = event.ts
+            run.events["ready"] = event.id
+
+    def _messaging_stopping(self, event: Event) -> None:
+        run = self.current.get(MESSAGING)
+        if run is None:
+            run = self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
+        if run.is_open and run.stopping is None and self._is_own_stop(event):
+            run.stopping = event.ts
+            run.events["stopping"] = event.id
+
+    def _is_own_stop(self, event: Event) -> bool:
+        """Return whether this node stops: `Node <id> was shut down by sysadmin` stands in the logs of all."""
+        return event.kind != "corosync.stopped_by_admin"
+
+    def _messaging_exited(self, event: Event) -> None:
+        run = self.current.get(MESSAGING)
+        if run is None:
+            run = self._begin_run(event, event.daemon, MESSAGING, event.pid, known=False)
+        status = parse_int(event.fields.get("status")) or 0
+        if not run.is_open:
+            return
+        if status and status == 18:  # another instance is running (corosync exec/main.h)
+            self._messaging_refused(event)
+            return
+        run.status = status
+        run.end(event, "failed" if status else "stopped")
+
+    def _messaging_refused(self, event: Event) -> None:
+        """End the run of a second instance, and let the first one go on."""
+        run = self._get_open(MESSAGING)
+        if run is None:
+            return
+        recent = run.began is not None and event.ts is not None and event.ts - run.began < DOUBLE_START_S
+        if not recent:
+            return
+        run.end(event, "refused")
+        before = next((old for old in reversed(self.runs) if old.id == run.parent), None)
+        if before is not None:
+            before.how, before.ended = "running", None
+            before.events.pop("ended", None)
+            self.current[MESSAGING] = before
+
+    def _messaging_failed(self, event: Event) -> None:
+        run = self.current.get(MESSAGING)
+        if run is None or not run.is_open or (run.ready is not None and event.kind == "corosync.config_error"):
+            if event.kind == "corosync.config_error" and (run is None or not run.is_open):
+                self._begin_run(event, event.daemon, MESSAGING, event.pid).end(event, "failed")
+            return
+        status = parse_int(event.fields.get("status"))
+        if status == BAD_CONFIG and self._outlives(run, event):  # `corosync -t`
+            return
+        run.status = status
+        run.end(event, "failed")
+
+    def _outlives(self, run: DaemonRun, event: Event) -> bool:
+        """Return whether another process logged the event, and that of the run still logs afterwards."""
+        is_other = None not in (run.pid, event.pid) and run.pid != event.pid
+        return is_other and self.last_logged.get(run.pid, 0.0) > (event.ts or 0.0)
+
+    def _messaging_lost(self, event: Event) -> None:
+        """Remember that a client lost Corosync; `correct_endings` decides when the whole log is known."""
+        run = self.current.get(MESSAGING)
+        if run is not None:
+            run.events.setdefault("clients_lost", event.id)
+            if "clients_lost_last" not in run.events or run.is_open:
+                run.events["clients_lost_last"] = event.id
+
+    # ------------------------------------------------------------------ pacemakerd
+
+    def _mcp_invoked(self, event: Event) -> None:
+        run = self._get_open(MCP)
+        if run is not None and run.began == event.ts is not None and "started" not in run.events:
+            run.events = {"started": run.events["began"], "began": event.id}  # two files, one second: out of order
+            return
+        self._drop_attempt(event)
+        if self.attempt is None:
+            self.attempt = DaemonRun(
+                next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts
+            )
+            self.attempt.events["began"] = event.id
+
+    def _mcp_waits(self, event: Event) -> None:
+        if daemons.role(event.daemon) != MCP:  # a child that connects anew
+            return
+        if self.attempt is None and not self._is_mcp_alive(event):
+            self._mcp_invoked(event)
+        if self.attempt is not None:
+            self.attempt.events.setdefault("waiting", event.id)
+            self.attempt.last = event.ts
+
+    def _is_mcp_alive(self, event: Event) -> bool:
+        run = self._get_open(MCP)
+        return run is not None and (run.pid is None or run.pid == event.pid)
+
+    def _drop_attempt(self, event: Event | None) -> None:
+        """Close an attempt that logged nothing more: with Pacemaker 1.1.3 the plugin shows that it came up."""
+        attempt = self.attempt
+        if attempt is None or (
+            event is not None and event.ts is not None and attempt.began is not None and event.ts - attempt.began < 1
+        ):
+            return
+        self.attempt = None
+        attempt.how, attempt.ended = "unknown", attempt.last
+        self.runs.append(attempt)
+
+    def _mcp_started(self, event: Event) -> None:
+        if event.daemon != "pacemakerd":
+            return
+        self._end_silently(MCP)
+        attempt, self.attempt = self.attempt, None
+        run = self._begin_run(event, event.daemon, MCP, event.pid)
+        run.version = event.fields.get("version")
+        if (
+            attempt is not None
+            and attempt.began is not None
+            and event.ts is not None
+            and event.ts - attempt.began < START_ATTEMPT_S
+        ):
+            run.began = attempt.began
+            run.events = {**attempt.events, "started": event.id}
+
+    def _mcp_ready(self, event: Event) -> None:
+        run = self._get_open(MCP)
+        if run is not None and run.ready is None:
+            run.ready = event.ts
+            run.events["ready"] = event.id
+
+    def _find_mcp(self, event: Event) -> DaemonRun:
+        run = self.current.get(MCP)
+        if run is None or (not run.is_open and event.kind != "pacemakerd.exited"):
+            attempt, self.attempt = self.attempt, None
+            run = self._begin_run(event, event.daemon, MCP, event.pid, known=False)
+            if attempt is not None:
+                run.began, run.events = attempt.began, dict(attempt.events)
+        return run
+
+    def _mcp_stopping(self, event: Event) -> None:
+        if event.daemon != "pacemakerd":
+            return
+        run = self._find_mcp(event)
+        if run.is_open and run.stopping is None:
+            run.stopping = event.ts
+            run.events["stopping"] = event.id
+
+    def _mcp_stopped(self, event: Event) -> None:
+        if event.daemon != "pacemakerd":
+            return
+        if event.kind == "pacemakerd.exited" and self._was_only_attempt(event.pid):
+            return
+        run = self._find_mcp(event)
+        if run.is_open:
+            run.status = parse_int(event.fields.get("status"))
+            ordered = run.stopping is not None or event.kind == "pacemakerd.stopped"
+            run.end(event, "stopped" if ordered else "exited")
+            if event.kind == "pacemakerd.stopped":
+                self.children.end_all(self.current.values(), run, event)
+
+    def _was_only_attempt(self, pid: int | None) -> bool:
+        """Return whether this process never became the pacemakerd of the node."""
+        tried = [self.attempt] if self.attempt is not None else []
+        tried += [run for run in self.runs if run.role == MCP and run.how == "refused"]
+        return pid is not None and any(run.pid == pid for run in tried)
+
+    def _mcp_refused(self, event: Event) -> None:
+        attempt = self.attempt
+        if attempt is None:
+            attempt = DaemonRun(
+                next(self.numbers), self.node, event.daemon, MCP, event.pid, began=event.ts, last=event.ts
+            )
+        self.attempt = None
+        attempt.events["refused"] = event.id
+        attempt.end(event, "refused")
+        self.runs.append(attempt)
+
+    # ------------------------------------------------------------------ children
+
+    def _parse_child(self, event: Event) -> tuple[str, str, int | None]:
+        child = event.fields.get("child", "")
+        return child, daemons.role(child), parse_int(event.fields.get("pid"))
+
+    def _forked(self, event: Event) -> None:
+        child, role, pid = self._parse_child(event)
+        if not role:
+            return
+        old = self.current.get(role)
+        if old is not None and old.is_open and old.began is not None:
+            old.end(None, "lost")
+        elif old is not None and old.is_open:
+            if old.pid == pid and pid is not None:
+                old.began, old.events["began"] = event.ts, event.id
+                self._set_parent(old, event)
+                return
+            old.end(None, "lost")
+        self._set_parent(self._begin_run(event, child, role, pid), event)
+
+    def _begin_unforked(self, event: Event, daemon: str, role: str, pid: int | None) -> DaemonRun:
+        """Begin the run of a child whose fork was not seen."""
+        before = self.current.get(role)
+        if before is not None and self.children.is_new(event._replace(pid=pid), before, self.current.get(MCP)):
+            self._end_silently(role)
+        run = self._begin_run(event, daemon, role, pid, known=False)
+        self.children.date_fork(run, event, before, self.current.get(MCP))
+        return run
+
+    def _child_stopping(self, event: Event) -> None:
+        self.children.note_stop_request(event)
+
+    def _set_parent(self, run: DaemonRun, event: Event) -> None:
+        parent = self.current.get(MCP if event.daemon == "pacemakerd" else MESSAGING)
+        run.parent = parent.id if parent is not None else None
+
+    def _adopted(self, event: Event) -> None:
+        child, role, pid = self._parse_child(event)
+        if not role:
+            return
+        run = self.current.get(role)
+        if run is None or not run.is_open or (pid is not None and run.pid not in (None, pid)):
+            run = self._begin_run(event, child, role, pid, known=False)
+        run.adopted = True
+        run.events["adopted"] = event.id
+        self._set_parent(run, event)
+
+    def _find_ending_child(self, event: Event) -> DaemonRun | None:
+        child, role, pid = self._parse_child(event)
+        if not role:
+            return None
+        run = self.current.get(role)
+        if run is not None and (pid is None or run.pid is None or run.pid == pid):
+            return run if run.is_open else None
+        for old in reversed(self.runs):
+            if old.role == role and old.pid == pid:
+                return old if old.how in ("running", "lost") else None
+        return self._begin_unforked(event, child, role, pid)
+
+    def _child_exited(self, event: Event) -> None:
+        if (run := self._find_ending_child(event)) is not None:
+            run.status = parse_int(event.fields.get("status"))
+            parent = self.current.get(MCP) if event.daemon == "pacemakerd" else self.current.get(MESSAGING)
+            ordered = parent is not None and parent.stopping is not None
+            run.end(event, "stopped" if ordered or event.kind == "child.stop_confirmed" else "exited")
+
+    def _child_signalled(self, event: Event) -> None:
+        if (run := self._find_ending_child(event)) is not None:
+            run.signal = parse_int(event.fields.get("signal"))
+            parent = self.current.get(MCP) if event.daemon == "pacemakerd" else self.current.get(MESSAGING)
+            ordered = parent is not None and parent.stopping is not None and run.signal in (None, 15)
+            run.end(event, "stopped" if ordered else "killed")
+
+    # ------------------------------------------------------------------ systemd
+
+    def _unit_exited(self, event: Event) -> None:
+        unit = event.fields.get("unit", "")
+        role = {"corosync.service": MESSAGING, "pacemaker.service": MCP}.get(unit)
+        run = self.current.get(role or "")
+        if run is None or not run.is_open:
+            if (
+                run is not None
+                and run.how == "lost"
+                and run.ended is not None
+                and event.ts is not None
+                and abs(event.ts - run.ended) < TRAILING_LINES_S
+            ):
+                run.how = "killed"
+                run.events["ended"] = event.id
+            return
+        code = event.fields.get("code", "")
+        status = parse_int((event.fields.get("status") or "").split("/")[0])
+        if code in ("killed", "dumped"):
+            run.signal = status
+            run.end(event, "killed")
+        elif status and status != 100:  # the unit counts 100 as a success
+            run.status = status
+            run.end(event, "failed" if run.ready is None else "exited")
+
+    HANDLERS: ClassVar[dict[str, Callable[[RunTracker, Event], None]]] = {
+        "corosync.started": _messaging_started,
+        "corosync.synced": _messaging_ready,
+        **dict.fromkeys(MESSAGING_STOP_KINDS, _messaging_stopping),
+        "corosync.exited": _messaging_exited,
+        "corosync.duplicate": _messaging_refused,
+        "corosync.failed": _messaging_failed,
+        "corosync.config_error": _messaging_failed,
+        "pacemakerd.invoked": _mcp_invoked,
+        "pacemakerd.started": _mcp_started,
+        "pacemakerd.ready": _mcp_ready,
+        "pacemakerd.signalled": _mcp_stopping,
+        "pacemakerd.stopping": _mcp_stopping,
+        "pacemakerd.stopped": _mcp_stopped,
+        "pacemakerd.exited": _mcp_stopped,
+        "pacemakerd.duplicate": _mcp_refused,
+        "pacemakerd.needs_plugin_v1": _mcp_refused,
+        "pacemakerd.gave_up": _mcp_refused,
+        "pacemakerd.no_messaging": _mcp_waits,
+        "child.forked": _forked,
+        "child.adopted": _adopted,
+        "child.stopping": _child_stopping,
+        "child.exited": _child_exited,
+        "child.stop_confirmed": _child_exited,
+        "child.signalled": _child_signalled,
+        "child.terminated": _child_signalled,
+        "unit.main_exited": _unit_exited,
+        "system.booted": _booted,
+        "kernel.booted": _booted,
+        "syslog.stopped": _syslog_stopped,
+        "syslog.started": _syslog_started,
+        "pacemaker.messaging_lost": _messaging_lost,
+        **dict.fromkeys(OTHER_START_KINDS, _other_started),
+    }
+    """The method for each kind of event that begins, changes or ends a run."""
