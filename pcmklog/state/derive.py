@@ -5,7 +5,7 @@ Makes the tables that `sql/state.sql` and `sql/services.sql` describe, for rules
 
 from __future__ import annotations
 
-from pcmklog.state.fencing.requests import fill_fencing
+from pcmklog.state.fencing.requests import fill_fencing, read_fencings
 from pcmklog.state.invariants import check_invariants
 from pcmklog.state.nodes.intervals import fill_departures, fill_state_intervals
 from pcmklog.state.nodes.members import fill_member_names
@@ -51,7 +51,7 @@ def reword(store: Store) -> None:
 def _list_fencing_changes(store: Store) -> list[StateChange]:
     """Return the changes of the aspect `fencing`: pending, then the result, until the node is back."""
     found: list[StateChange] = []
-    for row in store.table("fencing"):
+    for row in read_fencings(store):
         if row.wanted is None:
             continue
         found.append(StateChange(row.target, "fencing", "pending", row.wanted, row.wanted_event))

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals, select_intervals
 from pcmklog.state.nodes.votes import check_quorum_votes
 from pcmklog.state.resources.occupancy import Twice, twice_active
@@ -177,9 +178,9 @@ def _check_fenced_is_silent(store: Store) -> CheckResult:
     nodes_with_results = {
         row.node for row in store.rows("select distinct node from event where kind like 'resource.%'")
     }
-    done = (row for row in store.table("fencing") if row.outcome == "succeeded" and row.ended is not None)
+    done = (row for row in read_fencings(store) if row.is_done and row.ended is not None)
     checked = [row for row in done if row.target in nodes_with_results]
-    since = [row.ended + LAST_LINES_S for row in checked]
+    since = [(row.ended or 0.0) + LAST_LINES_S for row in checked]
     until = [inf if row.returned is None else row.returned for row in checked]
     asked = [*range(len(checked))], [row.target for row in checked], since, until
     breaches = []

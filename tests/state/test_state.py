@@ -6,6 +6,9 @@ import pytest
 
 from pcmklog.report.data import sections
 from pcmklog.rule import rules
+from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.sequences.daemon_run import read_runs
 from tests.support.cluster_logs import LATE, daemon, fenced, files, healthy, ring, started
 from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop
 
@@ -93,6 +96,30 @@ def test_a_second_attempt_is_another_request(tmp_path):
         ("2a1f6da7", "failed", "Error occurred (complete)"),
         ("154d0bb0", "succeeded", None),
     ]
+
+
+def test_what_a_human_did_is_confirmed_in_the_table_as_in_the_finding(tmp_path):
+    line = "Operation 'off' targeting node2 by a human for stonith_admin.55@node1: OK (complete)"
+    store = loaded(tmp_path, files([*healthy(), daemon(60, "fenced", line)]))
+    ((episode,), (row,)) = list_fencing_episodes(store), read_fencings(store)
+    assert episode.is_confirmed
+    assert (row.outcome, row.is_done, row.executor) == ("confirmed", True, "a human")
+
+
+def test_an_episode_is_the_requests_on_a_node_up_to_the_success(tmp_path):
+    lines = ["fencing node node2", "fence node2 failed", *["fencing node node2", "fence node2 success"] * 2]
+    log = "".join(f"Nov  2 10:00:{10 * n:02d} node1 fenced[38]: {line}\n" for n, line in enumerate(lines))
+    episodes = list_fencing_episodes(loaded(tmp_path, {"node1/messages": log}))
+    assert [[request.outcome for request in one.requests] for one in episodes] == [
+        ["failed", "succeeded"],
+        ["succeeded"],
+    ]
+
+
+def test_typed_rows_have_the_columns_of_their_tables(tmp_path):
+    store = loaded(tmp_path, files(fenced()))
+    for table, rows in (("fencing", read_fencings(store)), ("life", read_runs(store))):
+        assert rows[0]._asdict() == store.table(table)[0]._asdict()
 
 
 def test_the_state_of_fencing_is_what_the_peers_say(tmp_path):

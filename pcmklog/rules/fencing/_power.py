@@ -26,10 +26,10 @@ class PowerFailure(NamedTuple):
     events: tuple[int, ...]
 
 
-def find_power_failure(store: Store, operation: FencingEpisode) -> PowerFailure | None:
+def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | None:
     """Return what came of switching on the target of a successful fencing, if a device failed to."""
-    since, until = operation.rows[0].ts or 0.0, operation.done[0].ts or 0.0
-    lines = _index_lines(store).between([operation.target], since - SLACK_S, until + SLACK_S)
+    since, until = episode.rows[0].ts or 0.0, episode.successes[0].ts or 0.0
+    lines = _index_lines(store).between([episode.target], since - SLACK_S, until + SLACK_S)
     ignored = [event for event in lines if event.kind == "fencing.unfence_ignored"]
     if not ignored:
         return None
@@ -38,7 +38,7 @@ def find_power_failure(store: Store, operation: FencingEpisode) -> PowerFailure 
     others = [
         event for event in lines if hole(event, "device") not in (*failed, None) and hole(event, "rc") in ("0", None)
     ]
-    returned = operation.request and operation.request.returned
+    returned = episode.successful_request and episode.successful_request.returned
     return PowerFailure(
         failed,
         tuple(dict.fromkeys(hole(event, "device") for event in others)),

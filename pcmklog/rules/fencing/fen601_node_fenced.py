@@ -31,8 +31,9 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
-from pcmklog.state.fencing.episodes import FENCING_KINDS, REQUEST_KINDS, FencingEpisode, list_fencing_episodes
-from pcmklog.state.fencing.requests import ATTEMPT_KINDS, PLAN_KINDS
+from pcmklog.state.episodes import fill_in_node
+from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
@@ -78,37 +79,37 @@ class Note(NamedTuple):
 @rule("FEN601", "node-fenced", "critical", reads=FENCING_KINDS)
 def node_fenced(store: Store) -> Iterator[Finding]:
     """One finding for each operation that succeeded."""
-    for operation in list_fencing_episodes(store):
-        if not operation.done:
-            yield from _under_way(store, operation)
+    for episode in list_fencing_episodes(store):
+        if not episode.successes:
+            yield from _under_way(store, episode)
             continue
-        first, fenced = operation.done[0], operation.fenced
-        began = _last_request(operation)
-        note = _special(store, operation)
+        first, fenced = episode.successes[0], episode.fenced
+        began = _last_request(episode)
+        note = _special(store, episode)
         late = first.ts is not None and "from fenced node" in first.text  # what Proxmox HA does afterwards
         when = "before" if late else "at"
         yield Finding(
-            operation.target,
-            f"{operation.target} was {_how(operation)}{_by(operation)} {when} {clock(fenced)}{note.title}.",
+            episode.target,
+            f"{episode.target} was {_how(episode)}{_by(episode)} {when} {clock(fenced)}{note.title}.",
             at=began if began is not None else fenced,
             until=fenced if began is not None and fenced is not None and fenced > began else None,
-            evidence=(*operation.events[:PROOFS], *note.events),
-            explanation=note.explanation or _why(operation, began),
+            evidence=(*episode.events[:PROOFS], *note.events),
+            explanation=note.explanation or _why(episode, began),
             advice=note.advice,
             variant="requested" if note.advice == BY_HAND else "",
         )
 
 
-def _special(store: Store, operation: FencingEpisode) -> Note:
-    if operation.confirmed:
+def _special(store: Store, episode: FencingEpisode) -> Note:
+    if episode.is_confirmed:
         return Note(advice=CONFIRMED)
-    power = find_power_failure(store, operation)
+    power = find_power_failure(store, episode)
     if power and not (power.worked or power.has_booted):
         return Note("; it could not be switched on again", WAS_OFF if power.has_returned else LEFT_OFF, power.events)
-    note = _explain_occasion(store, operation)
+    note = _explain_occasion(store, episode)
     if power is None:
         return note
-    why = f"{note.explanation or _why(operation, _last_request(operation))} {_describe_power(power)}".strip()
+    why = f"{note.explanation or _why(episode, _last_request(episode))} {_describe_power(power)}".strip()
     return Note(note.title, note.advice or PARTLY_ON, (*note.events, *power.events), why)
 
 
@@ -117,88 +118,88 @@ def _describe_power(power: PowerFailure) -> str:
     return f"{listing(power.failed)} failed to switch it on again, but {all_the_same}."
 
 
-def _explain_occasion(store: Store, operation: FencingEpisode) -> Note:
-    if operation.by_hand:
+def _explain_occasion(store: Store, episode: FencingEpisode) -> Note:
+    if episode.manual_command:
         return Note(advice=BY_HAND)
-    nodes = dict.fromkeys(row.node for row in operation.rows)
-    for event in _dumps(store).between(nodes, (operation.fenced or 0.0) - ANSWER, operation.done[0].ts or 0.0):
+    nodes = dict.fromkeys(row.node or "" for row in episode.rows)
+    for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
         return Note(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
-    if any(words in row.text for row in operation.rows for words in TERMINATED):
+    if any(words in row.text for row in episode.rows for words in TERMINATED):
         return Note(", on request: its node attribute terminate was set", BY_HAND)
-    if is_startup_fencing(store, operation.select_lines(PLAN_KINDS)):
-        why = f"This is startup fencing: the DC could not know whether {operation.target} still ran resources."
+    if is_startup_fencing(store, episode.select_lines(PLAN_KINDS)):
+        why = f"This is startup fencing: the DC could not know whether {episode.target} still ran resources."
         return Note(": it had not joined since the cluster started", UNSEEN, explanation=why)
     return Note()
 
 
 @once
 def _dumps(store: Store) -> Near:
-    return Near.with_undated(store.events("fencing.dump_heard"))
+    return Near.with_undated(fill_in_node(store.events("fencing.dump_heard"), ""))
 
 
-def _under_way(store: Store, operation: FencingEpisode) -> Iterator[Finding]:
+def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     """A node whose fencing had begun when the log ends: an excerpt may lack the result."""
-    begun, last = operation.select_lines(ATTEMPT_KINDS), operation.rows[-1].ts
+    begun, last = episode.select_lines(ATTEMPT_KINDS), episode.rows[-1].ts
     ended = store.one("select max(ts) as ts from event")
-    if operation.failed or not begun or (last is not None and ended is not None and ended.ts - last > RESULT):
+    if episode.failures or not begun or (last is not None and ended is not None and ended.ts - last > RESULT):
         return
     when = "" if begun[0].ts is None else f" at {clock(begun[0].ts)}"
     yield Finding(
-        operation.target,
-        f"{operation.target} was being fenced{when}; the result is not in this log.",
+        episode.target,
+        f"{episode.target} was being fenced{when}; the result is not in this log.",
         at=begun[0].ts,
-        evidence=tuple(operation.events[:PROOFS]),
+        evidence=tuple(episode.events[:PROOFS]),
         confidence=0.7,
     )
 
 
-def _last_request(operation: FencingEpisode) -> float | None:
+def _last_request(episode: FencingEpisode) -> float | None:
     """The request that the success answers: the last one before it that came after the last failure."""
-    done = operation.fenced
+    done = episode.fenced
     if done is None:
         return None
-    failed = max((row.ts for row in operation.failed if row.ts is not None and row.ts < done), default=None)
-    asked = [row.ts for row in operation.select_lines(REQUEST_KINDS) if row.ts is not None and row.ts <= done]
+    failed = max((row.ts for row in episode.failures if row.ts is not None and row.ts < done), default=None)
+    asked = [row.ts for row in episode.select_lines(REQUEST_KINDS) if row.ts is not None and row.ts <= done]
     if failed is not None and (later := [ts for ts in asked if ts >= failed - 0.5]):
         return float(min(later))
     return float(min(asked)) if asked else None
 
 
-def _how(operation: FencingEpisode) -> str:
-    if operation.confirmed:
+def _how(episode: FencingEpisode) -> str:
+    if episode.is_confirmed:
         return "confirmed as fenced by an administrator"
-    action = next((row.action for row in operation.rows if row.action in ("reboot", "off", "poweroff")), None)
+    action = next((row.action for row in episode.rows if row.action in ("reboot", "off", "poweroff")), None)
     return f"fenced ({action})" if action else "fenced"
 
 
-def _by(operation: FencingEpisode) -> str:
-    if operation.confirmed:
+def _by(episode: FencingEpisode) -> str:
+    if episode.is_confirmed:
         return ""
-    used = listing(dict.fromkeys(row.device for row in operation.done if row.device and row.rc is not None))
+    used = listing(dict.fromkeys(row.device for row in episode.successes if row.device and row.rc is not None))
     if used:  # nobody but the device says so
         return f" with {used}"
-    by = listing(row.device for row in operation.done if row.device)
-    hand = ", requested by hand," if operation.by_hand else ""
+    by = listing(row.device for row in episode.successes if row.device)
+    hand = ", requested by hand," if episode.manual_command else ""
     return f" by {by}{hand}" if by else hand
 
 
-def _why(operation: FencingEpisode, began: float | None) -> str:
+def _why(episode: FencingEpisode, began: float | None) -> str:
     """Who wanted it and why, as far as it is logged, and how long it took."""
-    done, notified = operation.fenced, operation.done[0].ts
+    done, notified = episode.fenced, episode.successes[0].ts
     delay = notified - done if done is not None and notified is not None else 0.0
     late = f"; the cluster learned of it {duration(delay)} later" if delay > LATE_S else ""
     took = (
         f" It took {duration(done - began)} from the request{late}." if began is not None and done is not None else ""
     )
-    if operation.confirmed:
+    if episode.is_confirmed:
         return "No device acted. If the node was still running, its resources may have run twice."
-    if operation.by_hand:
-        return f"It was requested by hand with {operation.by_hand}, not by the cluster.{took}"
-    reason = next((row.reason for row in operation.select_lines(PLAN_KINDS) if row.reason), "")
+    if episode.manual_command:
+        return f"It was requested by hand with {episode.manual_command}, not by the cluster.{took}"
+    reason = next((row.reason for row in episode.select_lines(PLAN_KINDS) if row.reason), "")
     if not reason:
         return ""
     return (
-        f"Everything that ran on {operation.target} was down until another node took it over. "
+        f"Everything that ran on {episode.target} was down until another node took it over. "
         f"Reason given by the scheduler: {reason.removeprefix('because ').rstrip('.')}.{took}"
     )
 

@@ -34,7 +34,8 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
-from pcmklog.state.fencing.episodes import FENCING_KINDS, FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.requests import FENCING_KINDS
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -58,13 +59,13 @@ NOT_TOLD = """
 def fencing_failed(store: Store) -> Iterator[Finding]:
     """One finding for each target and episode."""
     yield from _not_told(store)
-    for operation in list_fencing_episodes(store):
-        failed = operation.failed
+    for episode in list_fencing_episodes(store):
+        failed = episode.failures
         if not failed:
             continue
         first, last = failed[0].ts, failed[-1].ts
-        said = _agents(store, operation)
-        results = (row.result for row in operation.select_lines(("fenced.agent_result",)) if row.result != "success")
+        said = _agents(store, episode)
+        results = (row.result for row in episode.select_lines(("fenced.agent_result",)) if row.result != "success")
         why = (
             choose_reason(said)
             or next((row.reason for row in failed if row.reason), "")
@@ -72,13 +73,13 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
         )
         no_device = any(words in why for words in ("No fence device", "No such device")) and not said
         yield Finding(
-            operation.target,
-            f"Fencing of {operation.target} failed at {clock(first)}{_count(operation)}{f': {why}' if why else ''}"
-            f"{_then(operation)}.",
+            episode.target,
+            f"Fencing of {episode.target} failed at {clock(first)}{_count(episode)}{f': {why}' if why else ''}"
+            f"{_then(episode)}.",
             at=first,
             until=last if first is not None and last is not None and last > first else None,
-            evidence=tuple(_proofs(operation, said)[:PROOFS]),
-            nodes=tuple(dict.fromkeys((operation.target, *(row.node for row in failed if row.node)))),
+            evidence=tuple(_proofs(episode, said)[:PROOFS]),
+            nodes=tuple(dict.fromkeys((episode.target, *(row.node for row in failed if row.node)))),
             advice=NO_DEVICE if no_device else "",
             variant="no-device" if no_device else "",
         )
@@ -102,33 +103,33 @@ def _not_told(store: Store) -> Iterator[Finding]:
             )
 
 
-def _agents(store: Store, operation: FencingEpisode) -> list[AgentError]:
+def _agents(store: Store, episode: FencingEpisode) -> list[AgentError]:
     """What the agents wrote from the request to the last failure."""
-    last = operation.failed[-1].ts
+    last = episode.failures[-1].ts
     return (
-        select_agent_errors(store, operation.began, last + ATTEMPT)
-        if operation.began is not None and last is not None
+        select_agent_errors(store, episode.began, last + ATTEMPT)
+        if episode.began is not None and last is not None
         else []
     )
 
 
-def _proofs(operation: FencingEpisode, said: list[AgentError]) -> list[int]:
-    first = [*(row.id for row in operation.failed[: PROOFS // 2]), *(one.event for one in said[:4])]
-    return list(dict.fromkeys((*first, *operation.events)))
+def _proofs(episode: FencingEpisode, said: list[AgentError]) -> list[int]:
+    first = [*(row.id for row in episode.failures[: PROOFS // 2]), *(one.event for one in said[:4])]
+    return list(dict.fromkeys((*first, *episode.events)))
 
 
-def _count(operation: FencingEpisode) -> str:
+def _count(episode: FencingEpisode) -> str:
     attempts, last = 0, float("-inf")
-    for row in operation.failed:
+    for row in episode.failures:
         if row.ts is not None and row.ts - last > ATTEMPT:
             attempts += 1
         last = row.ts if row.ts is not None else last
     return f" ({times(attempts)})" if attempts > 1 else ""
 
 
-def _then(operation: FencingEpisode) -> str:
-    how = "an administrator confirmed it" if operation.confirmed else "it succeeded"
-    return f"; {how} at {clock(operation.fenced)}" if operation.fenced is not None else ""
+def _then(episode: FencingEpisode) -> str:
+    how = "an administrator confirmed it" if episode.is_confirmed else "it succeeded"
+    return f"; {how} at {clock(episode.fenced)}" if episode.fenced is not None else ""
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -27,14 +27,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.fencing.episodes import (
-    FENCING_KINDS,
-    REQUEST_KINDS,
-    SUCCESS_KINDS,
-    FencingEpisode,
-    list_fencing_episodes,
-)
-from pcmklog.state.fencing.requests import PLAN_KINDS
+from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS, SUCCESS_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
@@ -49,9 +43,7 @@ ABSENT = (UNCLEAN, UNSEEN, "no longer part of the cluster", "un-expectedly down"
 @rule("FEN605", "fencing-loop", "critical", reads=FENCING_KINDS)
 def fencing_loop(store: Store) -> Iterator[Finding]:
     """Pairs of operations, each asked for by the target of the other; one finding for each pair of nodes."""
-    known = [
-        (operation, _askers(operation)) for operation in list_fencing_episodes(store) if operation.began is not None
-    ]
+    known = [(episode, _askers(episode)) for episode in list_fencing_episodes(store) if episode.began is not None]
     told: set[frozenset[str]] = set()
     for n, (one, askers) in enumerate(known):
         for other, others in known[n + 1 :]:
@@ -63,30 +55,30 @@ def fencing_loop(store: Store) -> Iterator[Finding]:
                 continue
             if one.fenced is not None and has_met(store, one.target, other.target, one.fenced, other.began or 0.0):
                 continue
-            if gap < RACE and (one.done or other.done):
+            if gap < RACE and (one.successes or other.successes):
                 told.add(pair)
                 yield _finding(store, one, other, "requested fencing of each other", one.began, other.began)
-            elif one.done and other.done and not _has_own_cause(store, other, one.began or 0.0):
+            elif one.successes and other.successes and not _has_own_cause(store, other, one.began or 0.0):
                 told.add(pair)
                 yield _finding(store, one, other, "fenced each other in turn", one.fenced, other.fenced)
 
 
-def _has_own_cause(store: Store, operation: FencingEpisode, since: float) -> bool:
+def _has_own_cause(store: Store, episode: FencingEpisode, since: float) -> bool:
     """Return whether a node was fenced for more than being out of reach of a peer that had just booted."""
-    reasons = (row.reason for row in operation.select_lines(PLAN_KINDS) if row.reason)
-    if operation.by_hand or any(not any(words in reason for words in ABSENT) for reason in reasons):
+    reasons = (row.reason for row in episode.select_lines(PLAN_KINDS) if row.reason)
+    if episode.manual_command or any(not any(words in reason for words in ABSENT) for reason in reasons):
         return True
-    shutdowns = (row for row in store.table("sequence") if (row.kind, row.node) == ("shutdown", operation.target))
-    return any(since < (row.began or 0.0) < (operation.began or 0.0) for row in shutdowns)
+    shutdowns = (row for row in store.table("sequence") if (row.kind, row.node) == ("shutdown", episode.target))
+    return any(since < (row.began or 0.0) < (episode.began or 0.0) for row in shutdowns)
 
 
-def _askers(operation: FencingEpisode) -> set[str]:
+def _askers(episode: FencingEpisode) -> set[str]:
     """The nodes that requested it: by their own log, or behind the client's name (`pacemaker-controld.85@alpha`)."""
-    if operation.select_lines(("fencing.forwarded",)):  # the target itself asked, and a peer did it
+    if episode.select_lines(("fencing.forwarded",)):  # the target itself asked, and a peer did it
         return set()
-    own = {row.node for row in operation.select_lines(REQUEST_KINDS) if row.kind != "fencing.asked_peer" and row.node}
-    clients = (row.client for row in operation.select_lines(SUCCESS_KINDS) if row.client and "@" in row.client)
-    return own | {client.split("@")[1].split(".")[0] for client in clients} - {operation.target}
+    own = {row.node for row in episode.select_lines(REQUEST_KINDS) if row.kind != "fencing.asked_peer" and row.node}
+    clients = (row.client for row in episode.select_lines(SUCCESS_KINDS) if row.client and "@" in row.client)
+    return own | {client.split("@")[1].split(".")[0] for client in clients} - {episode.target}
 
 
 def _finding(

@@ -54,9 +54,9 @@ where node = ? and ts > ?::double + 1 and ts < ?::double and role in ('messaging
 def stale_fencing_state(store: Store) -> Iterator[Finding]:
     """Records that are used after the node came back, or cleaned long after the fencing."""
     fenced = [
-        (operation.target, row.ts)
-        for operation in list_fencing_episodes(store)
-        for row in operation.done[:1]
+        (episode.target, row.ts)
+        for episode in list_fencing_episodes(store)
+        for row in episode.successes[:1]
         if row.ts is not None
     ]
     for row in store.rows(TOLD):

@@ -101,8 +101,8 @@ class Trouble(NamedTuple):
 def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
     """One for each node and device, as long as the complaints go on."""
     known = list_fencing_episodes(store)
-    busy = [(op.began, op.rows[-1].ts) for op in known if op.done or op.failed]  # FEN601 and FEN602 report these
-    failed = [ts for op in known if not op.done and (ts := (op.failed or op.rows)[0].ts) is not None]
+    busy = [(op.began, op.rows[-1].ts) for op in known if op.successes or op.failures]  # FEN601 and FEN602 report these
+    failed = [ts for op in known if not op.successes and (ts := (op.failures or op.rows)[0].ts) is not None]
     yield from _second_choice(known)
     groups: dict[tuple[str, str], list[list[Trouble]]] = {}
     for trouble in _with_devices([*_troubles(store)]):
@@ -121,8 +121,8 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
 
 def _second_choice(known: list[FencingEpisode]) -> Iterator[Finding]:
     """Methods of CMAN that failed where a later one worked; fence_kdump fails whenever the kernel did not crash."""
-    for operation in (one for one in known if one.done and not one.failed):
-        for row in operation.select_lines(("fenced.agent_result",)):
+    for episode in (one for one in known if one.successes and not one.failures):
+        for row in episode.select_lines(("fenced.agent_result",)):
             if row.result == "error from agent" and row.device != "fence_kdump":
                 title = f"{row.device} could not fence {row.target} at {clock(row.ts)}; another method did."
                 yield Finding(row.node, title, at=row.ts, evidence=(row.id,), confidence=0.7)

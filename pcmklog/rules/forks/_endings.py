@@ -17,6 +17,7 @@ from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, Endings, number, of_program, of_unit
 from pcmklog.state.nodes.run_index import index_starts
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")
@@ -176,17 +177,17 @@ def _add_silent(store: Store, found: Endings) -> None:
     known: dict[tuple[str, str], list[float]] = defaultdict(list)
     for end in found.ends:
         insort(known[end.node, end.role], end.ts)
-    parents = [life for life in store.table("life") if life.role in ("mcp", "messaging")]
+    parents = [run for run in read_runs(store) if run.role in ("mcp", "messaging")]
     later = {role: index_starts(own) for role, own in grouped(parents, "role").items()}
-    killed = (life for life in parents if life.how == "killed" and None not in (life.ended, life.ended_event))
-    for life in ordered(killed, "ended", "id"):
-        heir = later[life.role].after(life.node, life.ended)
-        times = known[life.node, life.role]
-        if bisect_right(times, life.ended + JOIN) > bisect_left(times, life.ended - JOIN):
+    killed = (run for run in parents if run.how == "killed" and None not in (run.ended, run.ended_event))
+    for run in ordered(killed, "ended", "id"):
+        heir = later[run.role].after(run.node, run.ended)
+        times = known[run.node, run.role]
+        if bisect_right(times, run.ended + JOIN) > bisect_left(times, run.ended - JOIN):
             continue
-        insort(times, life.ended)
-        end = Ending(life.node, life.daemon, life.role, life.pid, life.ended, life.signal, teller="life")
-        end.events = [event for event in (life.ended_event, heir and heir.began_event) if event is not None]
+        insort(times, run.ended)
+        end = Ending(run.node, run.daemon, run.role, run.pid, run.ended, run.signal, teller="life")
+        end.events = [event for event in (run.ended_event, heir and heir.began_event) if event is not None]
         found.ends.append(end)
 
 

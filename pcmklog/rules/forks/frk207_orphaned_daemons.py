@@ -148,7 +148,7 @@ def _is_helper(store: Store, event: Event, name: str) -> bool:
     """Return whether the process is a child with the name of a daemon that stopped in order, such as its CIB writer."""
     at, role = event.ts or 0.0, daemons.role(name)
     stopped = _stopped(store).between([event.node or ""], at - HELPER, at + 1)
-    pids = {str(life.pid) for life in stopped if life.role == role and life.pid is not None}
+    pids = {str(run.pid) for run in stopped if run.role == role and run.pid is not None}
     return bool(pids) and event.fields["pid"] not in pids
 
 

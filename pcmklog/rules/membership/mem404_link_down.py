@@ -266,8 +266,8 @@ class _Story:
                     self._paused[event.node].append((ts - float(event.fields.get("ms", "")) / 1000 - 1, ts + 3))
         self._spoke = {row.node: row.last for row in store.rows(SPOKE)}
         self._lives: dict[str, list[Row]] = defaultdict(list)
-        for life in store.rows(LIVES):
-            self._lives[life.node].append(life)
+        for run in store.rows(LIVES):
+            self._lives[run.node].append(run)
 
     def never_up(self, event: Event) -> bool:
         """Whether the start of Corosync is in the log, and no word that the link was up since then."""
@@ -287,13 +287,13 @@ class _Story:
 
     def went_on(self, node: str, ts: float) -> bool:
         """Whether a Corosync ran there before and after, none ended, and one spoke later."""
-        lives = self._lives.get(node, ())
-        died = any(life.ended is not None and ts - FALLS <= life.ended <= ts + 1 for life in lives)
+        runs = self._lives.get(node, ())
+        died = any(run.ended is not None and ts - FALLS <= run.ended <= ts + 1 for run in runs)
         return (
             not died
             and any(
-                life.how != "failed" and (life.began or 0.0) < ts - 1 and (life.ended is None or life.ended > ts + 1)
-                for life in lives
+                run.how != "failed" and (run.began or 0.0) < ts - 1 and (run.ended is None or run.ended > ts + 1)
+                for run in runs
             )
             and (self._spoke.get(node) or 0.0) > ts + 1
         )
@@ -354,7 +354,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
 @once
 def _fencing(store: Store) -> Near:
     """The beginnings of fencing that did not fail, by its target."""
-    return Near(record(id=0, node=one.target, ts=one.began) for one in list_fencing_episodes(store) if not one.failed)
+    return Near(record(id=0, node=one.target, ts=one.began) for one in list_fencing_episodes(store) if not one.failures)
 
 
 def _peer(event: Event, known: dict[str, str]) -> str:

@@ -75,8 +75,8 @@ limit 30
 @rule("MEM408", "cannot-form", "error", reads=("totem.membership_formed", "totem.cannot_form"))
 def cannot_form(store: Store) -> Iterator[Finding]:
     """Nodes that ran side by side and never saw each other; what Totem itself says."""
-    lives = ordered(_logged(store), "began", "node")
-    lonely = _lonely(store, lives)
+    runs = ordered(_logged(store), "began", "node")
+    lonely = _lonely(store, runs)
     if lonely:
         nodes, begin, end = lonely
         proof = store.rows(PROOF, nodes, begin - 5, end)
@@ -136,13 +136,13 @@ def _gathering(store: Store) -> Iterator[Finding]:
         )
 
 
-def _lonely(store: Store, lives: list[Row]) -> tuple[list[str], float, float] | None:
+def _lonely(store: Store, runs: list[Row]) -> tuple[list[str], float, float] | None:
     """The nodes, begin and end of the time in which all that ran were alone, if no two nodes ever met."""
     if _met(store):
         return None
     spans = [
         (max(a.began, b.began), min(a.ended, b.ended), a.node, b.node)
-        for a, b in combinations(lives, 2)
+        for a, b in combinations(runs, 2)
         if a.node != b.node and min(a.ended, b.ended) - max(a.began, b.began) >= LEAST
     ]
     if not spans:
@@ -176,9 +176,9 @@ def _logged(store: Store) -> Iterator[Row]:
     """The lives of Corosync; one whose beginning is not in the logs is known from its first membership on."""
     ends = {node.name: node.last_ts for node in store.table("node") if node.has_logs and node.last_ts is not None}
     formed = Near(store.events("totem.membership_formed", "quorum.members", "plugin.membership_stable"))
-    for life in list_started_runs(store, "messaging"):
-        if life.node in ends:
-            ended = coalesce(life.ended, ends[life.node])
-            first = formed.first(life.node, -inf, ended)
-            if (began := coalesce(life.began, first and first.ts)) is not None:
-                yield record(node=life.node, began=began, ended=min(coalesce(life.stopping, ended), ends[life.node]))
+    for run in list_started_runs(store, "messaging"):
+        if run.node in ends:
+            ended = coalesce(run.ended, ends[run.node])
+            first = formed.first(run.node, -inf, ended)
+            if (began := coalesce(run.began, first and first.ts)) is not None:
+                yield record(node=run.node, began=began, ended=min(coalesce(run.stopping, ended), ends[run.node]))

@@ -12,6 +12,7 @@ from pcmklog.database.stamps import stamps
 from pcmklog.parsers import daemons
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
@@ -45,8 +46,8 @@ class Break(NamedTuple):
 def nodes(store: Store) -> list[Break]:
     """Nodes that came back without having been stopped, and those that their peers lost."""
     found = []
-    lost = (life for life in store.table("life") if life.role in ("mcp", "messaging") and life.how == "lost")
-    stops = Near(extended(life, ts=life.stopping) for life in lost if life.stopping_event is not None)
+    lost = (run for run in read_runs(store) if run.role in ("mcp", "messaging") and run.how == "lost")
+    stops = Near(extended(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
     for (last, node), rows in sorted(grouped(_broken(store), "last", "node").items()):
         stop, back = stops.first(node, last - LONGEST_STOP, last), rows[0].ts  # one that was under way
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
@@ -137,27 +138,25 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
         said = stamps(store)[boot.node].first(["messaging"], boot.ts)
         if said is None or begun.has(boot.node, boot.ts, said + 1):  # its first word comes with a start of it
             yield boot.ts, boot.node, boot.event
-    lives = store.table("life")
-    lost = {life.id: life for life in lives if life.role == "messaging" and life.how == "lost"}
+    runs = read_runs(store)
+    lost = {run.id: run for run in runs if run.role == "messaging" and run.how == "lost"}
     # Where Pacemaker was stopped in order after Corosync's last word, the lines of Corosync's own stop are missing.
-    stopped = Near(extended(life, ts=life.ended) for life in lives if life.role == "mcp" and life.how == "stopped")
-    for life in lives:
-        if life.parent in lost and life.role == "messaging" and life.began is not None and life.how != "refused":
-            gap = life.node, coalesce(lost[life.parent].last, inf), life.began
-            if not booted.has(*gap) and not stopped.has(*gap):
-                yield life.began, life.node, life.began_event
+    stopped = Near(extended(run, ts=run.ended) for run in runs if run.role == "mcp" and run.how == "stopped")
+    for run in runs:
+        if run.parent in lost and run.role == "messaging" and run.began is not None and run.how != "refused":
+            gap = run.node, coalesce(lost[run.parent].last, inf), run.began
+            if run.began_event is not None and not booted.has(*gap) and not stopped.has(*gap):
+                yield run.began, run.node, run.began_event
 
 
 def _broken(store: Store) -> Iterator[Row]:
     """The restarts before which the cluster ran and nobody shut the node down, each with the `last` line before it."""
-    lives = (life for life in store.table("life") if life.role in PARENTS and life.how in ("running", "lost"))
-    unended, shutdowns = grouped(lives, "node"), Near(store.events("system.shutting_down", "syslog.stopped"))
+    runs = (run for run in read_runs(store) if run.role in PARENTS and run.how in ("running", "lost"))
+    unended, shutdowns = grouped(runs, "node"), Near(store.events("system.shutting_down", "syslog.stopped"))
     for ts, node, event in sorted({*_restarts(store)}):
         if (last := _last_word(store, node, ts)) is not None:
             last = max(last, stamps(store)[node].last(["kernel"], ts - BOOTING) or last)
-            ran = any(
-                (life.began or 0) <= last and coalesce(life.last, life.began, inf) <= ts for life in unended[node]
-            )
+            ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             if ran and not shutdowns.has(node, last - 60, ts):
                 yield record(node=node, last=last, ts=ts, id=event)
 
@@ -176,7 +175,7 @@ def _vanished(store: Store) -> Iterator[Row]:
     told = Near(store.events("totem.left_without_leave", "fencing.succeeded", "plugin.member_lost"))
     tokens = Near(store.events("totem.token_lost"))
     aware = Near(store.events("totem.token_lost", "totem.left_without_leave", "corosync.unloading"))
-    running = {(life.node, life.role) for life in store.table("life") if life.how == "running"}
+    running = {(run.node, run.role) for run in read_runs(store) if run.how == "running"}
     ends = {node: own.last() or -inf for node, own in stamps(store).items()}
     for node in store.table("node"):
         name, last = node.name, _last_word(store, node.name)
@@ -191,23 +190,23 @@ def _vanished(store: Store) -> Iterator[Row]:
 
 def _killed(store: Store) -> Iterator[Row]:
     """The lives of pacemakerd that SIGKILL ended, or that are followed by another without having ended."""
-    lives = [life for life in store.table("life") if life.role == "mcp"]
-    later = index_starts(life for life in lives if life.how not in ("refused", "unknown"))
+    runs = [run for run in read_runs(store) if run.role == "mcp"]
+    later = index_starts(run for run in runs if run.how not in ("refused", "unknown"))
     forks, twice = Near(store.events("child.fork_failed")), Near(store.events("pacemakerd.duplicate"))
-    for life in ordered(lives, "ended", "node"):
-        heir, ended = None if life.began is None else later.after(life.node, life.began), coalesce(life.ended, inf)
-        killed = life.how == "killed" and life.signal in (None, 9) and not forks.has(life.node, ended - 2, ended + 1)
-        if killed or (life.how == "lost" and heir and not twice.has(life.node, ended - 1, heir.began + 5)):
-            events = life.ended_event, heir and heir.began_event, life.last_event, life.stopping_event
-            yield extended(life, moment=life.ended, back=heir and heir.began, events=events)
+    for run in ordered(runs, "ended", "node"):
+        heir, ended = None if run.began is None else later.after(run.node, run.began), coalesce(run.ended, inf)
+        killed = run.how == "killed" and run.signal in (None, 9) and not forks.has(run.node, ended - 2, ended + 1)
+        if killed or (run.how == "lost" and heir and not twice.has(run.node, ended - 1, heir.began + 5)):
+            events = run.ended_event, heir and heir.began_event, run.last_event, run.stopping_event
+            yield extended(run, moment=run.ended, back=heir and heir.began, events=events)
 
 
 def _speechless(store: Store) -> Iterator[Row]:
     """The lives of pacemakerd that said nothing when their children lost Corosync, although the log goes on."""
     losses = Near(store.events("pacemaker.messaging_lost"))
-    for life in store.table("life"):
-        if life.role == "mcp" and life.how == "running" and None not in (life.version, life.last):
-            own = stamps(store)[life.node]
-            since, until = max(life.last, own.last(["mcp"]) or -inf) + 1, (own.last() or -inf) - 3
-            if lost := [event for event in losses.between([life.node], since, until) if since < event.ts < until]:
-                yield extended(life, moment=lost[0].ts, events=sorted(event.id for event in lost))
+    for run in read_runs(store):
+        if run.role == "mcp" and run.how == "running" and run.version is not None and run.last is not None:
+            own = stamps(store)[run.node]
+            since, until = max(run.last, own.last(["mcp"]) or -inf) + 1, (own.last() or -inf) - 3
+            if lost := [event for event in losses.between([run.node], since, until) if since < event.ts < until]:
+                yield extended(run, moment=lost[0].ts, events=sorted(event.id for event in lost))

@@ -86,19 +86,19 @@ order by ts nulls first, e.node
 )
 def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
     """Lives of Corosync that end inside a life of Pacemaker."""
-    for life in _ended(store):
-        moment = life.ended if life.stopping is None or life.refused is not None else life.stopping
-        losses = _losses(store).between([life.node], moment - BEFORE, life.ended + BEHIND)
+    for run in _ended(store):
+        moment = run.ended if run.stopping is None or run.refused is not None else run.stopping
+        losses = _losses(store).between([run.node], moment - BEFORE, run.ended + BEHIND)
         losses.sort(key=lambda loss: (not loss.by_client, loss.id))
-        if not losses or _in_an_ordered_stop(store, life, losses):
+        if not losses or _in_an_ordered_stop(store, run, losses):
             continue
-        own = [event for event in (life.stopping_event, life.ended_event) if event is not None]
-        echoes = _echoes(store).between([life.node], moment - BEFORE, life.ended + ECHO)[:MOST_ECHOES]
+        own = [event for event in (run.stopping_event, run.ended_event) if event is not None]
+        echoes = _echoes(store).between([run.node], moment - BEFORE, run.ended + ECHO)[:MOST_ECHOES]
         yield Finding(
-            life.node,
-            f"Corosync on {life.node} {_ending(life)} at {clock(moment)} while Pacemaker was still running.",
+            run.node,
+            f"Corosync on {run.node} {_ending(run)} at {clock(moment)} while Pacemaker was still running.",
             at=moment,
-            until=life.ended if life.ended > moment else None,
+            until=run.ended if run.ended > moment else None,
             evidence=tuple(
                 dict.fromkeys((*own, *(loss.id for loss in losses[:PROOFS]), *(echo.id for echo in echoes)))
             ),
@@ -123,29 +123,29 @@ def _only_clients(store: Store) -> Iterator[Finding]:
         )
 
 
-def _in_an_ordered_stop(store: Store, life: Row, losses: list[Row]) -> bool:
+def _in_an_ordered_stop(store: Store, run: Row, losses: list[Row]) -> bool:
     """Whether Pacemaker had been asked to stop before, and its controller, which goes first, was already gone."""
     if any(loss.role == "controller" for loss in losses):
         return False
     first = min(loss.id for loss in losses)
     return any(
-        stop.node == life.node and stop.stopping_event < first and (stop.until or NEVER) > life.ended - BEFORE
+        stop.node == run.node and stop.stopping_event < first and (stop.until or NEVER) > run.ended - BEFORE
         for stop in store.rows(ORDERED)
     )
 
 
-def _ending(life: Row) -> str:
-    if life.how == "stopped":
+def _ending(run: Row) -> str:
+    if run.how == "stopped":
         return "was stopped"
-    return f"was killed by signal {life.signal}" if life.signal else "terminated unexpectedly"
+    return f"was killed by signal {run.signal}" if run.signal else "terminated unexpectedly"
 
 
 def _ended(store: Store) -> Iterator[Row]:
     """The lives of Corosync that ended by themselves, each with when the plugin last `refused` that."""
     boots, refusals = {boot.event for boot in store.table("boot")}, Near(store.events("plugin.refused"))
-    lives = (life for life in list_started_runs(store, "messaging") if life.how not in ("running", "unknown"))
-    ended = (life for life in lives if life.ended is not None and life.ended_event not in boots)
-    for life in sorted(ended, key=lambda life: (coalesce(life.stopping, life.ended), life.node)):
-        if (life.stack, life.how) != ("plugin-v0", "stopped"):
-            refused = refusals.between([life.node], coalesce(life.stopping, inf) - 1, life.ended)
-            yield extended(life, refused=refused[-1].ts if refused else None)
+    runs = (run for run in list_started_runs(store, "messaging") if run.how not in ("running", "unknown"))
+    ended = (run for run in runs if run.ended is not None and run.ended_event not in boots)
+    for run in sorted(ended, key=lambda run: (coalesce(run.stopping, run.ended), run.node)):
+        if run.ended is not None and (run.stack, run.how) != ("plugin-v0", "stopped"):
+            refused = refusals.between([run.node], coalesce(run.stopping, inf) - 1, run.ended)
+            yield extended(run, refused=refused[-1].ts if refused else None)

@@ -149,8 +149,8 @@ def _had_been_running(store: Store, event: Event) -> bool:
         return False
     before = event.ts - 0.5
     return any(
-        life.ts < before and life.ended > event.ts and life.pid in (None, event.pid)
-        for life in _running(store).between([event.node], NEVER, before)
+        run.ts < before and run.ended > event.ts and run.pid in (None, event.pid)
+        for run in _running(store).between([event.node], NEVER, before)
     )
 
 
@@ -162,8 +162,8 @@ def _told(store: Store, node: str | None, low: float, high: float) -> list[int]:
 
 def _up(store: Store, node: str | None, begun: float, after: float) -> float | None:
     """When the messaging layer began that had begun by one time and ended after another."""
-    life = index_messaging_runs(store).find_first(node, after)
-    began = None if life is None else life.began or 0.0
+    run = index_messaging_runs(store).find_first(node, after)
+    began = None if run is None else run.began or 0.0
     return began if began is not None and began <= begun else None
 
 

@@ -30,6 +30,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -91,59 +92,57 @@ where node = ? and kind = 'plugin.send_failed' and text like '%local.%' and ts b
 @rule("ORD104", "pacemaker-never-started", "error", reads=("corosync.started", "corosync.synced", "plugin.mcp_mode"))
 def pacemaker_never_started(store: Store) -> Iterator[Finding]:
     """Lives of Corosync without a Pacemaker, while peers had one."""
-    for life in _waiting(store):
-        until = life.until if life.pacemaker is None else life.pacemaker
-        alone = until - life.up
-        needed = (
-            LATE if life.pacemaker is not None else SHORT if life.until == life.ended or life.ended is None else LONG
-        )
+    for run in _waiting(store):
+        until = run.until if run.pacemaker is None else run.pacemaker
+        alone = until - run.up
+        needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
         if alone < needed:
             continue
-        peers = [*_ran(store, life.node, until - needed / 2, until - 1)]
-        if _unknown(store, life, until, needed):
+        peers = [*_ran(store, run.node, until - needed / 2, until - 1)]
+        if _unknown(store, run, until, needed):
             continue
-        if peers and store.one(COVERED, life.node) is not None:
-            yield _finding(store, life, until, f"although {listing(peers)} ran it")
-        elif not peers and life.stack == "plugin-v1" and life.pacemaker is None:
-            untaken = store.one(UNTAKEN, life.node, life.up, until)
+        if peers and store.one(COVERED, run.node) is not None:
+            yield _finding(store, run, until, f"although {listing(peers)} ran it")
+        elif not peers and run.stack == "plugin-v1" and run.pacemaker is None:
+            untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:
-                yield _finding(store, life, until, "although another node runs it")
+                yield _finding(store, run, until, "although another node runs it")
 
 
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
     """The other nodes whose Pacemaker ran from one time to another."""
     for peer in _peers(store).nodes:
-        life = _peers(store).find_first(peer, until - TICK)
-        if peer != node and life is not None and (life.began or 0.0) <= begun:
+        run = _peers(store).find_first(peer, until - TICK)
+        if peer != node and run is not None and (run.began or 0.0) <= begun:
             yield peer
 
 
-def _unknown(store: Store, life: Row, until: float, needed: float) -> bool:
+def _unknown(store: Store, run: Row, until: float, needed: float) -> bool:
     """Whether its Pacemaker was seen by a peer, or could have begun where neither its log nor a peer's shows it."""
-    seen = _seen(store).between([life.node], life.began - 2, until)
-    ends = not find_coverage(store).covers(life.up, needed, life.node)
-    return any(row.met and row.ts >= life.began for row in seen) or (
-        life.ended is None and life.pacemaker is None and ends and not any(row.told for row in seen)
+    seen = _seen(store).between([run.node], run.began - 2, until)
+    ends = not find_coverage(store).covers(run.up, needed, run.node)
+    return any(row.met and row.ts >= run.began for row in seen) or (
+        run.ended is None and run.pacemaker is None and ends and not any(row.told for row in seen)
     )
 
 
-def _finding(store: Store, life: Row, until: float, meanwhile: str) -> Finding:
-    how = "was not started" if life.pacemaker is None else f"was started only after {duration(until - life.up)}"
-    name = "CMAN" if life.stack == "cman" else "Corosync"
-    open_end = life.pacemaker is None and life.ended is None
+def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
+    how = "was not started" if run.pacemaker is None else f"was started only after {duration(until - run.up)}"
+    name = "CMAN" if run.stack == "cman" else "Corosync"
+    open_end = run.pacemaker is None and run.ended is None
 
-    after = f"; {name} has been running since {clock(life.up)}" if open_end else f"; {name} started at {clock(life.up)}"
-    own = [event for event in (life.ready_event, life.began_event) if event is not None]
-    said = _signs(store).between([life.node], life.began - 1, until + 1)
+    after = f"; {name} has been running since {clock(run.up)}" if open_end else f"; {name} started at {clock(run.up)}"
+    own = [event for event in (run.ready_event, run.began_event) if event is not None]
+    said = _signs(store).between([run.node], run.began - 1, until + 1)
     signs = [row.id for row in sorted(said, key=lambda row: row.rank)[:15]]
-    lines = [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", life.node)]
+    lines = [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", run.node)]
     return Finding(
-        life.node,
-        f"Pacemaker {how} on {life.node}, {meanwhile}{after}.",
-        at=life.up,
+        run.node,
+        f"Pacemaker {how} on {run.node}, {meanwhile}{after}.",
+        at=run.up,
         until=until,
         evidence=(*signs, *own, *lines),
-        severity=None if life.pacemaker is None else "warning",
+        severity=None if run.pacemaker is None else "warning",
     )
 
 
@@ -151,12 +150,12 @@ def _waiting(store: Store) -> Iterator[Row]:
     """The lives of a Corosync that does not start Pacemaker itself, with when `pacemaker` first ran beside each."""
     last = max((node.last_ts for node in store.table("node") if node.last_ts is not None), default=None)
     daemons = RunIndex(
-        record(id=life.id, node=life.node, began=life.began, ended=ended, first=coalesce(life.began, life.last, 0.0))
-        for life in store.table("life")
-        if life.role in PACEMAKER and (ended := coalesce(life.ended, life.last, life.began)) is not None
+        record(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, 0.0))
+        for run in read_runs(store)
+        if run.role in PACEMAKER and (ended := coalesce(run.ended, run.last, run.began)) is not None
     )
-    for life in list_started_runs(store, "messaging"):
-        if life.began is not None and life.stack in ("plugin-v1", "cman", "corosync"):
-            beside = daemons.list_running(life.node, life.began - 1, coalesce(life.ended, inf))
+    for run in list_started_runs(store, "messaging"):
+        if run.began is not None and run.stack in ("plugin-v1", "cman", "corosync"):
+            beside = daemons.list_running(run.node, run.began - 1, coalesce(run.ended, inf))
             first = min((one.first for one in beside), default=None)
-            yield extended(life, up=coalesce(life.ready, life.began), until=coalesce(life.ended, last), pacemaker=first)
+            yield extended(run, up=coalesce(run.ready, run.began), until=coalesce(run.ended, last), pacemaker=first)

@@ -30,6 +30,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.sequences import get_child_order
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store
 from pcmklog.words import clock
 
@@ -92,7 +93,7 @@ def _first_wrong(forks: list[Event], order: tuple[str, ...]) -> tuple[Event, Eve
 def _parents(store: Store) -> Iterator[Row]:
     """The lives that forked all their children themselves, each with the release of Pacemaker."""
     releases = {node.name: node.pacemaker for node in store.table("node")}
-    adopting = {life.parent for life in store.table("life") if life.adopted}
-    for life in list_started_runs(store, "mcp", "messaging"):
-        if life.began is not None and life.id not in adopting and (life.role == "mcp" or life.stack == "plugin-v0"):
-            yield life._replace(version=coalesce(life.version if life.role == "mcp" else None, releases.get(life.node)))
+    adopting = {run.parent for run in read_runs(store) if run.adopted}
+    for run in list_started_runs(store, "mcp", "messaging"):
+        if run.began is not None and run.id not in adopting and (run.role == "mcp" or run.stack == "plugin-v0"):
+            yield run._replace(version=coalesce(run.version if run.role == "mcp" else None, releases.get(run.node)))

@@ -43,6 +43,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import failed_units
 from pcmklog.state.nodes.units import find_unit_failures
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, times
 
@@ -215,18 +216,18 @@ def _timed_out(store: Store) -> Iterator[Start]:
 def _controllers(store: Store) -> Iterator[Row]:
     """The lives of controllers that did not join, up to their end or to the shutdown, with what they said."""
     told = Near(event for event in store.events(*JOINING) if daemons.role(event.daemon) == "controller")
-    stops = {life.id: life.stopping for life in store.table("life") if life.stopping is not None}
+    stops = {run.id: run.stopping for run in read_runs(store) if run.stopping is not None}
     ends = {node.name: node.last_ts for node in store.table("node")}
-    for life in (life for life in store.table("life") if life.role == "controller"):
-        began = coalesce(life.began, stamps(store)[life.node].first(["controller"]), inf)
-        stop = stops.get(life.parent, inf)
-        until = min(coalesce(life.ended, inf), stop if stop >= began else inf, coalesce(ends.get(life.node), inf))
-        said = told.between([life.node], began, until)
+    for run in (run for run in read_runs(store) if run.role == "controller"):
+        began = coalesce(run.began, stamps(store)[run.node].first(["controller"]), inf)
+        stop = inf if run.parent is None else stops.get(run.parent, inf)
+        until = min(coalesce(run.ended, inf), stop if stop >= began else inf, coalesce(ends.get(run.node), inf))
+        said = told.between([run.node], began, until)
         kinds = grouped(said, "kind")
         states, cib = kinds["controller.state"], kinds["controller.cib_failed"]
         if said and not kinds["join.synced"] and not any(hole(event, "to") in JOINED for event in states):
             yield record(
-                node=life.node, began=began, began_event=life.began_event, until=until, daemon=life.daemon,
+                node=run.node, began=began, began_event=run.began_event, until=until, daemon=run.daemon,
                 cib=_tries(cib), executor=_tries(kinds["controller.executor_failed"]),
                 gave_up=sum(event.text.endswith("hard error") for event in cib),
                 timeouts=[event.ts for event in kinds["dc.timeout"] if "Input I_DC_TIMEOUT" in event.text],

@@ -130,7 +130,7 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
     attempts = len({event.pid for event in group if event.kind != "corosync.exited"}) or 1
     again = f" ({times(attempts)})" if attempts > 1 else ""
     others = _daemons[role](store).list_running(node, at)
-    running = next((life for life in others if life.pid is None or first.pid not in (None, life.pid)), None)
+    running = next((run for run in others if run.pid is None or first.pid not in (None, run.pid)), None)
     since = f" since {clock(running.began)}" if running is not None and running.began is not None else ""
     proofs: list[int | Line] = [event.id for event in group]
     proofs += [line for event in group for line in said[event.id]]

@@ -34,6 +34,7 @@ from pcmklog.state.nodes.member_losses import PlannedStops, list_unexpected_loss
 from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.state.nodes.run_index import RunIndex
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -137,12 +138,12 @@ def _grown(store: Store, node: str, at: float, end: float) -> bool:
 
 def _under_pacemaker(store: Store) -> Iterator[Row]:
     """When Corosync was stopped while Pacemaker ran on it, which is no clean shutdown.  The plugin stops both."""
-    controllers = RunIndex(life for life in store.table("life") if life.role == "controller")
-    for life in store.table("life"):
-        if life.role == "messaging" and life.ended is not None and not (life.stack or "").startswith("plugin"):
-            ran = controllers.list_running(life.node, life.ended - 0.5, life.ended)
-            if any(one.began != life.ended and coalesce(one.stopping, inf) >= life.ended - 0.5 for one in ran):
-                yield record(node=life.node, ts=life.ended)
+    controllers = RunIndex(run for run in read_runs(store) if run.role == "controller")
+    for run in read_runs(store):
+        if run.role == "messaging" and run.ended is not None and not (run.stack or "").startswith("plugin"):
+            ran = controllers.list_running(run.node, run.ended - 0.5, run.ended)
+            if any(one.began != run.ended and coalesce(one.stopping, inf) >= run.ended - 0.5 for one in ran):
+                yield record(node=run.node, ts=run.ended)
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

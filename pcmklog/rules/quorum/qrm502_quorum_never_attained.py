@@ -109,18 +109,18 @@ _words = near(WORDS)
 def quorum_never_attained(store: Store) -> Iterator[Finding]:
     """Startups without quorum; those of one node that follow each other are one."""
     waiting: dict[str, list[tuple[Row, list[Row]]]] = {}
-    for life in ordered(_inquorate(store), "node", "began"):
-        words = _words(store).between([life.node], life.began - 0.5, life.ended + 0.5)
-        if words and (life.seen or words[0].kind not in ANY_TIME):
-            waiting.setdefault(life.node, []).append((life, words))
+    for run in ordered(_inquorate(store), "node", "began"):
+        words = _words(store).between([run.node], run.began - 0.5, run.ended + 0.5)
+        if words and (run.seen or words[0].kind not in ANY_TIME):
+            waiting.setdefault(run.node, []).append((run, words))
     yield from _excerpt(store)
     yield from _unheard(store)
     yield from _console(store)
     yield from _given(store)
-    for node, lives in waiting.items():
-        longest = max(life.ended - life.began for life, _ in lives)
+    for node, runs in waiting.items():
+        longest = max(run.ended - run.began for run, _ in runs)
         if longest >= LEAST:
-            yield _finding(node, lives, longest)
+            yield _finding(node, runs, longest)
 
 
 def _unheard(store: Store) -> Iterator[Finding]:
@@ -190,19 +190,19 @@ def _excerpt(store: Store) -> Iterator[Finding]:
         )
 
 
-def _finding(node: str, lives: list[tuple[Row, list[Row]]], longest: float) -> Finding:
-    words = [word for _, said in lives for word in said]
+def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Finding:
+    words = [word for _, said in runs for word in said]
     votes = next((w for w in reversed(words) if w.votes and w.expected), None)
     counted = f", {votes.votes} of {votes.expected} votes" if votes else ""
-    again = f", {len(lives)} startups" if len(lives) > 1 else ""
+    again = f", {len(runs)} startups" if len(runs) > 1 else ""
     return Finding(
         node,
-        f"{node} had no quorum after its startup at {clock(lives[0][0].began)} ({duration(longest)}{again}{counted}).",
-        at=lives[0][0].began,
-        until=lives[-1][0].ended,
+        f"{node} had no quorum after its startup at {clock(runs[0][0].began)} ({duration(longest)}{again}{counted}).",
+        at=runs[0][0].began,
+        until=runs[-1][0].ended,
         evidence=(
             *(word.id for word in words[:20]),
-            *(life.began_event for life, _ in lives if life.began_event is not None),
+            *(run.began_event for run, _ in runs if run.began_event is not None),
         ),
     )
 
@@ -212,11 +212,11 @@ def _inquorate(store: Store) -> Iterator[Row]:
     nodes = {node.name: node for node in store.table("node") if node.last_ts is not None}
     gains = Near(store.events("quorum.gained", "quorum.retained"))
     ends: dict[str, float] = {}  # of the previous run on each node
-    for life in ordered(list_started_runs(store, "messaging"), "id"):
-        if node := nodes.get(life.node):
-            heard = stamps(store)[life.node].first(["messaging"], ends[life.node]) if life.node in ends else None
-            began, ended = coalesce(life.began, heard, node.first_ts), coalesce(life.ended, node.last_ts)
-            ends[life.node] = ended
-            if not gains.has(life.node, began - 0.5, ended + 0.5):
-                logged = life._replace(began=began, ended=min(coalesce(life.stopping, ended), node.last_ts))
-                yield extended(logged, seen=life.began is not None)
+    for run in ordered(list_started_runs(store, "messaging"), "id"):
+        if node := nodes.get(run.node):
+            heard = stamps(store)[run.node].first(["messaging"], ends[run.node]) if run.node in ends else None
+            began, ended = coalesce(run.began, heard, node.first_ts), coalesce(run.ended, node.last_ts)
+            ends[run.node] = ended
+            if not gains.has(run.node, began - 0.5, ended + 0.5):
+                logged = run._replace(began=began, ended=min(coalesce(run.stopping, ended), node.last_ts))
+                yield extended(logged, seen=run.began is not None)

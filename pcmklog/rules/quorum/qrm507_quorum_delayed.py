@@ -58,8 +58,8 @@ def _waits(store: Store) -> Iterator[Row]:
         Near(store.events("quorum.gained")),
         Near(store.events("quorum.waiting_for_all", "quorum.still_lost")),
     )
-    for life in list_started_runs(store, "messaging"):
-        if life.began is not None:
-            gain, wait = (told.first(life.node, life.began, coalesce(life.ended, inf)) for told in (gains, waits))
-            if gain and wait and wait.ts < gain.ts and gain.ts - life.began >= LATE:
-                yield extended(life, gained=gain.ts, event=gain.id)
+    for run in list_started_runs(store, "messaging"):
+        if run.began is not None:
+            gain, wait = (told.first(run.node, run.began, coalesce(run.ended, inf)) for told in (gains, waits))
+            if gain and wait and wait.ts < gain.ts and gain.ts - run.began >= LATE:
+                yield extended(run, gained=gain.ts, event=gain.id)

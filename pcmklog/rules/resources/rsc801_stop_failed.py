@@ -42,7 +42,9 @@ SOON = 10.0  # seconds in which the scheduler reacts
 def stop_failed(store: Store) -> Iterator[Finding]:
     """Stops that failed, by node."""
     waiting = (
-        one for one in list_fencing_episodes(store) if not (one.done or one.failed or one.select_lines(ATTEMPT_KINDS))
+        one
+        for one in list_fencing_episodes(store)
+        if not (one.successes or one.failures or one.select_lines(ATTEMPT_KINDS))
     )
     planned = Near.with_undated(record(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in episodes(store, lambda failure: failure.task == "stop"):

@@ -1,113 +1,114 @@
-"""Which node was fenced when: requests and results by target, as Pacemaker's fencer and CMAN's fenced log them."""
+"""Join the requests to fence one node into episodes: the cluster repeats a request until it succeeds."""
 
 from __future__ import annotations
 
 import re
-from typing import NamedTuple
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
 
+from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.fencing.requests import (
     EVIDENCE_RANKS,
     FAILURE_KINDS,
-    FENCING_KINDS,
+    MAX_GAP_S,
     REQUEST_KINDS,
     SUCCESS_KINDS,
     Request,
-    _list_lines,
     list_requests,
 )
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Store, once
 
-__all__ = ["FENCING_KINDS", "REQUEST_KINDS", "SUCCESS_KINDS", "FencingEpisode", "list_fencing_episodes"]
-MAX_GAP_S = 180.0  # seconds from the request to the result at most; a longer silence separates two operations
+SAME_SECOND_S = 1.0  # a request that is logged so soon after the success came before it
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
 MANUAL_CLIENT = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
-CONFIRMED = ("fencing.confirmed_by_hand", "fenced.overridden")
-PLANNED = ("fencing.asked_by_cman", "fencing.scheduled", "fencing.planned", "fencing.requested")
+CLUSTER_REQUEST_KINDS = ("fencing.asked_by_cman", "fencing.scheduled", "fencing.planned", "fencing.requested")
 
 
-class FencingEpisode(NamedTuple):
-    """What was logged about the fencing of one node until it succeeded or failed.
-
-    `request` is the one of its requests that succeeded first.
-    """
+@dataclass(frozen=True)
+class FencingEpisode:
+    """The requests to fence one node that follow each other, up to a success or a long pause."""
 
     target: str
-    rows: tuple[Row, ...]
-    request: Request | None = None
+    requests: Sequence[Request]
 
-    def select_lines(self, kinds: tuple[str, ...]) -> list[Row]:
+    @cached_property
+    def rows(self) -> list[FencingLine]:
+        """The lines of all its requests, in order of time."""
+        return sorted((row for request in self.requests for row in request.rows), key=lambda row: row.order)
+
+    def select_lines(self, kinds: tuple[str, ...]) -> list[FencingLine]:
         """Return the lines of some kinds, in order of time."""
         return [row for row in self.rows if row.kind in kinds]
 
     @property
-    def done(self) -> list[Row]:
-        """The rows that report success."""
+    def successful_request(self) -> Request | None:
+        """The request that succeeded first."""
+        done = (request for request in self.requests if request.is_done)
+        return min(done, key=lambda request: request.select_lines(SUCCESS_KINDS)[0].order, default=None)
+
+    @property
+    def successes(self) -> list[FencingLine]:
+        """The lines that report success."""
         return self.select_lines(SUCCESS_KINDS)
 
     @property
-    def fenced(self) -> float | None:
-        """When the node was fenced: the column `ended` of that request, unless that has an earlier success."""
-        result = self.request.result if self.request else next(iter(self.done), None)
-        return result.ts if result else None
-
-    @property
-    def failed(self) -> list[Row]:
-        """The rows that report failure."""
+    def failures(self) -> list[FencingLine]:
+        """The lines that report failure."""
         return self.select_lines(FAILURE_KINDS)
 
     @property
-    def by_hand(self) -> str:
+    def began(self) -> float | None:
+        """The time of the first request, or else of the first line."""
+        return (self.select_lines(REQUEST_KINDS) or self.rows)[0].ts
+
+    @property
+    def fenced(self) -> float | None:
+        """When the node was fenced: the column `ended` of the successful request."""
+        request = self.successful_request
+        return request.result.ts if request and request.result else None
+
+    @property
+    def manual_command(self) -> str:
         """The command with which a person requested it; empty if a daemon did."""
         if self.rows[0].daemon == "fence_node":
             return "fence_node"
-        if (
-            any(row.kind.startswith("fenced.") for row in self.rows)
-            or self.select_lines(REQUEST_KINDS)[:1] == self.select_lines(PLANNED)[:1] != []
-        ):
+        is_by_cluster = any(row.kind in CLUSTER_REQUEST_KINDS for row in self.select_lines(REQUEST_KINDS)[:1])
+        if is_by_cluster or any(row.kind.startswith("fenced.") for row in self.rows):
             return ""
         return next((found[0] for row in self.rows if (found := MANUAL_CLIENT.search(row.client or ""))), "")
 
     @property
-    def confirmed(self) -> bool:
-        """Whether a person only said that the node is off."""
-        return all(row.kind in CONFIRMED or row.device == "a human" for row in self.done)
-
-    @property
-    def began(self) -> float | None:
-        """The first request, or else the first word."""
-        first: float | None = (self.select_lines(REQUEST_KINDS) or self.rows)[0].ts
-        return first
+    def is_confirmed(self) -> bool:
+        """Whether no device fenced the node, and a person confirmed that it is off."""
+        return {request.outcome for request in self.requests if request.is_done} == {"confirmed"}
 
     @property
     def events(self) -> list[int]:
-        """The results first, then what the devices said, then the requests."""
-        return [row.id for row in sorted(self.rows, key=lambda row: (EVIDENCE_RANKS.get(row.kind, 9), row.id))]
+        """The ids of its lines: the results first, then those of the devices, then the requests."""
+        return [row.id for row in sorted(self.rows, key=lambda row: (EVIDENCE_RANKS[row.kind], row.id))]
 
 
 @once
 def list_fencing_episodes(store: Store) -> list[FencingEpisode]:
-    """The fencing operations in order of time; an operation ends with its success or with a long silence."""
-    by_target: dict[str, list[list[Row]]] = {}
-    for row in _list_lines(store):
-        groups = by_target.setdefault(row.target, [])
-        if groups and _continues(groups[-1], row):
-            groups[-1].append(row)
+    """Return the fencing episodes of all nodes, in order of time."""
+    by_target: dict[str, list[list[Request]]] = {}
+    for request in list_requests(store):
+        groups = by_target.setdefault(request.target, [])
+        if groups and _is_same_episode(groups[-1], request.rows[0]):
+            groups[-1].append(request)
         else:
-            groups.append([row])
-    succeeded = {row.id: request for request in list_requests(store) for row in request.select_lines(SUCCESS_KINDS)[:1]}
-    found = [
-        FencingEpisode(target, tuple(group), next((succeeded[row.id] for row in group if row.id in succeeded), None))
-        for target, groups in by_target.items()
-        for group in groups
-    ]
-    return sorted(found, key=lambda o: (o.began is not None, o.began or 0.0, o.target))
+            groups.append([request])
+    found = [FencingEpisode(target, group) for target, groups in by_target.items() for group in groups]
+    return sorted(found, key=lambda episode: (episode.began is not None, episode.began or 0.0, episode.target))
 
 
-def _continues(group: list[Row], row: Row) -> bool:
-    last = group[-1].ts
-    if row.ts is None or last is None:
+def _is_same_episode(requests: Sequence[Request], first: FencingLine) -> bool:
+    """Return whether the first line of a request goes on with the earlier ones."""
+    last = requests[-1].rows[-1].ts
+    if first.ts is None or last is None:
         return True
-    done = [r.ts for r in group if r.kind in SUCCESS_KINDS and r.ts is not None]
-    if done and row.kind in REQUEST_KINDS:
-        return bool(row.ts - done[0] < 1.0)
-    return bool(row.ts - last < MAX_GAP_S)
+    done = [row.ts for request in requests for row in request.select_lines(SUCCESS_KINDS) if row.ts is not None]
+    if done and first.kind in REQUEST_KINDS:
+        return first.ts - min(done) < SAME_SECOND_S
+    return first.ts - last < MAX_GAP_S

@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 from math import inf
+from typing import NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.database.rows import coalesce, hole
 from pcmklog.model import Event
 from pcmklog.state.nodes.members import map_node_ids
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 _Targeted = tuple[Event, str, str | None]  # with its target, and a reason
 HARMLESS = ("on", "monitor", "status", "list", "metadata")
@@ -20,7 +21,32 @@ OPERATION = re.compile(r"(?:^|=)([0-9a-f]{8})(?:-|$)")
 OF_CLIENT = re.compile(r"[^@]*@.*\.([0-9a-f]{8})$")
 
 
-def read_fencing_lines(store: Store, results: Collection[str]) -> list[Row]:
+class FencingLine(NamedTuple):
+    """A line about the fencing of `target`; `operation` is the fencer's id, or empty."""
+
+    id: int
+    ts: float | None
+    node: str | None
+    daemon: str
+    kind: str
+    text: str
+    target: str
+    operation: str
+    action: str | None
+    reason: str | None
+    rc: str | None
+    result: str | None
+    origin: str | None
+    client: str | None
+    device: str | None
+
+    @property
+    def order(self) -> tuple[float, int]:
+        """The key that sorts lines by time; those without one come first."""
+        return -inf if self.ts is None else self.ts, self.id
+
+
+def read_fencing_lines(store: Store, results: Collection[str]) -> list[FencingLine]:
     """Return the lines about fencing in order of time.
 
     Where no event of the kinds `results` tells how the fencing of a node ended, what its device returned does, and what
@@ -37,7 +63,7 @@ def read_fencing_lines(store: Store, results: Collection[str]) -> list[Row]:
     rows = [
         row for one in events if (row := _normalize(*one)).action not in HARMLESS and "unfenc" not in row.text.lower()
     ]
-    return sorted(rows, key=lambda row: (coalesce(row.ts, -inf), row.id))
+    return sorted(rows, key=lambda row: row.order)
 
 
 def _list_fencer_events(store: Store) -> Iterator[_Targeted]:
@@ -77,13 +103,13 @@ def _take_as_result(store: Store, event: Event) -> Event:
     return event if store.has("fencing.agent_said", "fencing.agent_failed") else event._replace(kind="fencing.failed")
 
 
-def _normalize(event: Event, target: str, reason: str | None) -> Row:
+def _normalize(event: Event, target: str, reason: str | None) -> FencingLine:
     kind, field = event.kind, event.fields.get
     assumed = kind == "fencing.self" and "assumed complete" in event.text
     worked = assumed or (kind == "fencing.failed" and WORKED.match(reason or ""))
     device = None if event.daemon == "dlm_controld" else field("device")
     operation = OPERATION.search(hole(event, "id", "more") or "") or OF_CLIENT.match(field("client") or "")
-    return record(
+    return FencingLine(
         id=event.id, ts=event.ts, node=event.node, text=event.text, target=target, reason=reason, daemon=event.daemon,
         kind="fencing.succeeded" if worked else kind,
         action=field("action"), rc=field("rc"), result=field("result"), origin=field("origin"),

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from typing import Literal, NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import record
-from pcmklog.state.fencing.lines import read_fencing_lines
+from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
-from pcmklog.store import Row, Store, once
+from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.store import Store, once
 
 REQUEST_KINDS = (
     "fencing.wanted",
@@ -67,7 +69,10 @@ ATTEMPT_KINDS = (
 PLAN_KINDS = ("fencing.scheduled", "fencing.planned")
 DEVICE_KINDS = ("fencing.device_result", "fencing.device_failed", "fencing.device_called", "fenced.agent_result")
 CONFIRMATION_KINDS = ("fencing.confirmed_by_hand", "fenced.overridden")
+HUMAN = "a human"  # who did it, according to the fencer, if a person confirmed that the node is off
 NOBODY = ("", "<no-one>", "<anyone>", "any device", "(any)", "a peer", "<anyone>:")
+
+Outcome = Literal["succeeded", "confirmed", "failed", "no result", "not tried"]
 
 
 @dataclass
@@ -75,18 +80,33 @@ class Request:
     """A request to fence a node, with all lines about it."""
 
     target: str
-    rows: list[Row] = field(default_factory=list)
+    rows: list[FencingLine] = field(default_factory=list)
     operation: str = ""
     closed: float | None = None
     returned: float | None = None
     returned_event: int | None = None
 
-    def select_lines(self, kinds: tuple[str, ...]) -> list[Row]:
+    def select_lines(self, kinds: tuple[str, ...]) -> list[FencingLine]:
         """Return the lines of some kinds, in order of time."""
         return [row for row in self.rows if row.kind in kinds]
 
     @property
-    def result(self) -> Row | None:
+    def is_done(self) -> bool:
+        """Whether the cluster takes the node as fenced: a device did it, or a person confirmed it."""
+        return any(row.kind in SUCCESS_KINDS for row in self.rows)
+
+    @property
+    def outcome(self) -> Outcome:
+        """What came of the request; it is `confirmed` if nothing but a person says that the node is off."""
+        if done := self.select_lines(SUCCESS_KINDS):
+            is_confirmed = all(row.kind in CONFIRMATION_KINDS or row.device == HUMAN for row in done)
+            return "confirmed" if is_confirmed else "succeeded"
+        if self.select_lines(FAILURE_KINDS):
+            return "failed"
+        return "no result" if self.select_lines(ATTEMPT_KINDS) else "not tried"
+
+    @property
+    def result(self) -> FencingLine | None:
         """The row that dates the result: of a success the device's own, if it was the last that was asked.
 
         The fencer's notification waits for a new membership if the target was a member until then.
@@ -102,38 +122,62 @@ class Request:
                     break
         return done[0]
 
-    def add_line(self, row: Row) -> None:
+    def add_line(self, row: FencingLine) -> None:
         """Add a line; a result closes the request."""
         self.rows.append(row)
         self.operation = self.operation or row.operation
         if row.kind in (*SUCCESS_KINDS, *FAILURE_KINDS):
             self.closed = row.ts
 
-    def is_continued_by(self, row: Row) -> bool:
+    def is_continued_by(self, row: FencingLine) -> bool:
         """Return whether a line without an operation id is about this request."""
         last = self.rows[-1].ts
         if row.ts is None or last is None:
             return True
         if self.closed is None:
-            return bool(row.ts - last < MAX_GAP_S)
-        return (row.kind not in REQUEST_KINDS and bool(row.ts - last < SAME_RESULT_S)) or row.kind == "fencing.gave_up"
+            return row.ts - last < MAX_GAP_S
+        return (row.kind not in REQUEST_KINDS and row.ts - last < SAME_RESULT_S) or row.kind == "fencing.gave_up"
+
+
+class FencingRow(NamedTuple):
+    """A row of the table `fencing`, which `sql/state.sql` describes."""
+
+    id: int
+    target: str
+    action: str | None
+    operation: str | None
+    origin: str | None
+    client: str | None
+    reason: str | None
+    device: str | None
+    executor: str | None
+    wanted: float | None
+    wanted_event: int
+    tried: float | None
+    ended: float | None
+    outcome: Outcome
+    said: str | None
+    returned: float | None
+    returned_event: int | None
+    events: list[int]
+    notified: float | None
+    is_startup: bool
+
+    @property
+    def is_done(self) -> bool:
+        """Whether the cluster takes the node as fenced: a device did it, or a person confirmed it."""
+        return self.outcome in ("succeeded", "confirmed")
 
 
 def fill_fencing(store: Store) -> None:
     """Fill the table `fencing`."""
-    columns: dict[str, list[object]] = {}
-    for number, request in enumerate(list_requests(store), 1):
-        for name, value in {"id": number, **_build_row(store, request)}.items():
-            columns.setdefault(name, []).append(value)
-    store.insert("fencing", columns)
+    store.add("fencing", [_build_row(store, number, request) for number, request in enumerate(list_requests(store), 1)])
 
 
 @once
-def _list_lines(store: Store) -> tuple[Row, ...]:
-    """Return the lines about the fencing of nodes, in order of time."""
-    return tuple(
-        row for row in read_fencing_lines(store, {*SUCCESS_KINDS, *FAILURE_KINDS}) if row.kind in EVIDENCE_RANKS
-    )
+def read_fencings(store: Store) -> tuple[FencingRow, ...]:
+    """Return the rows of the table `fencing`, in order of time."""
+    return tuple(map(FencingRow._make, store.table("fencing")))
 
 
 @once
@@ -141,7 +185,9 @@ def list_requests(store: Store) -> list[Request]:
     """Return the fencing requests in order of time."""
     found: list[Request] = []
     by_target: dict[str, list[Request]] = {}
-    for row in _list_lines(store):
+    for row in read_fencing_lines(store, {*SUCCESS_KINDS, *FAILURE_KINDS}):
+        if row.kind not in EVIDENCE_RANKS:
+            continue
         mine = by_target.setdefault(row.target, [])
         request = _find_request(mine, row)
         if request is None:
@@ -153,7 +199,7 @@ def list_requests(store: Store) -> list[Request]:
     return found
 
 
-def _find_request(known: list[Request], row: Row) -> Request | None:
+def _find_request(known: list[Request], row: FencingLine) -> Request | None:
     if not known:
         return None
     if row.operation:
@@ -167,17 +213,17 @@ def _date_returns(store: Store, found: list[Request]) -> None:
     """Set when the target of each successful request was seen alive again."""
     signs = [(row.node, row.back, row.back_event) for row in store.table("departure")]
     signs += [(boot.node, boot.ts, boot.event) for boot in store.table("boot")]
-    signs += [(one.node, one.began, one.began_event) for one in store.table("life") if one.role in ("messaging", "mcp")]
+    signs += [(one.node, one.began, one.began_event) for one in read_runs(store) if one.role in ("messaging", "mcp")]
     seen = Near(record(id=place, node=node, ts=ts, event=event) for place, (node, ts, event) in enumerate(signs))
     for request in found:
         tried = request.select_lines(ATTEMPT_KINDS)
         since = (tried[0] if tried else request.rows[0]).ts
         back = None if since is None else seen.after(request.target, since)
-        if back is not None and request.select_lines(SUCCESS_KINDS):
+        if back is not None and request.is_done:
             request.returned, request.returned_event = back.ts, back.event
 
 
-def _build_row(store: Store, request: Request) -> dict[str, object]:
+def _build_row(store: Store, number: int, request: Request) -> FencingRow:
     done, failed, tried = (
         request.select_lines(SUCCESS_KINDS),
         request.select_lines(FAILURE_KINDS),
@@ -186,42 +232,34 @@ def _build_row(store: Store, request: Request) -> dict[str, object]:
     results, result = done or failed, request.result
     origin, client = _find_requester(request)
     ordered = sorted(request.rows, key=lambda row: (EVIDENCE_RANKS[row.kind], row.id))
-    return {
-        "target": request.target,
-        "action": next((row.action for row in request.rows if row.action in ("reboot", "off", "poweroff")), None),
-        "operation": request.operation or None,
-        "origin": origin,
-        "client": client,
-        "reason": next((row.reason for row in request.select_lines(PLAN_KINDS) if row.reason), None),
-        "device": _name_device(request),
-        "executor": _pick_name(row.device for row in results if row.kind.startswith("fencing.")),
-        "wanted": request.rows[0].ts,
-        "wanted_event": request.rows[0].id,
-        "tried": tried[0].ts if tried else None,
-        "ended": result.ts if result else None,
-        "outcome": _judge_outcome(request),
-        "said": None if done else _pick_name(row.reason for row in failed),
-        "returned": request.returned,
-        "returned_event": request.returned_event,
-        "events": [row.id for row in ordered],
-        "notified": results[0].ts if results else None,
-        "is_startup": is_startup_fencing(store, request.select_lines(PLAN_KINDS)),
-    }
+    return FencingRow(
+        id=number,
+        target=request.target,
+        action=next((row.action for row in request.rows if row.action in ("reboot", "off", "poweroff")), None),
+        operation=request.operation or None,
+        origin=origin,
+        client=client,
+        reason=next((row.reason for row in request.select_lines(PLAN_KINDS) if row.reason), None),
+        device=_name_device(request),
+        executor=_pick_name(row.device for row in results if row.kind.startswith("fencing.")),
+        wanted=request.rows[0].ts,
+        wanted_event=request.rows[0].id,
+        tried=tried[0].ts if tried else None,
+        ended=result.ts if result else None,
+        outcome=request.outcome,
+        said=None if done else _pick_name(row.reason for row in failed),
+        returned=request.returned,
+        returned_event=request.returned_event,
+        events=[row.id for row in ordered],
+        notified=results[0].ts if results else None,
+        is_startup=is_startup_fencing(store, request.select_lines(PLAN_KINDS)),
+    )
 
 
 def _name_device(request: Request) -> str | None:
     """Return the device; levels are tried until one works, so a success is that of the last one."""
-    last = request.select_lines(DEVICE_KINDS)[::-1] if request.select_lines(SUCCESS_KINDS) else []
+    last = request.select_lines(DEVICE_KINDS)[::-1] if request.is_done else []
     return _pick_name(row.device for row in (*last, *request.select_lines(PROGRESS_KINDS)))
-
-
-def _judge_outcome(request: Request) -> str:
-    done = request.select_lines(SUCCESS_KINDS)
-    if done:
-        return "confirmed" if {row.kind for row in done} <= set(CONFIRMATION_KINDS) else "succeeded"
-    if request.select_lines(FAILURE_KINDS):
-        return "failed"
-    return "no result" if request.select_lines(ATTEMPT_KINDS) else "not tried"
 
 
 def _find_requester(request: Request) -> tuple[str | None, str | None]:

@@ -7,7 +7,9 @@ from math import inf
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import extended, hole, record
+from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
 
 UNSEEN = "has not been seen"
@@ -15,13 +17,13 @@ UNCLEAN = "node is unclean"
 """What the scheduler plans with where it has no reason: it takes a node for unclean until it has read its state."""
 
 
-def is_startup_fencing(store: Store, plans: Sequence[Row]) -> bool:
+def is_startup_fencing(store: Store, plans: Sequence[FencingLine]) -> bool:
     """Return whether the scheduler's lines about a fencing are about a node that was no member since the DC started."""
     if any(UNSEEN in row.text for row in plans):
         return True
     if not plans or plans[0].ts is None or any(row.reason not in (None, UNCLEAN) for row in plans):
         return False
-    dc, target, planned = plans[0].node, plans[0].target, plans[0].ts
+    dc, target, planned = plans[0].node or "", plans[0].target, plans[0].ts
     run = _index_controllers(store).last(dc, planned)
     if run is None or dc == target or (run.ended or inf) < planned:
         return False
@@ -44,7 +46,7 @@ def _get_views(store: Store) -> dict[str, list[Row]]:
 
 @once
 def _index_controllers(store: Store) -> Near:
-    return Near(extended(run, ts=run.began) for run in store.table("life") if run.role == "controller")
+    return Near(extended(run, ts=run.began) for run in read_runs(store) if run.role == "controller")
 
 
 @once

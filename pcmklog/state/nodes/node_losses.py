@@ -15,9 +15,10 @@ from typing import NamedTuple
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
 from pcmklog.database.stamps import stamps
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.state.onset import Onset, read_timeout
-from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int
+from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
@@ -110,7 +111,7 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
 def list_departures(store: Store) -> list[Row]:
     """Return the rows of `departure` that count, and the lost connections to remote nodes, each with `is_planned`."""
     faults = {*list_unplanned_departures(store)} if store.table("departure") else ()
-    fenced = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
+    fenced = (row for row in read_fencings(store) if row.is_done)
     ends = [*((row.target, row.notified) for row in fenced), *((boot.node, boot.last) for boot in store.table("boot"))]
     resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
     rows = [
@@ -138,7 +139,7 @@ def _is_seen_by_loser(departure: Row, resets: Near) -> bool:
 
 def _collect_signs(store: Store) -> Iterator[_Signs]:
     """Yield the departure, the fencing and the boot of each loss together."""
-    done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed") and row.ended)
+    done = (row for row in read_fencings(store) if row.is_done and row.ended)
     fencings = {row.id: extended(row, node=row.target, ts=row.notified) for row in done}
     boots = {row.event: extended(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
     near_fencings, near_boots = Near(fencings.values()), Near(boots.values())
@@ -179,7 +180,7 @@ class _LossDater:
         self._rings = Near(store.events("totem.membership_formed", "plugin.membership_stable"))
         self._startups = Near(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
         self._survivals = Near(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
-        runs = [run for run in store.table("life") if run.role in MANAGER_ROLES]
+        runs = [run for run in read_runs(store) if run.role in MANAGER_ROLES]
         self._minders = Near(extended(run, ts=run.last) for run in runs)
         states = store.events("node.state", "node.status")
         lost = (e for e in states if e.fields.get("state") == "lost" and "cache_refresh" not in e.text)

@@ -8,9 +8,11 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import extended, ordered
+from pcmklog.database.rows import coalesce, extended, ordered
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.shutdown_requests import ShutdownRequests
 from pcmklog.state.resources.transitions import Move, Results, Transition, transitions
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store
 
 SAME_LOSS_S = 10.0  # seconds in which the members see one departure
@@ -67,7 +69,7 @@ def _append(columns: dict[str, list[object]], row: dict[str, object]) -> None:
 def _collect_operations(store: Store) -> list[_Operation]:
     """Return shutdowns, losses, fencing and standby; what belongs together is one operation."""
     exits = []
-    starts = Near(extended(run, ts=run.began) for run in store.table("life") if run.role == "mcp")
+    starts = Near(extended(run, ts=run.began) for run in read_runs(store) if run.role == "mcp")
     for row in ordered(store.table("sequence"), "began", "id"):
         if row.kind == "shutdown" and row.began is not None:
             ended, again = row.ended or row.began, starts.after(row.node, row.began)
@@ -76,10 +78,10 @@ def _collect_operations(store: Store) -> list[_Operation]:
     for row in ordered((row for row in store.table("departure") if row.heeded), "ts", "event"):
         _add_departure(exits, row)
     tries: dict[str, list[float]] = {}
-    for row in ordered((row for row in store.table("fencing") if row.wanted is not None), "wanted", "id"):
+    for row in ordered((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
         tries[row.target] = [first if row.wanted - last <= TRAIL_S else row.wanted, row.ended or row.wanted]
-        if row.outcome in ("succeeded", "confirmed"):
+        if row.is_done:
             _add_fencing(exits, row, tries[row.target][0])
     exits.extend(
         _Operation("standby", row.node, row.since, row.since, until=row.until, events=[row.proof])
@@ -102,9 +104,9 @@ def _add_departure(exits: list[_Operation], row: Row) -> None:
     exits.append(_Operation("failover", row.node, row.ts, row.ts, until=until, events=[row.event], left=row.ts))
 
 
-def _add_fencing(exits: list[_Operation], row: Row, wanted: float) -> None:
+def _add_fencing(exits: list[_Operation], row: FencingRow, wanted: float) -> None:
     """Add a fencing to the loss that it follows, or as a new operation; `wanted` is of the first request."""
-    ended = row.notified if row.notified is not None else row.wanted
+    ended = coalesce(row.notified, row.wanted)
     for out in exits:
         if out.node == row.target and out.fencing is None and wanted - REACTION_S <= out.began <= ended + RECOVERY_S:
             out.fencing, out.kind = row.id, "failover"

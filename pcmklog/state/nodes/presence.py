@@ -11,8 +11,10 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, grouped, hole, record
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.node_losses import list_departures
+from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
@@ -100,11 +102,11 @@ def _find_lasting_join(node: str, left: float, joins: Near, leaves: Near, fencin
 
 def _list_leaves(store: Store) -> Iterator[Row]:
     """Yield the signs that a node was no member any more."""
-    fenced = [row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed") and row.ended]
+    fenced = [row for row in read_fencings(store) if row.is_done and row.ended]
     # The news of its fencing, too, makes a node leave: it may have rejoined meanwhile.
     signs = [(row.target, ts, True, False, False) for row in fenced for ts in dict.fromkeys((row.ended, row.notified))]
     signs += [(boot.node, boot.last, False, True, False) for boot in store.table("boot")]
-    runs = (run for run in store.table("life") if run.role == "messaging")
+    runs = (run for run in read_runs(store) if run.role == "messaging")
     ran = (run for run in runs if run.how != "failed" or run.ready is not None or run.began is None)
     ended = (run for run in ran if run.how not in ("running", *NO_START))
     signs += [(run.node, coalesce(run.ended, run.last), False, True, run.how == "stopped") for run in ended]
@@ -127,7 +129,7 @@ def _list_joins(store: Store) -> Iterator[Row]:
             before = now
         # A node that starts alone is a cluster once it has quorum.
         if len(store.table("node")) == 1 or all(", " not in view.value for view in own[-1:]):
-            restarts = [run.began for run in store.table("life") if (run.node, run.role) == (observer, "messaging")]
+            restarts = [run.began for run in read_runs(store) if (run.node, run.role) == (observer, "messaging")]
             last = max(filter(None, restarts), default=inf)
             quorate = (
                 one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
@@ -151,7 +153,7 @@ def _list_boots(store: Store) -> Iterator[Row]:
 def find_node_states(store: Store) -> dict[str, NodeState]:
     """Return the states of the nodes that left the cluster at some time, or whose Pacemaker is down."""
     absences = {absence.node: absence for absence in find_absences(store)}
-    runs = grouped((run for run in store.table("life") if run.how not in NO_START), "node", "role")
+    runs = grouped((run for run in read_runs(store) if run.how not in NO_START), "node", "role")
     shown = {fact.name: fact for fact in stated(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
@@ -171,12 +173,12 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     return found
 
 
-def _is_controller_alive(controllers: list[Row], pacemakerd: Row) -> bool:
+def _is_controller_alive(controllers: list[DaemonRunRow], pacemakerd: DaemonRunRow) -> bool:
     """Return whether Pacemaker may work on although pacemakerd has ended: its children outlive a kill."""
     return pacemakerd.how != "stopped" and any(run.how == "running" for run in controllers[-1:])
 
 
-def _describe_absent(store: Store, absence: Absence, corosync: Row | None) -> NodeState:
+def _describe_absent(store: Store, absence: Absence, corosync: DaemonRunRow | None) -> NodeState:
     """Return the state of a node that has not rejoined."""
     node = absence.node
     others = (one.last_ts for one in store.table("node") if one.name != node and one.last_ts is not None)

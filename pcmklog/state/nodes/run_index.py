@@ -14,6 +14,7 @@ from math import inf
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import extended, ordered
+from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
 
@@ -53,13 +54,13 @@ def make_run_lookup(query: str) -> Callable[[Store], RunIndex]:
     return once(lambda store: RunIndex(store.rows(query)))
 
 
-def list_started_runs(store: Store, *roles: str) -> list[Row]:
+def list_started_runs(store: Store, *roles: str) -> list[DaemonRunRow]:
     """Return the runs of some roles that were not refused and did not fail to start, in order of start."""
-    mine = (run for run in store.table("life") if run.role in roles and run.how not in ("refused", "failed"))
+    mine = (run for run in read_runs(store) if run.role in roles and run.how not in ("refused", "failed"))
     return ordered(mine, "began", "node", "id")
 
 
-def index_starts(rows: Iterable[Row]) -> Near:
+def index_starts(rows: Iterable[DaemonRunRow]) -> Near:
     """Index runs by their node and start."""
     return Near(extended(run, ts=run.began) for run in rows)
 

@@ -9,10 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, hole, record
 from pcmklog.state.nodes.members import NAMELESS, map_node_ids, resolve_node_ids
+from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Query, Row, Store
 
 VIEW_ASPECTS = ("ring", "members", "quorum", "dc")
@@ -85,7 +86,7 @@ class StateChange(NamedTuple):
     aspect: str
     value: str
     ts: float
-    event: int
+    event: int | None
 
 
 def fill_state_changes(store: Store) -> None:
@@ -149,7 +150,7 @@ def _list_mode_changes(store: Store) -> list[StateChange]:
 def _list_daemon_changes(store: Store) -> Iterator[StateChange]:
     """Yield the start and the end of each daemon; its view of the cluster ends with it."""
     first = {node.name: node.first_ts for node in store.table("node")}
-    runs = [run for run in store.table("life") if run.how not in ("refused", "unknown") and run.role]
+    runs = [run for run in read_runs(store) if run.how not in ("refused", "unknown") and run.role]
     for run in runs:
         began = coalesce(run.began, first.get(run.node)), coalesce(run.began_event, run.last_event)
         yield StateChange(run.node, f"daemon.{run.role}", "running", *began)
@@ -159,17 +160,17 @@ def _list_daemon_changes(store: Store) -> Iterator[StateChange]:
             yield StateChange(run.node, f"daemon.{run.role}", "unknown" if lost else run.how, *end)
             for aspect in ASPECTS_BY_ROLE.get(run.role, ()):
                 yield StateChange(run.node, aspect, "unknown" if lost else "none", *end)
-    if parents := [run for run in store.table("life") if run.role == "mcp" and run.ended is not None]:
+    if parents := [run for run in read_runs(store) if run.role == "mcp" and run.ended is not None]:
         asked = {row.node for row in store.rows("select node from state_change where aspect = 'shutdown'")}
         yield from (
             StateChange(one.node, "shutdown", "no", one.ended, _get_end_event(one))
             for one in parents
-            if one.node in asked
+            if one.node in asked and one.ended is not None
         )
 
 
-def _get_end_event(run: Row) -> Any:
-    return coalesce(run.ended_event, run.last_event)
+def _get_end_event(run: DaemonRunRow) -> int | None:
+    return run.last_event if run.ended_event is None else run.ended_event
 
 
 def _list_boot_changes(store: Store) -> Iterator[Row]:

@@ -12,6 +12,7 @@ from math import inf
 
 from pcmklog.model import Line
 from pcmklog.state.config.properties import fencing_disabled
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.state.nodes.presence import describe_return, find_absence, find_absences
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
@@ -76,11 +77,11 @@ class _Loss:
     node: str
     ts: float
     seen: list[Row] = field(default_factory=list)
-    fencing: list[Row] = field(default_factory=list)
+    fencing: list[FencingRow] = field(default_factory=list)
 
     def near(self, first: float, last: float) -> bool:
         """Whether a request of this time is about this loss, or goes on with its fencing."""
-        ended = max((row.notified or row.wanted for row in self.fencing), default=None)
+        ended = max((row.notified or row.wanted or self.ts for row in self.fencing), default=None)
         return first - FENCING_S <= self.ts <= last + FENCING_S or (ended is not None and first - ended <= FENCING_S)
 
 
@@ -99,10 +100,9 @@ def _collect_losses(store: Store) -> list[_Loss]:
             lost = _Loss(row.node, row.ts)
             found.append(lost)
         lost.seen.append(row)
-    for row in store.table("fencing"):
-        if row.wanted is None and row.ended is None:
+    for row in read_fencings(store):
+        if (first := row.ended if row.wanted is None else row.wanted) is None:
             continue
-        first = row.wanted if row.wanted is not None else row.ended
         last = row.notified if row.notified is not None else first
         lost = next((one for one in found if one.node == row.target and one.near(first, last)), None)
         if lost is None:
@@ -114,7 +114,7 @@ def _collect_losses(store: Store) -> list[_Loss]:
 
 
 def _build_case(store: Store, lost: _Loss, plans: list[Transition]) -> Case:
-    fenced = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
+    fenced = next((row for row in lost.fencing if row.is_done), None)
     did = "was fenced" if fenced and not lost.seen else "was lost and fenced" if fenced else "was lost"
     if not fenced and not lost.seen:
         did = "was to be fenced"
@@ -267,7 +267,7 @@ def _answer_attempted(store: Store, lost: _Loss, plan: Transition | None) -> Ans
 
 def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
     question = "Did fencing succeed?"
-    done = next((row for row in lost.fencing if row.outcome in ("succeeded", "confirmed")), None)
+    done = next((row for row in lost.fencing if row.is_done), None)
     if done is not None:
         took = f" {duration(done.ended - done.tried)} after the request" if done.ended and done.tried else ""
         by = f" by {done.executor}" if done.executor else ""

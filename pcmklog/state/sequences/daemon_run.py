@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from pcmklog.model import Event
+from pcmklog.store import Store, once
 
 MCP = "mcp"
 MESSAGING = "messaging"
@@ -47,6 +49,41 @@ class DaemonRun:
         self.ended = ts if ts is not None else (event.ts if event else self.last)
         if event is not None:
             self.events["ended"] = event.id
+
+
+class DaemonRunRow(NamedTuple):
+    """A row of the table `life`, which `sql/sequences.sql` describes: a run of a daemon when all is known of it."""
+
+    id: int
+    node: str
+    daemon: str
+    role: str
+    pid: int | None
+    parent: int | None
+    adopted: bool
+    began: float | None
+    ready: float | None
+    stopping: float | None
+    ended: float | None
+    how: str
+    status: int | None
+    signal: int | None
+    version: str | None
+    last: float | None
+    began_event: int | None
+    ready_event: int | None
+    stopping_event: int | None
+    ended_event: int | None
+    refused_event: int | None
+    adopted_event: int | None
+    last_event: int | None
+    stack: str | None
+
+
+@once
+def read_runs(store: Store) -> tuple[DaemonRunRow, ...]:
+    """Return the rows of the table `life`: the runs of the daemons of all nodes."""
+    return tuple(map(DaemonRunRow._make, store.table("life")))
 
 
 def parse_boot_duration(duration: str) -> float:
