@@ -53,16 +53,11 @@ DC = "select since as ts, until from state where aspect = 'dc' and value = node 
 MOVES = "select * from outage where source = $1 or target = $1 order by began, resource"
 RUNNING = "select resource from service where list_contains(nodes, ?) order by resource"
 OUTAGES = "select * from outage where resource = ? order by began"
-# Older releases name resource and task in one word: d1_start_0.
-RESULTS = r"""
-select ts, node, task, kind, text from (
-  select *, coalesce(fields->>'rsc', old.rsc) as rsc, coalesce(fields->>'task', old.task) as task from (
-    select *, regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z]+)_\d+$', ['rsc', 'task']) as old
-    from event where kind in ('resource.ok', 'resource.failed', 'resource.timed_out')
-  )
-)
-where rsc = ? and (kind <> 'resource.ok' or task not in ('monitor', 'probe'))
-order by ts, id
+RESULTS = """
+select o.ts, o.observer as node, o.task, o.kind, e.text from resource_operation o join event e on e.id = o.event
+where o.name = ? and o.kind in ('resource.ok', 'resource.failed', 'resource.timed_out')
+  and (o.result <> 'ok' or o.task not in ('monitor', 'probe'))
+order by o.ts, o.event
 """
 PROCESSES = """
 select l.*, p.pid as parent_pid, p.daemon as parent_daemon,

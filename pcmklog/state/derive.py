@@ -12,7 +12,7 @@ from pcmklog.state.nodes.members import fill_member_names
 from pcmklog.state.nodes.memberships import fill_memberships
 from pcmklog.state.nodes.operations import fill_operations
 from pcmklog.state.nodes.state_changes import StateChange, add_state_changes, fill_state_changes
-from pcmklog.state.resources.services import note_services
+from pcmklog.state.resources.services import fill_services
 from pcmklog.state.status import snapshots
 from pcmklog.store import Store
 from pcmklog.words import shown_in
@@ -23,6 +23,7 @@ FENCING_STATES = {"succeeded": "fenced", "confirmed": "fenced", "failed": "faile
 def derive(store: Store) -> None:
     """Fill the tables from events, daemon runs and boots."""
     store.script("state")
+    store.script("resource_operation")
     fill_member_names(store)
     snapshots.settle(store)
     fill_state_changes(store)
@@ -35,7 +36,7 @@ def derive(store: Store) -> None:
         fill_state_intervals(store, fencing=True)
     fill_operations(store)
     store.script("services")
-    note_services(store)
+    fill_services(store)
     check_invariants(store)
 
 

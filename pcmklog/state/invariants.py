@@ -16,7 +16,7 @@ from pcmklog.database.rows import record
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals, select_intervals
 from pcmklog.state.nodes.votes import check_quorum_votes
-from pcmklog.state.resources.occupancy import Twice, twice_active
+from pcmklog.state.resources.occupancy import DoubleStart, find_double_starts
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -213,7 +213,7 @@ def _check_pacemaker_ends_first(store: Store) -> CheckResult:
 
 
 def _check_once_active(store: Store) -> CheckResult:
-    found, compared = twice_active(store)
+    found, compared = find_double_starts(store)
     breaches = [
         Breach([row.node, row.peer], row.ts, f"{row.resource} was started on {row.peer} at {clock(row.ts)} while "
                f"it still ran on {row.node}, {_describe_overlap(row)}.", row.events, row.until)
@@ -223,7 +223,7 @@ def _check_once_active(store: Store) -> CheckResult:
                    "no primitive was started in these logs", breaches)  # fmt: skip
 
 
-def _describe_overlap(twice: Twice) -> str:
+def _describe_overlap(twice: DoubleStart) -> str:
     if twice.left:
         return "where Pacemaker had exited and left it running"
     if twice.until is None:

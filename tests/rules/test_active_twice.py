@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.state.resources.occupancy import twice_active
+from pcmklog.state.resources.occupancy import find_double_starts
 from tests.support.cluster_logs import daemon, files, healthy, started
 from tests.support.logs import loaded
 
@@ -21,7 +21,7 @@ def twice(tmp_path_factory):
     lines += [result(39, "node1", "probe", "probed"), result(39, "node1", "monitor", "died")]
     lines += [result(39, "node2", "probe", "probed_elsewhere")]
     lines += [daemon(23, "fenced", "Added 'pdu' to device list (1 active device)")]
-    found, _ = twice_active(loaded(tmp_path_factory.mktemp("twice"), files(lines)))
+    found, _ = find_double_starts(loaded(tmp_path_factory.mktemp("twice"), files(lines)))
     return {one.resource for one in found}
 
 

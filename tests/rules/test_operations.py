@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.rule import rules
-from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.failures import find_failures
 from tests.support.logs import loaded
 
 FAILED = "Nov 02 10:00:05 node1 pacemaker-controld[65]: notice: Result of start operation for vip on node1: error"
@@ -53,7 +53,7 @@ def test_a_failure_has_its_own_time_and_not_that_of_the_scheduler(tmp_path):
         "stop of fs on node2 at Nov  2 10:00:05 2026"
     )
     store = loaded(tmp_path, {"node1/messages": f"{line}\n{line.replace('10:30', '10:45')}\n"})
-    (failure,) = failures(store)
+    (failure,) = find_failures(store)
     assert (failure.node, failure.task, failure.reason) == ("node2", "stop", "busy")
     assert failure.ts == 1793613605.0
 
@@ -81,7 +81,7 @@ def test_an_agent_alone_is_heard_with_less_confidence(tmp_path):
 )
 def test_what_an_agent_speaks_of_tells_the_operation(tmp_path, said, task):
     line = SHAPES["syslog"].replace(SAID, said)
-    assert [failure.task for failure in failures(loaded(tmp_path, {"node1/messages": f"{line}\n"}))] == [task]
+    assert [failure.task for failure in find_failures(loaded(tmp_path, {"node1/messages": f"{line}\n"}))] == [task]
 
 
 @pytest.mark.parametrize(
@@ -95,14 +95,14 @@ def test_what_an_agent_speaks_of_tells_the_operation(tmp_path, said, task):
 )
 def test_what_a_command_of_an_agent_printed_tells_a_failure(tmp_path, said, failed):
     line = f"Nov 02 10:00:04 node1 pacemaker-execd[65]: notice: {said}"
-    assert len(failures(loaded(tmp_path, {"node1/messages": f"{line}\n"}))) == failed
+    assert len(find_failures(loaded(tmp_path, {"node1/messages": f"{line}\n"}))) == failed
 
 
 @pytest.mark.parametrize(("key", "failed"), [("vip_start_0", ["start"]), ("vip_monitor_0", [])])
 def test_the_controller_repeats_only_what_failed_operations_printed(tmp_path, key, failed):
     line = f"Nov 02 10:00:04 node1 pacemaker-controld[65]: notice: {key}@node1 output [ vip: ipx: command not found ]"
     store = loaded(tmp_path, {"node1/messages": f"{line}\n"})
-    assert [failure.task for failure in failures(store)] == failed
+    assert [failure.task for failure in find_failures(store)] == failed
 
 
 def test_an_agent_that_complained_before_the_cluster_went_on_did_its_work(tmp_path):
@@ -117,7 +117,7 @@ def test_rgmanager_relocates_a_service_that_could_not_be_started(tmp_path):
     (finding,) = found(loaded(tmp_path, {"node1/messages": f"{relocating}\n"}), "RSC802")
     assert finding.title == "service:web could not be started on node1 at 10:00:40."
     said = "Nov 02 10:00:05 node1 clurgmgrd[51]: <warning> #68: Failed to start service:web; return value: 1"
-    (failure,) = failures(loaded(tmp_path, {"node1/messages": f"{said}\n{relocating}\n"}))
+    (failure,) = find_failures(loaded(tmp_path, {"node1/messages": f"{said}\n{relocating}\n"}))
     assert len(failure.events) == 2
 
 
@@ -127,7 +127,7 @@ def test_what_an_agent_prints_while_its_clone_works_is_no_failure(tmp_path):
         f"Nov 02 10:00:01 node1 crmd: [42]: info: {ok}\n"
         "Nov 02 10:00:11 node1 lrmd: [40]: info: RA output: (db:0:monitor:stderr) ERROR: no counter, ignored\n"
     )
-    assert failures(loaded(tmp_path, {"node1/messages": log})) == []
+    assert find_failures(loaded(tmp_path, {"node1/messages": log})) == []
 
 
 def test_a_failed_migration_has_the_reason_that_its_agent_was_given(tmp_path):
@@ -187,7 +187,7 @@ def test_a_failure_is_one_whichever_zone_the_scheduler_names_its_time_in(tmp_pat
         ("10:15:20", recorded),
     ]
     store = loaded(tmp_path, {"messages": "".join(f"2025-03-04T{at}+00:00 node1 {line}\n" for at, line in lines)})
-    assert len(failures(store)) == 1
+    assert len(find_failures(store)) == 1
 
 
 def test_an_earlier_failure_that_only_the_scheduler_remembers_stays_apart(tmp_path):
@@ -196,4 +196,4 @@ def test_an_earlier_failure_that_only_the_scheduler_remembers_stays_apart(tmp_pa
         "for monitor of vip on node1 at Mar 04 09:00:00 2025\n"
         "2025-03-04T10:00:00+00:00 node1 pacemaker-controld[65]: notice: Result of monitor operation for vip on node1: error\n"  # noqa: E501
     )
-    assert len(failures(loaded(tmp_path, {"messages": log}))) == 2
+    assert len(find_failures(loaded(tmp_path, {"messages": log}))) == 2

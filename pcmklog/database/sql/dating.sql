@@ -49,10 +49,8 @@ with operation as (
   group by all
 ), result as (
   select r.source, r.line, s.node, r.year, r.local, r.zone,
-    coalesce(r.fields->>'rsc', regexp_extract(r.fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z]+)_\d+$', 1))
-      as resource,
-    coalesce(r.fields->>'task', regexp_extract(r.fields->>'op_key', '_(migrate_to|migrate_from|[a-z]+)_\d+$', 1))
-      as task
+    coalesce(r.fields->>'rsc', split_operation_key(r.fields->>'op_key')['resource']) as resource,
+    coalesce(r.fields->>'task', split_operation_key(r.fields->>'op_key')['task']) as task
   from raw_event r join source s on s.id = r.source
   where r.kind in ('resource.ok', 'resource.failed', 'resource.timed_out', 'resource.result')
     and r.local is not null and r.digits >= 0

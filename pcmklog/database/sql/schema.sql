@@ -108,3 +108,7 @@ create table daemon (
   role varchar,          -- messaging, mcp, cib, fencer, executor, attrd, scheduler, controller, fenced ...
   family varchar
 );
+
+-- the parts of the key of an operation, `vip_monitor_10000`; they are empty where a text is no such key
+create or replace temp macro split_operation_key(key) as
+regexp_extract(key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_(\d+)$', ['resource', 'task', 'interval_ms']);

@@ -9,7 +9,7 @@ from pcmklog.incidents.diagnosis.statement import Statement
 from pcmklog.incidents.diagnosis.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
-from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Row, Store
 from pcmklog.words import duration
 
@@ -50,7 +50,7 @@ def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[S
     """Yield the stops that ran into their timeout, for which everything else had to wait."""
     evidence = {proof for finding in findings if finding.resources for proof in finding.evidence}
     told: set[tuple[str, str]] = set()
-    for failure in failures(store) if evidence else ():
+    for failure in find_failures(store) if evidence else ():
         is_own = failure.task == "stop" and failure.timed_out and not evidence.isdisjoint(failure.events)
         if not is_own or failure.ts is None or (failure.node, failure.rsc) in told:
             continue

@@ -12,7 +12,8 @@ from typing import NamedTuple
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.state.config.changes import changes
 from pcmklog.state.placement.history import load_placement
-from pcmklog.state.resources.transitions import DONE_BY, Move, Results, Transition, transitions
+from pcmklog.state.resources.operations import FINAL_TASKS, Results
+from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock
 
@@ -120,7 +121,7 @@ def _time(row: Row) -> float:
 
 def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Plan]:
     """Return the transitions in order of time, as far as the lines of a time range tell them."""
-    numbered = [one for one in transitions(store, since, until) if one.number is not None]
+    numbered = [one for one in list_transitions(store, since, until) if one.number is not None]
     if not numbered:
         return []
     inputs = {(row.node, _input_name(row.path)): row for row in store.rows(INPUTS)}
@@ -210,7 +211,7 @@ class _Outcomes:
 
     def _judge_move(self, move: Move, refused: dict[tuple[str, str], float], until: float) -> Step | None:
         """Return the failure of any operation of an action, else the success of its last."""
-        last = [(task, move.target or move.source) for task in DONE_BY.get(move.action, ("start", "migrate_from"))]
+        last = [(task, move.target or move.source) for task in FINAL_TASKS.get(move.action, ("start", "migrate_from"))]
         first = [(task, move.source) for task in ("demote", "migrate_to", "stop") if (task, move.source) not in last]
         for task, node in [*(first if move.action != "demote" else ()), *last]:
             row = self._take_result(move, task, node, until)

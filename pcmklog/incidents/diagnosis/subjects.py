@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding
-from pcmklog.state.resources.transitions import Results
+from pcmklog.state.resources.operations import Results
 from pcmklog.store import Query, Store, once
 
 LOOK_BACK_S = 120.0  # how long before a failure lines are ranked, unless a line says when its operation began

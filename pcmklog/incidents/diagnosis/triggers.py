@@ -19,8 +19,8 @@ from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change, changes
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.commands import changes_cluster
-from pcmklog.state.resources.failures import failures
-from pcmklog.state.resources.transitions import Transition, transitions
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import listing
 
@@ -128,7 +128,7 @@ def _find_plan(store: Store, subject: Subject) -> Plan | None:
         return None
     resource = finding.resources[0].partition(":")[0]
     sent = find_beginning(store, resource, finding.operation, finding.node, finding.at) or finding.at
-    known = transitions(store, sent - LONGEST_CHAIN_S, min(sent + SLACK_S, finding.at + _slack(finding.at)))
+    known = list_transitions(store, sent - LONGEST_CHAIN_S, min(sent + SLACK_S, finding.at + _slack(finding.at)))
     place = max((n for n, one in enumerate(known) if _plans(one, resource, finding)), default=None)
     if place is None:
         return None
@@ -221,7 +221,7 @@ def _find_failure(store: Store, plan: Plan) -> Iterator[Statement]:
     for node in sorted(transition.fences & plan.nodes):
         text = f"{plan.resource} had to leave {node}, which was to be fenced"
         yield Statement("trigger", "logged", transition.ts, None, text, transition.event)
-    for failure in failures(store):
+    for failure in find_failures(store):
         is_recent = failure.ts is not None and plan.since <= failure.ts <= transition.ts
         if is_recent and failure.events[0] not in plan.finding.evidence:
             key = re.compile(rf"[\s=]{re.escape(failure.rsc)}(?::\d+)?_(?:{failure.task}_\d|last_failure)")
@@ -247,7 +247,7 @@ def _find_cluster_command(store: Store, plan: Plan) -> Iterator[Statement]:
 def _find_join(store: Store, plan: Plan) -> Iterator[Statement]:
     """Yield the start of Pacemaker on a node of the plan, if this was the first plan since."""
     began = plan.transition.ts - JOIN_S
-    before = (one.ts for one in transitions(store, began, plan.since) if one.ts < plan.transition.ts)
+    before = (one.ts for one in list_transitions(store, began, plan.since) if one.ts < plan.transition.ts)
     earlier = max(before, default=began)
     lives = [
         life

@@ -8,6 +8,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.select import Plan, plans
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
 from pcmklog.state.placement.explain import Placement
@@ -15,7 +16,7 @@ from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_in
 from pcmklog.state.placement.propagation import Dependency, list_dependencies
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.placement.roots import list_node_reasons
-from pcmklog.state.resources.transitions import Move, transitions
+from pcmklog.state.resources.transitions import Move, list_transitions
 from pcmklog.store import Row, Store
 
 MAX_EVENTS = 5
@@ -64,7 +65,7 @@ def _get_start(fencing: Row) -> float:
 
 
 def _list_plans(store: Store) -> list[Plan]:
-    return plans(store, (), "") if any(each.number is not None for each in transitions(store)) else []
+    return plans(store, (), "") if any(each.number is not None for each in list_transitions(store)) else []
 
 
 def _list_departures(
@@ -73,10 +74,10 @@ def _list_departures(
     by_time = {(plan.node, plan.ts): plan for plan in planned}
     last_planned: dict[tuple[str, str | None], float] = {}
     found = []
-    for transition in transitions(store, until=until):
+    for transition in list_transitions(store, until=until):
         plan, moves = by_time.get((transition.scheduler, transition.ts)), []
         for move in transition.moves:
-            name = move.resource.partition(":")[0]
+            name = strip_instance(move.resource)
             if move.action in ACTIONS and (node == move.source if node else units is None or name in units):
                 key = f"{move.action} {name}", move.source
                 moves += [move._replace(resource=name)] if move.ts - last_planned.get(key, 0) > REPLANNED_S else []
@@ -151,7 +152,7 @@ class _Causes:
 
     def __init__(self, placement: Placement, moves: Sequence[Move]) -> None:
         self.placement = placement
-        self.moves = {move.resource.partition(":")[0]: move for move in moves if move.action in ACTIONS}
+        self.moves = {strip_instance(move.resource): move for move in moves if move.action in ACTIONS}
         self.explained: set[str] = set()
         self.primaries: dict[str, list[Dependency]] = defaultdict(list)
         self.dependents: dict[str, list[Dependency]] = defaultdict(list)

@@ -7,6 +7,7 @@ from difflib import get_close_matches
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Chains, Json, list_failures
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.reasons import Reason, drop_made_up
@@ -37,7 +38,7 @@ def resolve_name(name: str, known: Collection[str]) -> str | None:
     """Return the known name that is meant: in any case, without an instance number, or without its domain."""
     if name in known:
         return name
-    wanted = name.lower().partition(":")[0]
+    wanted = strip_instance(name.lower())
     return next((each for each in known if wanted in (each.lower(), each.lower().partition(".")[0])), None)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.timeline import moments
 from pcmklog.query.why.chains import Json
 from pcmklog.query.why.present import MAX_EXPLAINED, NODE_STATES
@@ -50,7 +51,7 @@ def explain_shown(answer: Json, store: Store, units: Sequence[str]) -> None:
 
 
 def _get_name(fact: Stated) -> str:
-    return fact.name if fact.subject == "node" else fact.name.partition(":")[0]
+    return fact.name if fact.subject == "node" else strip_instance(fact.name)
 
 
 def _find_latest(store: Store) -> dict[str, list[Stated]]:

@@ -16,8 +16,8 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import Input
 from pcmklog.state.placement.roots import describe_failure
-from pcmklog.state.resources.failures import failures
-from pcmklog.state.resources.transitions import Results
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.operations import Results
 from pcmklog.state.status.status_facts import Stated, by_snapshot
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
@@ -139,7 +139,9 @@ def _read_logs(
     """Yield the failed operations of devices, and the complaints of agents that go on to the end of the logs."""
     said = Near(event for finding in complaints for event in _list_evidence(store, finding))
     named = set()
-    for one in (one for one in failures(store) if one.sure and one.is_time_read and one.task in ("start", "monitor")):
+    for one in (
+        one for one in find_failures(store) if one.sure and one.is_time_read and one.task in ("start", "monitor")
+    ):
         name = one.rsc.partition(":")[0]
         is_after_agent = one.ts is not None and said.has(one.node, one.ts - AT_ONCE_S, one.ts + AT_ONCE_S)
         if is_wanted(name) or (is_after_agent and placement is None):

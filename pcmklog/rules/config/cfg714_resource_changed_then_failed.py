@@ -25,7 +25,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS
 from pcmklog.state.config.changes import Change, changes
-from pcmklog.state.resources.failures import Failure, failures
+from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
@@ -51,7 +51,7 @@ def resource_changed_then_failed(store: Store) -> Iterator[Finding]:
     if not by_hand:
         return
     failed: dict[str, Failure] = {}  # the first failure of each resource
-    for one in sorted((one for one in failures(store) if one.ts is not None), key=_time):
+    for one in sorted((one for one in find_failures(store) if one.ts is not None), key=_time):
         failed.setdefault(one.rsc, one)
     for change in by_hand:
         for rsc, edits in _edited(change).items():

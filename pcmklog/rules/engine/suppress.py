@@ -12,7 +12,7 @@ from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, n
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.tables import RESTART, LineEntry
 from pcmklog.state.nodes.members import map_node_ids
-from pcmklog.state.resources.complaints import ended_well
+from pcmklog.state.resources.complaints import is_from_success
 from pcmklog.store import Store
 
 DEFAULT_WINDOW_S = 60.0  # between a line and the one that explains it
@@ -67,7 +67,7 @@ def _is_writer(store: Store, entry: LineEntry, event: Event) -> bool:
 
 def why_harmless(store: Store, event: Event) -> str:
     """Return why a line reports no trouble, whichever rule it would belong to; an empty string if it may."""
-    if ended_well(store, event):
+    if is_from_success(store, event):
         return "an agent wrote it in an operation that succeeded"
     return next((excuse.reason for excuse in _load().by_kind.get(event.kind, ()) if excuse.covers(store, event)), "")
 

@@ -8,10 +8,11 @@ from math import ceil, inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.blocked import SLACK_S, Blockage, was_lost
-from pcmklog.state.resources.failures import failures
-from pcmklog.state.resources.resource_units import Death, find_unmanaged_deaths
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.resource_units import UnitDeath, find_unmanaged_deaths
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -164,7 +165,7 @@ def report_unmanaged_deaths(store: Store) -> Iterator[Finding]:
         )
 
 
-def _was_noticed(store: Store, death: Death) -> bool:
+def _was_noticed(store: Store, death: UnitDeath) -> bool:
     place = death.resource, death.failed.node
-    own = (one for one in failures(store) if (one.rsc.partition(":")[0], one.node) == place)
+    own = (one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == place)
     return any(abs((one.ts or inf) - death.failed.ts) <= NOTICED_S for one in own)

@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.resources.failures import Failure, failures
-from pcmklog.state.resources.mounts import is_busy
+from pcmklog.state.resources.failures import Failure, find_failures
+from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
 from pcmklog.words import listing, times
 
@@ -239,7 +239,7 @@ def _short(reason: str, most: int = LONGEST) -> str:
 def episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:
     """The failures of a sort, by node and episode."""
     by_node: dict[str, list[list[Failure]]] = {}
-    for failure in filter(wanted, failures(store)):
+    for failure in filter(wanted, find_failures(store)):
         groups = by_node.setdefault(failure.node, [])
         last = groups[-1][-1].ts if groups else None
         if groups and (failure.ts is None or last is None or failure.ts - last < EPISODE):
@@ -249,5 +249,5 @@ def episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episod
     for node, groups in by_node.items():
         for group in groups:
             fences = all(is_fence_device(store, failure.rsc) for failure in group)
-            busy = all(f.task == "stop" and is_busy(store, f.rsc, f.reason) for f in group)
+            busy = all(f.task == "stop" and can_be_busy(store, f.rsc, f.reason) for f in group)
             yield Episode(node, tuple(group), fences, busy)

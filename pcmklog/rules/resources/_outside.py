@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import near
-from pcmklog.state.resources.resource_units import load_steps, map_units
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.resources.resource_units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
 
 REQUEST_S = 30.0  # from the cluster's request to systemd's line
@@ -17,9 +18,8 @@ LONGEST_BOOT_S = 600.0
 LOOK_BACK_S = 7 * 86400.0  # a service that runs twice is found only by the next probe
 MANAGED = "Cluster Controlled "  # how Pacemaker describes a unit that it starts
 REQUESTS = """
-select id, ts, coalesce(fields->>'node', node) as node,
-  coalesce(fields->>'op_key', (fields->>'rsc') || '_' || coalesce(fields->>'task', fields->>'action') || '_') as key
-from event where kind in ('resource.execution_requested', 'resource.action_sent', 'executor.operation')
+select event as id, ts, node, resource, task from resource_operation
+where stage = 'request' or kind = 'executor.operation'
 """
 BOOTS = """
 select id, node, ts, kind, fields->>'duration' as duration from event
@@ -72,16 +72,16 @@ def _list_steps(
     """Yield what systemd logged of each resource's unit on each node."""
     if not store.has("unit.starting", "unit.started", "unit.stopping"):
         return
-    for resource in (name.partition(":")[0] for name in resources):
+    for resource in (strip_instance(name) for name in resources):
         for node in nodes:
             units = map_units(store).get(resource, ())
-            if steps := [row for row in load_steps(store).between([node], since, until) if row.unit in units]:
+            if steps := [row for row in index_unit_steps(store).between([node], since, until) if row.unit in units]:
                 yield resource, node, steps
 
 
 def _was_requested(store: Store, resource: str, task: str, step: Row) -> bool:
     requests = _requests(store).between([step.node], step.ts - REQUEST_S, step.ts + step.ts.is_integer() * 0.999)
-    return any((row.key or "").startswith(f"{resource}_{task}_") for row in requests)
+    return any((row.resource, row.task) == (resource, task) for row in requests)
 
 
 def _span_boot(row: Row) -> tuple[float, float]:

@@ -19,7 +19,7 @@ from pcmklog.rules.engine.status import (
 from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, mark_declared, often, remedy
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.failures import DECLARED, SIMULATED
-from pcmklog.state.resources.mounts import is_busy
+from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -93,7 +93,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
     count = often(name for name, _ in dict.fromkeys((fact.name, fact.ts) for fact in episode))
     reason = next(filter(None, map(_reason, episode)), "")
     fences = all(is_fence_device(store, fact.name) for fact in episode)
-    busy = all(fact.action == "stop" and is_busy(store, fact.name, _reason(fact)) for fact in episode)
+    busy = all(fact.action == "stop" and can_be_busy(store, fact.name, _reason(fact)) for fact in episode)
     results = [fact.said.lower() for fact in episode]  # Pacemaker 3 capitalises them
     finding = Finding(
         node or None,

@@ -33,7 +33,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.resources._operations import READS, episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
-from pcmklog.state.resources.failures import DECLARED, failures
+from pcmklog.state.resources.failures import DECLARED, find_failures
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -50,7 +50,7 @@ def start_failed(store: Store) -> Iterator[Finding]:
 
 def _given_up(store: Store) -> Iterator[Finding]:
     """Guests that Proxmox HA leaves alone, where no failed operation says why."""
-    known = {failure.rsc for failure in failures(store)}
+    known = {failure.rsc for failure in find_failures(store)}
     groups: dict[str, list[Event]] = {}
     for event in store.events("ha.service_failed"):
         groups.setdefault(event.fields.get("rsc", "a service").strip("'"), []).append(event)

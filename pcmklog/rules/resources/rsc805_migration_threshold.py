@@ -21,7 +21,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
@@ -44,7 +44,7 @@ order by 2, 1
 def migration_threshold(store: Store) -> Iterator[Finding]:
     """The bans of each node."""
     for row in store.rows(QUERY):
-        own = (f.ts for f in failures(store) if f.node == row.node and f.is_time_read and f.ts is not None)
+        own = (f.ts for f in find_failures(store) if f.node == row.node and f.is_time_read and f.ts is not None)
         is_new = row.first is None or any(abs(row.first - ts) <= REACTION_S for ts in own)
         when = "at" if is_new else "at or before"  # the scheduler repeats the line for as long as the failures count
         yield Finding(

@@ -24,7 +24,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.run_index import make_run_lookup
-from pcmklog.state.resources.failures import failures
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -68,7 +68,7 @@ def left_running(store: Store) -> Iterator[Finding]:
         what = listing(row.resources or []) or "resources"
         own = [event for event in (row.stopping_event, row.ended_event) if event is not None]
         mode = _maintenance(store, row)
-        unknown = mode is None and is_excerpt(store) and not failures(store) and not store.has("transition.*")
+        unknown = mode is None and is_excerpt(store) and not find_failures(store) and not store.has("transition.*")
         doubt = "; in maintenance mode that is intended" if unknown else ""
         yield Finding(
             row.node,

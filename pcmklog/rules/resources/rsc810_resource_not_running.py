@@ -29,6 +29,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
 from pcmklog.state.resources.blocked import find_blockages
@@ -62,7 +63,7 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
         new = [
             fact
             for fact in down(facts)
-            if told.isdisjoint((fact.name, _plain(fact.name))) and not _elsewhere(fact, running)
+            if told.isdisjoint((fact.name, strip_instance(fact.name))) and not _elsewhere(fact, running)
         ]
         told.update(fact.name for fact in new)
         if new:
@@ -119,8 +120,8 @@ def _unrecovered(store: Store) -> Iterator[Finding]:
 def down(facts: list[Stated]) -> list[Stated]:
     """The resources that run nowhere although they should; instances of a clone (`vip:0`) are one resource."""
     resources = [fact for fact in facts if fact.subject == "resource"]
-    up = {_plain(fact.name) for fact in resources if fact.state not in DOWN or fact.node}
-    failed = {_plain(fact.name) for fact in facts if fact.subject == "operation"}
+    up = {strip_instance(fact.name) for fact in resources if fact.state not in DOWN or fact.node}
+    failed = {strip_instance(fact.name) for fact in facts if fact.subject == "operation"}
     return [
         fact
         for fact in resources
@@ -128,15 +129,10 @@ def down(facts: list[Stated]) -> list[Stated]:
         and not fact.node
         and not fact.reason
         and fact.tool != "ha-manager"
-        and _plain(fact.name) not in up | failed
+        and strip_instance(fact.name) not in up | failed
     ]
 
 
 def _elsewhere(fact: Stated, running: list[Stated]) -> bool:
     """Whether another node, cut off from this one, showed the resource as running at that time."""
     return any(one.name == fact.name and of_one_time(one, fact) for one in running)
-
-
-def _plain(name: str) -> str:
-    guest = name.startswith(("vm:", "ct:"))
-    return name.partition(":")[0] if name.rpartition(":")[2].isdigit() and not guest else name

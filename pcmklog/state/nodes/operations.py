@@ -11,7 +11,8 @@ from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, ordered
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.shutdown_requests import ShutdownRequests
-from pcmklog.state.resources.transitions import Move, Results, Transition, transitions
+from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store
 
@@ -43,7 +44,7 @@ class _Operation:
 def fill_operations(store: Store) -> None:
     """Fill the tables `operation` and `operation_move`."""
     exits = sorted(_collect_operations(store), key=lambda out: (out.began, out.node))
-    plans, results, requests = transitions(store), Results(store), ShutdownRequests(store)
+    plans, results, requests = list_transitions(store), Results(store), ShutdownRequests(store)
     operations: dict[str, list[object]] = {}
     moves: dict[str, list[object]] = {}
     for out in exits:

@@ -18,6 +18,7 @@ from pcmklog.parsers.cib.values import (
     parse_role,
     parse_score,
 )
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.membership import NodeState
 from pcmklog.state.placement.operations import Failure
 from pcmklog.state.placement.reasons import Reason, Strikes
@@ -433,7 +434,7 @@ class _Finder:
         for node in sorted(self.strikes.open_nodes(resource.id) - preferred):
             scores = [
                 each for place in (node, *inside) for name, each in self.cib.nodes[place].attributes.items()
-                if name.partition(":")[0] in names
+                if strip_instance(name) in names
             ]  # fmt: skip
             if any(parse_score(each.value) >= 0 for each in scores):
                 continue

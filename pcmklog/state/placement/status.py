@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pcmklog.parsers.cib.model import Cib, Node, Resource
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_int, parse_score
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.membership import NodeState, read_node_state
 from pcmklog.state.placement.operations import (
     DONE,
@@ -117,7 +118,7 @@ class _Reader:
         return self.status
 
     def _find_resource(self, name: str) -> Resource | None:
-        return self.cib.resources.get(name.partition(":")[0]) or self.cib.implicit.get(name)
+        return self.cib.resources.get(strip_instance(name)) or self.cib.implicit.get(name)
 
     def _count_failures(self, node: Node) -> None:
         counts: dict[str, FailCount] = defaultdict(FailCount)
@@ -188,7 +189,7 @@ class _Reader:
         state = self.nodes[node]
         if state.is_pending and state.is_online:
             known = (name for name, history in self.histories[node].items() if history.children)
-            self.status.probed[node] = {name.partition(":")[0] for name in known}
+            self.status.probed[node] = {strip_instance(name) for name in known}
         for name, history in self.histories[node].items():
             if self.has_locks:
                 self._read_lock(name, node, history)

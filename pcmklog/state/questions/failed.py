@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.questions.answers import (
     NO,
@@ -20,9 +21,9 @@ from pcmklog.state.questions.answers import (
     answer_missing,
     request_logs,
 )
-from pcmklog.state.resources.failures import DECLARED, Failure, failures
-from pcmklog.state.resources.reasons import OP_KEY
-from pcmklog.state.resources.transitions import Move, Results, Transition, transitions
+from pcmklog.state.resources.failures import DECLARED, Failure, find_failures
+from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, dated, listing, times
@@ -54,16 +55,15 @@ OCF = {
     198: ("PCMK_OCF_TIMEOUT", "timed out"),
 }
 CODE = re.compile(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
-INSTANCE = re.compile(r":\d+$")
 TOLD = """
 select id, kind, node, text, fields->>'rc' as rc, fields->>'result' as result from event
 where id in (select unnest(?::bigint[])) order by id
 """
 SAID = """
-select id, ts, node, text, fields->>'text' as said,
-  coalesce(OP_KEY, (fields->>'rsc') || '_' || (fields->>'action') || '_0') as op_key
-from event where kind = 'process.said' and ts is not null order by ts, id
-""".replace("OP_KEY", OP_KEY)
+select e.id, e.ts, e.node, e.fields->>'text' as said, o.name, if(o.task = 'probe', 'monitor', o.task) as task
+from resource_operation o join event e on e.id = o.event
+where o.stage = 'output' and e.ts is not null order by e.ts, e.id
+"""
 FENCED = "select id, target, wanted, outcome, reason, events from fencing where wanted is not null order by id"
 BANNED = """
 select id, ts, fields->>'rsc' as rsc, fields->>'node' as node from event where kind = 'resource.banned' order by ts, id
@@ -76,7 +76,7 @@ class Facts:
     def __init__(self, store: Store) -> None:
         self.store = store
         self.said = store.rows(SAID)
-        self.plans: list[Transition] = transitions(store)
+        self.plans: list[Transition] = list_transitions(store)
         self.results = Results(store)
         self.fenced = store.rows(FENCED)
         self.banned = store.rows(BANNED)
@@ -86,7 +86,7 @@ class Facts:
 def failed_resources(store: Store) -> tuple[list[Case], int]:
     """The cases in order of time, and how many more there were."""
     groups: dict[tuple[str, str, str], list[list[Failure]]] = {}
-    for failure in failures(store):
+    for failure in find_failures(store):
         mine = groups.setdefault((failure.node, failure.rsc, failure.task), [])
         last = mine[-1][-1].ts if mine else None
         if mine and (failure.ts is None or last is None or failure.ts - last < EPISODE):
@@ -146,8 +146,7 @@ def _printed(facts: Facts, failure: Failure) -> Answer:
     if failure.task == DECLARED:
         return Answer(question, NO, "No agent ran: the failure was declared from outside.", failure.events[:1])
     task = "monitor" if failure.task == "probe" else failure.task
-    key = f"{failure.rsc}_{task}_"
-    near = [row for row in facts.said if row.node == failure.node and (row.op_key or "").startswith(key)
+    near = [row for row in facts.said if (row.node, row.name, row.task) == (failure.node, failure.rsc, task)
             and failure.ts is not None and -60.0 <= row.ts - failure.ts <= 3.0]  # fmt: skip
     if near:
         printed = [row.said.removeprefix("ocf-exit-reason:").removesuffix("\\n") for row in near[-3:] if row.said]
@@ -167,7 +166,7 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
         missing = "task log of the guest"
     elif stack not in ("rgmanager", "heartbeat", "plugin-v0"):
         missing += f"; pacemaker.log of {failure.node} has it, at the level info"
-    resource = failure.rsc if stack == "proxmox" else INSTANCE.sub("", failure.rsc)  # only the scheduler numbers them
+    resource = strip_instance(failure.rsc)  # only the scheduler numbers them
     arguments = {"node": failure.node, "resource": resource, "task": task}
     return answer_missing(question, missing, CommandRequest("read-agent-output", arguments))
 
@@ -224,7 +223,7 @@ def _reaction(facts: Facts, failure: Failure, proofs: list[int]) -> Move | None:
             and (plan.ts - failure.ts <= REACTION)
         ):
             for move in plan.moves:
-                if move.resource.split(":")[0] == failure.rsc:
+                if strip_instance(move.resource) == failure.rsc:
                     proofs.append(move.event)
                     return move
     return None

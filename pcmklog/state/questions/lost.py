@@ -29,7 +29,7 @@ from pcmklog.state.questions.answers import (
     answer_missing,
     request_logs,
 )
-from pcmklog.state.resources.transitions import Transition, transitions
+from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, listing
@@ -88,7 +88,7 @@ class _Loss:
 def list_node_cases(store: Store) -> tuple[list[Case], int]:
     """Return the cases of lost or fenced nodes in order of time, and how many more there were."""
     found = _collect_losses(store)
-    plans = transitions(store) if found else []
+    plans = list_transitions(store) if found else []
     return [_build_case(store, lost, plans) for lost in found[:MAX_CASES]], max(0, len(found) - MAX_CASES)
 
 

@@ -12,10 +12,11 @@ from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
-from pcmklog.state.resources.failures import failures
-from pcmklog.state.resources.transitions import Results
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.operations import Results
 from pcmklog.state.status.status_facts import by_snapshot, has_dated_logs
 from pcmklog.store import Row, Store, once
 
@@ -148,7 +149,7 @@ class _Finder:
             return
         placement = placement.without([name for name, state in nodes.items() if state == "offline"])
         for name, role in list_blocked(placement):
-            states = {(fact.subject, fact.state) for fact in facts if fact.name.partition(":")[0] == name}
+            states = {(fact.subject, fact.state) for fact in facts if strip_instance(fact.name) == name}
             is_down = ("promotion", "missing") in states if role == PROMOTED else states == {("resource", "stopped")}
             chain = placement.chain(name, role)
             if is_down and any(reason.kind in BY_DESIGN for reason in chain):
@@ -249,7 +250,7 @@ class _Finder:
             return name in placement.resources and bool(placement.resources[name].failures)
         since, until = outage.began - SAME_TIME_S, outage.ended or inf
         return any(
-            one.rsc.partition(":")[0] == name and since <= (one.ts or 0) <= until for one in failures(self.store)
+            strip_instance(one.rsc) == name and since <= (one.ts or 0) <= until for one in find_failures(self.store)
         )
 
     def _was_taken_away(self, reason: Reason, at: float | None) -> bool:

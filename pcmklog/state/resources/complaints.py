@@ -9,31 +9,32 @@ from __future__ import annotations
 import re
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import hole
+from pcmklog.database.rows import hole, record
 from pcmklog.model import Event
-from pcmklog.state.resources.reasons import OP_KEY
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Query, Row, Store, once
 
 # Excerpts may lack the result: what the agent of a resource said just before the cluster stopped it there.
-COMPLAINTS = Query(
+BEFORE_STOP = Query(
     requires="agent.complained",
     sql="""
 select distinct on (c.node, c.fields->>'rsc', round(c.ts / 60)) c.id, c.ts, c.node, c.fields->>'rsc' as rsc,
   false as unnamed, c.text,
-  s.id as sent, 'monitor' as task
-from event c join event s on s.kind = 'resource.action_sent' and s.fields->>'node' = c.node
-  and s.fields->>'op_key' = (c.fields->>'rsc') || '_stop_0' and s.ts between c.ts and c.ts + 10
+  s.event as sent, 'monitor' as task
+from event c join resource_operation s on s.kind = 'resource.action_sent' and s.node = c.node
+  and s.name = (c.fields->>'rsc') and s.task = 'stop' and s.ts between c.ts and c.ts + 10
 where c.kind = 'agent.complained'
 order by c.node, c.fields->>'rsc', round(c.ts / 60), c.ts, c.id
 """,
 )
 # What commands print when they fail.
-FAILS = (
+ERROR_WORDS = (
     r"\bfail|\berror\b|cannot|can.t\b|could ?n.t|could not|unable|denied|refused|timed out|no such|not found|\bbusy\b"
     r"|\bwrong\b|\bbad\b|invalid|\bno route\b|unreachable|not permitted|already (?:in use|exists)|traceback"
 )
 # Scripts look for files that need not exist, and go on; a carriage return at the end of their lines stops none.
-SPARED = (
+HARMLESS_WORDS = (
     r"warning|deprecat|ignor|\\r.: command not found|"
     r"^(?:cat|mv|rm|ls|cp|ln|grep|sed|awk|ch(?:own|mod)|touch|stat|kill|ps|head|tail|readlink): "
 )
@@ -41,59 +42,50 @@ SPARED = (
 UNANSWERED = Query(
     requires="agent.complained | process.said",
     sql=r"""
-with complaint as (
+with output as (
+  select o.event as id, o.observer as node, o.name as rsc, o.task, coalesce(e.fields->>'text', e.text) as said,
+    (e.fields->>'node') is not null as is_repeated
+  from resource_operation o join event e on e.id = o.event
+  -- a probe may find that a resource is not installed
+  where o.stage = 'output' and o.observer is not null and (o.task <> 'probe' or (e.fields->>'op_key') is null)
+), complaint as (
   select node, coalesce(fields->>'rsc', fields->>'agent') as rsc, max(id) as id,
     bool_and(fields->>'rsc' is null) as unnamed, arg_max(coalesce(fields->>'task', ''), id) as task
   from event where kind = 'agent.complained' and node is not null and level <> 'warning'
     and not contains(text, 'trying cleanup with TERM')   -- the first of several tries
   group by all
-  union all  -- exit reasons, and what the commands of an agent print; in a whole log monitors do so that succeed.  A
-  -- probe may find that a resource is not installed
-  select node, rsc, max(id), false, arg_max(task, id) from (
-    select id, node, op_key, coalesce(fields->>'text', text) as said,
-      coalesce(fields->>'rsc', regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as rsc,
-      coalesce(fields->>'action', regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task
-    from (select *, coalesce(OP_KEY, '') as op_key from event where kind = 'process.said')
-  )
-  where node is not null and task <> '' and rsc <> '' and op_key not like '%!_monitor!_0' escape '!' and (
-    said like 'ocf-exit-reason:%' or regexp_matches(said, FAILS, 'i')
-    and not regexp_matches(said, SPARED, 'i')
+  union all  -- exit reasons, and what the commands of an agent print; in a whole log monitors do so that succeed
+  select node, rsc, max(id), false, arg_max(task, id) from output
+  where (
+    said like 'ocf-exit-reason:%' or regexp_matches(said, ERROR_WORDS, 'i')
+    and not regexp_matches(said, HARMLESS_WORDS, 'i')
     and (task <> 'monitor' or (select coalesce(sum(lines), 0) <= 60 from source where role in ('log', 'text'))))
   group by all
-  union all  -- the controller repeats only what operations printed that failed; a probe fails where nothing runs
-  select node, regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1) as rsc, max(id),
-    false, arg_max(regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1), id)
-  from (select *, OP_KEY as op_key from event where kind = 'process.said')
-  where fields->>'node' is not null
-    and fields->>'text' not like 'ocf-exit-reason:%' and op_key not like '%!_monitor!_0' escape '!'
+  union all  -- the controller repeats only what operations printed that failed
+  select node, rsc, max(id), false, arg_max(task, id) from output
+  where is_repeated and said not like 'ocf-exit-reason:%'
   group by all
 ), result as (
-  select regexp_replace(
-      coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)),
-      ':\d+$', '') as rsc, max(id) as last
-  from event where kind in ('resource.ok', 'resource.failed', 'resource.timed_out', 'resource.result',
-    'resource.not_running', 'resource.unexpected_result', 'transition.action_confirmed') group by 1
+  select resource as rsc, max(event) as last from resource_operation
+  where stage in ('result', 'confirmation') and kind <> 'resource.cancelled' group by resource
 ), asked as (
-  select id, fields->>'node' as node, fields->>'op_key' as op_key from event where kind = 'resource.action_sent'
+  select event as id, node, name, task from resource_operation where kind = 'resource.action_sent'
 )
 select c.id, e.ts, c.node, c.rsc, c.unnamed,
   regexp_replace(coalesce(e.fields->>'text', e.text), '^ocf-exit-reason:', '') as text,
   max(a.id) as sent,
-  coalesce(nullif(any_value(c.task), ''), if(ends_with(arg_max(a.op_key, a.id), '_monitor_0'), 'probe', null),
-    regexp_extract(arg_max(a.op_key, a.id), '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as task
+  coalesce(nullif(any_value(c.task), ''), arg_max(a.task, a.id)) as task
 from complaint c join event e using (id) left join result r on r.rsc = regexp_replace(c.rsc, ':\d+$', '')
-left join asked a on a.node = c.node and a.id < c.id and starts_with(a.op_key, c.rsc || '_')
+left join asked a on a.node = c.node and a.id < c.id and a.name = c.rsc
 where (r.last is null or (r.last < c.id and a.id > r.last))
   -- the cluster goes on only when the operation succeeded
-  and not exists (select 1 from asked b where b.id > c.id and starts_with(b.op_key, c.rsc || '_'))
+  and not exists (select 1 from asked b where b.id > c.id and b.name = c.rsc)
 group by all order by e.ts, c.id
-""".replace("FAILS", f"'{FAILS}'")
-    .replace("SPARED", f"'{SPARED}'")
-    .replace("OP_KEY", OP_KEY),
+""".replace("ERROR_WORDS", f"'{ERROR_WORDS}'").replace("HARMLESS_WORDS", f"'{HARMLESS_WORDS}'"),
 )
 # What a line speaks of, by operation; the first word in it counts.  Without one the agent mostly refused its
 # parameters, or missed a program or file, which shows when the resource is started.
-SPEAKS_OF = {
+TASK_WORDS = {
     "start": r"""\b(?:parameters?|OCF_RESKEY_\w+|please|must|misconfigured|not\ (?:installed|configured|supported))\b
         |\b(?:start|(?:re)?activat|mount(?:ing)?\b|creat|launch|enabl|attach|import|load\b|add(?:ing)?\b|assembl|regist)""",
     "promote": r"\bpromot(?!ed\b)|take\ ?over\b",
@@ -106,86 +98,93 @@ SPEAKS_OF = {
         |\bhas\ (?:failed|crashed|died)|\bcrashed\b|\bdaemon\b.*\bdead""",
 }
 DEFAULT_TASK = "start"
-AT_ONCE = 1.0  # seconds
-RUNS = 120.0  # seconds from what an agent said to the result of that operation
-SAID = ("process.said", "agent.complained", "agent.signalled", "mount.failed")
-WELL = ("resource.ok", "agent.unmounted")
-RESULTS = (*WELL, "resource.not_running", "resource.failed", "resource.timed_out", "resource.result")
-KEY = re.compile(r"(.+?)_(migrate_to|migrate_from|[a-z-]+)_(\d+)")
-WORDS = {task: re.compile(words, re.IGNORECASE | re.VERBOSE) for task, words in SPEAKS_OF.items()}
+SAME_MOMENT_S = 1.0  # seconds
+MAX_RUNTIME_S = 120.0  # seconds from what an agent said to the result of that operation
+AGENT_KINDS = ("process.said", "agent.complained", "agent.signalled", "mount.failed")
+RESULTS = "stage = 'result' and kind <> 'resource.cancelled' or stage = 'exit' and kind = 'executor.operation'"
+TASK_PATTERNS = {task: re.compile(words, re.IGNORECASE | re.VERBOSE) for task, words in TASK_WORDS.items()}
 
 
-def complaints(store: Store) -> list[Row]:
-    """The lines with node, resource and operation; those that name no resource come last, no operation before them."""
-    stopped = store.rows(COMPLAINTS)
+def list_complaints(store: Store) -> list[Row]:
+    """Return the errors of agents that no result accounts for; those without a task or a resource come last."""
+    stopped = store.rows(BEFORE_STOP)
     said = [*(row for row in stopped if row.sent < row.id), *store.rows(UNANSWERED)]  # maybe in the stop itself
     events = store.known([row.id for row in said]) if said else {}
     rows = [row for row in stopped if row.sent > row.id]
-    rows += (row for row in said if not ended_well(store, events[row.id]))
+    rows += (row for row in said if not is_from_success(store, events[row.id]))
     return sorted(rows, key=lambda row: (bool(row.unnamed), not row.task))
 
 
-def task_of(text: str) -> str:
-    """The operation that failed, from what its agent said.
+def guess_task(text: str) -> str:
+    """Guess from an agent's message which operation failed.
 
-    >>> [task_of(text) for text in ("Couldn't unmount /srv", "nfsd is not running", "no such device: eth9")]
+    >>> [guess_task(text) for text in ("Couldn't unmount /srv", "nfsd is not running", "no such device: eth9")]
     ['stop', 'monitor', 'start']
     """
-    found = [(match.start(), task) for task, words in WORDS.items() if (match := words.search(text))]
+    found = [(match.start(), task) for task, words in TASK_PATTERNS.items() if (match := words.search(text))]
     return min(found)[1] if found else DEFAULT_TASK
 
 
 @once
-def _said(store: Store) -> Near:
+def _index_errors(store: Store) -> Near:
     return Near.with_undated(e for e in store.events("agent.complained") if e.level != "warning")
 
 
-def operation(store: Store, row: Row) -> str:
-    """That of a complaint; where its line speaks of none, the agent's line just before may.  Else empty."""
-    near = _said(store).between([row.node], (row.ts or 0.0) - AT_ONCE, row.ts or 0.0)
+def find_task(store: Store, row: Row) -> str:
+    """Return the operation that a complaint, or the agent's line just before it, speaks of; "" if none."""
+    near = _index_errors(store).between([row.node], (row.ts or 0.0) - SAME_MOMENT_S, row.ts or 0.0)
     texts = (row.text, *(e.text for e in reversed(near) if e.id < row.id and hole(e, "rsc", "agent") == row.rsc))
-    return next((task_of(text) for text in texts if any(words.search(text) for words in WORDS.values())), "")
+    return next((guess_task(text) for text in texts if any(words.search(text) for words in TASK_PATTERNS.values())), "")
 
 
-def ended_well(store: Store, said: Event) -> bool:
-    """Whether an agent wrote the line in an operation that succeeded.
+def is_from_success(store: Store, said: Event) -> bool:
+    """Return whether an agent wrote the line in an operation that succeeded.
 
     The next result of its resource counts; the output of an operation may also stand just behind its result.  The stop
     with which the cluster recovers from a failure excuses nothing that came before it.
     """
-    if said.kind not in SAID or said.node is None:
+    if said.kind not in AGENT_KINDS or said.node is None:
         return False
-    (rsc, task), at = _operation_of(said), said.ts or 0.0
-    near = _results(store).between([said.node], at - AT_ONCE, at + RUNS)
-    results = [result for result in near if rsc and _operation_of(result)[0] == rsc]
+    (rsc, task), at = _find_operation(store, said), said.ts or 0.0
+    near = _index_results(store).between([said.node], at - SAME_MOMENT_S, at + MAX_RUNTIME_S)
+    results = [result for result in near if rsc and result.resource == rsc]
     later = [result for result in results if (result.ts, result.id) > (at, said.id)]
     if task:
-        own = [result for result in results[: len(results) - len(later) + 1] if _operation_of(result)[1] == task]
+        own = [result for result in results[: len(results) - len(later) + 1] if result.task == task]
         return bool(own) and all(map(_is_good, own))
     if not later or not _is_good(later[0]):
         return False
-    done = _operation_of(later[0])[1]
-    return done in ("start", "promote", "probe") or done == task_of(said.text)
+    done = later[0].task
+    return done in ("start", "promote", "probe") or done == guess_task(said.text)
 
 
 @once
-def _results(store: Store) -> Near:
-    events = store.events(*RESULTS, "executor.operation")
-    return Near.with_undated(e for e in events if e.kind in RESULTS or "rc" in e.fields)
+def _index_results(store: Store) -> Near:
+    """Index the results of operations; an unmounted file system counts as that of its stop."""
+    unmounts = (
+        record(id=event.id, ts=event.ts, node=event.node, resource=_get_resource(event), task="stop", result="ok")
+        for event in store.events("agent.unmounted")
+    )
+    results = (row._replace(node=row.observer) for row in select_operations(store, RESULTS, is_placed=False))
+    return Near.with_undated((*results, *unmounts))
 
 
-def _is_good(result: Event) -> bool:
-    """A probe is to find that a resource does not run."""
-    stopped = result.kind == "resource.not_running" or result.fields.get("result", "").lower().startswith("not running")
-    absent = stopped and _operation_of(result)[1] == "probe"
-    return absent or result.kind in WELL or (result.kind == "executor.operation" and result.fields["rc"] == "0")
+def _is_good(result: ResourceOperation) -> bool:
+    """Return whether an operation succeeded; a probe is to find that a resource does not run."""
+    return result.result == "ok" or (result.result, result.task) == ("not running", "probe")
 
 
-def _operation_of(event: Event) -> tuple[str, str]:
-    """The resource, without the number of its instance, and the operation, as far as a line names them."""
-    if key := KEY.fullmatch(event.fields.get("op_key", "")):
-        rsc, task = key[1], "probe" if key.group(2, 3) == ("monitor", "0") else key[2]
-    else:
-        rsc = hole(event, "rsc") or event.daemon.partition("(")[2].removesuffix(")")
-        task = "stop" if event.kind in ("agent.signalled", "agent.unmounted") else hole(event, "task", "action") or ""
-    return rsc.partition(":")[0], task
+def _find_operation(store: Store, event: Event) -> tuple[str, str]:
+    """Return the resource and the operation that an agent's line belongs to, as far as it names them."""
+    if event.kind == "process.said" and (row := _index_output(store).get(event.id)):
+        return row.resource, row.task
+    return _get_resource(event), "stop" if event.kind == "agent.signalled" else hole(event, "task", "action") or ""
+
+
+@once
+def _index_output(store: Store) -> dict[int, ResourceOperation]:
+    return {row.event: row for row in select_operations(store, "stage = 'output'", is_placed=False)}
+
+
+def _get_resource(event: Event) -> str:
+    return strip_instance(hole(event, "rsc") or event.daemon.partition("(")[2].removesuffix(")"))

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import record
 from pcmklog.state.onset import Onset, read_timeout
-from pcmklog.state.resources.failures import MOMENT, TOLD
-from pcmklog.store import Row, Store, once
+from pcmklog.state.resources.failures import SAME_FAILURE_S
+from pcmklog.state.resources.operations import ResourceOperation, select_operations
+from pcmklog.store import Store, once
 
 PAUSE_S = 5.0  # a monitor is also cancelled just before each stop
 NAMING_KINDS = ("resource.unexpected_result", "attrd.set", "process.timed_out", "executor.timed_out")
@@ -27,10 +27,10 @@ class Monitors:
     ended: set[float] = field(default_factory=set)  # they may have been started again without a line in these logs
     paused: dict[float | None, float] = field(default_factory=dict)  # since when, as in maintenance
 
-    def see(self, row: Row) -> None:
+    def see(self, row: ResourceOperation) -> None:
         """Note the monitor that a request or a result starts or ends."""
         if row.kind == "resource.cancelled":
-            self.paused.setdefault(row.interval or None, row.ts)
+            self.paused.setdefault(row.interval, row.ts)
         if row.task == "stop":
             self._end({*self.running})
         elif row.interval and (row.kind == "resource.cancelled" or row.task == "cancel"):
@@ -43,36 +43,35 @@ class Monitors:
         self.running -= intervals
         self.ended |= intervals
 
-    def bound_failure(self, store: Store, row: Row, since: float, *, is_late: bool) -> Onset:
+    def bound_failure(self, store: Store, row: ResourceOperation, since: float) -> Onset:
         """Return when a service that ran `since` failed: after the last good run of the monitor that found it.
 
         If no line names that monitor, it may have been the slowest.
         """
         named = (row.interval or _find_interval(store, row)) if row.task == "monitor" else None
         interval = (named or max(self.running or self.ended, default=None)) if row.task == "monitor" else None
-        timeout = read_timeout(row.ms, row.waited) if is_late else None
+        timeout = read_timeout(None, row.timeout_text) if row.timed_out else None
         began = row.ts - (timeout or 0.0)
         paused = min((ts for which, ts in self.paused.items() if not named or which in (named, None)), default=inf)
         if paused < row.ts - PAUSE_S:  # the first monitor after a pause
             onset = Onset(max(began, since), max(paused - (interval or 0.0), since), row.ts, "monitor", row.id)
-        elif interval is None or (is_late and not timeout):
+        elif interval is None or (row.timed_out and not timeout):
             onset = Onset(max(began, since), None, row.ts, "monitor", row.id)
-        elif is_late:
+        elif row.timed_out:
             onset = Onset(max(began, since), max(began - interval, since), row.ts, "monitor", row.id)
         else:
             onset = Onset.between(max(began - interval, since), row.ts, "monitor", row.id)
         return onset._replace(noticed=row.ts, is_coarse=row.is_coarse)
 
 
-def _find_interval(store: Store, result: Row) -> float | None:
+def _find_interval(store: Store, result: ResourceOperation) -> float | None:
     """Return the interval that other lines give for a failed monitor; of several that failed at once, the shortest."""
-    beside = _index_failed_monitors(store).between([result.node], result.ts - MOMENT, result.ts + MOMENT)
-    return min((row.interval for row in beside if row.rsc == result.rsc), default=None)
+    beside = _index_failed_monitors(store).between(
+        [result.node], result.ts - SAME_FAILURE_S, result.ts + SAME_FAILURE_S
+    )
+    return min((row.interval for row in beside if row.name == result.name), default=None)
 
 
 @once
 def _index_failed_monitors(store: Store) -> Near:
-    rows = (row for row in store.rows(TOLD) if row.kind in NAMING_KINDS and row.task == "monitor" and row.every)
-    return Near(
-        record(id=row.id, node=row.node, ts=row.ts, rsc=row.rsc, interval=int(row.every) / 1000) for row in rows
-    )
+    return Near(select_operations(store, f"kind in {NAMING_KINDS} and task = 'monitor' and interval is not null"))

@@ -7,7 +7,7 @@ import re
 from pcmklog.store import Store, once
 
 BUSY = re.compile(r"(?i)\bbusy\b|\bin use\b|u(?:n)?mount|filesystem|volume group")
-CALLED = re.compile(r"(?i)(?:^|[_.-])(?:fs|vg|lv|lvm|mnt)(?:\d*$|[_.\d-])|filesystem|mount|lvm|_?fs\d*$")
+MOUNT_NAME = re.compile(r"(?i)(?:^|[_.-])(?:fs|vg|lv|lvm|mnt)(?:\d*$|[_.\d-])|filesystem|mount|lvm|_?fs\d*$")
 MOUNTS = r"""
 select name from snapshot_fact where subject = 'resource' and regexp_matches(action, ':(Filesystem|LVM\S*)$')
 union select fields->>'rsc' from event
@@ -18,10 +18,10 @@ union select i.value from setting i join setting d on d.source = i.source and i.
 
 
 @once
-def _mounts(store: Store) -> frozenset[str]:
+def _list_mounts(store: Store) -> frozenset[str]:
     return frozenset(row.name for row in store.rows(MOUNTS) if row.name)
 
 
-def is_busy(store: Store, resource: str, reason: str) -> bool:
-    """Whether what uses a resource may keep it from stopping; where no log has its agent, its name tells."""
-    return bool(BUSY.search(reason) or CALLED.search(resource)) or resource in _mounts(store)
+def can_be_busy(store: Store, resource: str, reason: str) -> bool:
+    """Return whether processes that use a resource can keep it from stopping; without its agent, go by its name."""
+    return bool(BUSY.search(reason) or MOUNT_NAME.search(resource)) or resource in _list_mounts(store)

@@ -1,4 +1,4 @@
-"""Where resources ran, by the results of their operations: whether a primitive was started while it ran elsewhere.
+"""Find the primitives that were started while they ran elsewhere.
 
 A clone logs its copies under one name, so only what the scheduler or the CIB shows as a single copy counts.  Where a
 node's log ends, its daemons died or it was fenced, nobody knows what ran there: it ends the claim that it ran.
@@ -14,31 +14,25 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.resources.transitions import RESULTS
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Query, Store
 
-SLACK = 2.0  # seconds: stamps of whole seconds, and clocks
-PRECISE = 0.2  # seconds: what clocks still differ by where stamps have fractions, beside what is known to be wrong
-SINGLE = r"""
+SLACK_S = 2.0  # timestamps of whole seconds, and clocks
+PRECISE_SLACK_S = 0.2  # what clocks differ by where timestamps have fractions, beside their known error
+PRIMITIVES = r"""
 with named as (
   select distinct fields->>'rsc' as rsc from event where kind like 'resource.%!_planned' escape '!'
 )
 select rsc from named
 where not contains(rsc, ':') and rsc not in (select split_part(rsc, ':', 1) from named where contains(rsc, ':'))
 """
-# Results that show a resource as not running, in the columns of RESULTS.
-ABSENT = Query(
-    requires="resource.not_running",
-    sql=r"""
-select id, ts, digits, coalesce(fields->>'node', node) as node, false as ok,
-  coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_monitor_\d+$', 1)) as rsc, 'absent' as task
-from event where kind = 'resource.not_running' and ts is not null
-  and ((fields->>'task') in ('probe', 'monitor') or regexp_matches(fields->>'op_key', '_monitor_\d+$'))
-""",
-)
+RESULTS = f"""
+stage = 'result' and kind <> 'resource.cancelled'
+and (task in {CHANGING_TASKS} or task in ('probe', 'monitor') and result = 'not running')
+"""
 # A controller that ends says what it leaves running: that goes on until the machine goes down.
-LEFT = Query(
+LEFT_RUNNING = Query(
     requires="controller.resource_active_at_stop",
     sql="""
 select id, ts, node, fields->>'rsc' as rsc from event
@@ -47,12 +41,12 @@ order by ts, id
 """,
 )
 # seconds that a side without quorum may take to stop its resources: a log that ends before leaves it open
-STOPPING = 15.0
-MINDERS = ("messaging", "mcp", "controller", "executor")
-ENDING = ("stop", "migrate_to", "demote", "absent")
+STOPPING_S = 15.0
+MANAGING_ROLES = ("messaging", "mcp", "controller", "executor")
+ENDING_TASKS = ("stop", "migrate_to", "probe", "monitor")
 
 
-class Twice(NamedTuple):
+class DoubleStart(NamedTuple):
     """A start on `peer` at `ts` of what ran on `node` from `since` to `until` (None: no stop is logged)."""
 
     resource: str
@@ -65,70 +59,76 @@ class Twice(NamedTuple):
     left: bool = False  # its controller ended and said that it left it running
 
 
-def twice_active(store: Store) -> tuple[list[Twice], int]:
-    """The starts of primitives that ran elsewhere at that time, and how many starts were looked at."""
-    single = {row.rsc for row in store.rows(SINGLE) if not is_fence_device(store, row.rsc)}
+def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
+    """Return the starts of primitives that still ran on another node, and how many starts were compared."""
+    single = {row.rsc for row in store.rows(PRIMITIVES) if not is_fence_device(store, row.rsc)}
     gone: dict[str, list[float]] = {}
     down: dict[str, list[float]] = {}  # the machine itself
-    for node, ts, machine in _unknown(store):
+    for node, ts, machine in _list_ends(store):
         gone.setdefault(node, []).append(ts)
         if machine:
             down.setdefault(node, []).append(ts)
-    left = {(row.rsc, row.node): row for row in store.rows(LEFT)}
+    left = {(row.rsc, row.node): row for row in store.rows(LEFT_RUNNING)}
     errors = {row.node: row.error_s or 0.0 for row in store.table("clock")}
-    running: dict[str, dict[str, Row]] = {}
-    found: list[Twice] = []
+    running: dict[str, dict[str, ResourceOperation]] = {}
+    found: list[DoubleStart] = []
     compared = 0
-    for row in sorted((*store.rows(RESULTS), *store.rows(ABSENT)), key=lambda row: (row.ts, row.id)):
-        if row.rsc not in single or row.task in ("promote", "demote"):
+    for row in select_operations(store, RESULTS):
+        if row.name not in single or row.task in ("promote", "demote"):
             continue
-        places = running.setdefault(row.rsc, {})
-        if row.task in ENDING:
+        places = running.setdefault(row.name, {})
+        if row.task in ENDING_TASKS:
             places.pop(row.node, None)
-            _end(found, row, errors)
+            _note_stop(found, row, errors)
         elif row.ok:
             compared += 1
             for node, began in places.items():
-                mark = left.get((row.rsc, node))
-                stays = mark is not None and began.ts <= mark.ts <= row.ts + SLACK
-                if node != row.node and not _lost((down if stays else gone).get(node, []), began.ts, row.ts):
+                mark = left.get((row.name, node))
+                stays = mark is not None and began.ts <= mark.ts <= row.ts + SLACK_S
+                if node != row.node and not _was_lost((down if stays else gone).get(node, []), began.ts, row.ts):
                     events = [began.id, row.id, *([mark.id] if stays and mark is not None else [])]
-                    found.append(Twice(row.rsc, node, row.node, began.ts, row.ts, None, events, stays))
+                    found.append(DoubleStart(row.name, node, row.node, began.ts, row.ts, None, events, stays))
             places[row.node] = row
     covered = find_coverage(store)
-    return [twice for twice in found if _known(twice, covered)], compared
+    return [twice for twice in found if _is_certain(twice, covered)], compared
 
 
-def _known(twice: Twice, covered: Coverage) -> bool:
-    """Whether the log goes on so long that a stop would stand in it, or shows one after the start elsewhere."""
+def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:
+    """Return whether the log goes on so long that a stop would stand in it, or shows one after the start elsewhere."""
     if twice.until is not None:
         return twice.until > twice.ts
-    return twice.left or covered.covers(twice.ts, STOPPING, twice.node)
+    return twice.left or covered.covers(twice.ts, STOPPING_S, twice.node)
 
 
-def _end(found: list[Twice], stop: Row, errors: Mapping[str, float]) -> None:
-    """A stop where it had run before ends it; one in the same moment as the start elsewhere may have come first."""
+def _note_stop(found: list[DoubleStart], stop: ResourceOperation, errors: Mapping[str, float]) -> None:
+    """End the double runs on a node; a stop in the same moment as the start elsewhere may have come first."""
     for n, twice in enumerate(found):
-        if twice.resource != stop.rsc or twice.until is not None:
+        if twice.resource != stop.name or twice.until is not None:
             continue
         if twice.left and twice.peer == stop.node:  # the second copy went first
             found[n] = twice._replace(until=stop.ts, events=[*twice.events, stop.id])
         elif twice.node == stop.node:
-            slack = PRECISE + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0) if stop.digits > 0 else SLACK
+            slack = (
+                PRECISE_SLACK_S + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0)
+                if not stop.is_coarse
+                else SLACK_S
+            )
             until = stop.ts if stop.ts - twice.ts > slack else twice.ts
             found[n] = twice._replace(until=until, events=[*twice.events, stop.id])
 
 
-def _lost(ends: list[float], began: float, ts: float) -> bool:
-    """Whether it is unknown if the resource still ran at `ts`; the ends are in their order."""
-    first = bisect_left(ends, began - SLACK)
-    return first < len(ends) and ends[first] <= ts + SLACK
+def _was_lost(ends: list[float], began: float, ts: float) -> bool:
+    """Return whether it is unknown if the resource still ran at `ts`; the ends are in their order."""
+    first = bisect_left(ends, began - SLACK_S)
+    return first < len(ends) and ends[first] <= ts + SLACK_S
 
 
-def _unknown(store: Store) -> list[tuple[str, float, bool]]:
-    """From when on nobody knows what runs on a node, and whether the machine itself went down."""
+def _list_ends(store: Store) -> list[tuple[str, float, bool]]:
+    """Return from when on nobody knows what runs on a node, and whether the machine itself went down."""
     logged = {node.name for node in store.table("node") if node.has_logs}
-    ended = (life for life in store.table("life") if life.role in MINDERS and life.how not in ("running", "refused"))
+    ended = (
+        life for life in store.table("life") if life.role in MANAGING_ROLES and life.how not in ("running", "refused")
+    )
     found = [
         *((life.node, coalesce(life.ended, life.last), False) for life in ended),
         *((boot.node, boot.last, True) for boot in store.table("boot")),

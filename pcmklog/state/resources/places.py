@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import stamps
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.status.status_facts import Stated, stated
 from pcmklog.store import Row, Store, once
@@ -85,7 +86,7 @@ def _index_latest_status(store: Store) -> dict[str, list[Stated]]:
     shown: dict[str, list[Stated]] = {}
     for fact in stated(store):
         if fact.subject == "resource" and fact.taken is not None and fact.state in (*RUNNING, *NOT_RUNNING):
-            facts = shown.setdefault(fact.name.partition(":")[0], [])
+            facts = shown.setdefault(strip_instance(fact.name), [])
             facts[:] = [*(one for one in facts if one.snapshot == fact.snapshot), fact]
     return shown
 

@@ -43,7 +43,7 @@ where kind in ('unit.starting', 'unit.started', 'unit.stopping', 'unit.stopped',
 )
 
 
-class Death(NamedTuple):
+class UnitDeath(NamedTuple):
     """The failure of a resource's running unit while the resource was unmanaged.
 
     `failed` is systemd's line and `restart` that of the unit's next start on any node.  `holds` are the settings that
@@ -67,14 +67,14 @@ def map_units(store: Store) -> Mapping[str, tuple[str, ...]]:
 
 
 @once
-def load_steps(store: Store) -> Near:
+def index_unit_steps(store: Store) -> Near:
     """Return the starts, stops and failures that systemd logged of these units."""
     units = sorted({unit for names in map_units(store).values() for unit in names})
     return Near(store.rows(UNIT_STEPS, units) if units else ())
 
 
 @once
-def find_unmanaged_deaths(store: Store) -> list[Death]:
+def find_unmanaged_deaths(store: Store) -> list[UnitDeath]:
     """Return, by time, the deaths of units whose resource was unmanaged in the CIB of that time."""
     if not store.has("unit.failed") or find_input(store) is None:
         return []
@@ -99,11 +99,11 @@ def find_unmanaged_deaths(store: Store) -> list[Death]:
     return deaths
 
 
-def _list_failures(store: Store) -> Iterator[Death]:
+def _list_failures(store: Store) -> Iterator[UnitDeath]:
     """Yield the failures of units that were neither being started nor being stopped."""
     nodes = [node.name for node in store.table("node")]
     by_unit: dict[str, list[Row]] = {}
-    for row in sorted(load_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id)):
+    for row in sorted(index_unit_steps(store).between(nodes, -inf, inf), key=lambda row: (row.ts, row.id)):
         by_unit.setdefault(row.unit, []).append(row)
     for resource, units in map_units(store).items():
         for steps in (by_unit[unit] for unit in units if unit in by_unit):
@@ -112,5 +112,5 @@ def _list_failures(store: Store) -> Iterator[Death]:
             for row in steps:
                 if row.kind == "unit.failed" and last.get(row.node, "unit.started") == "unit.started":
                     place = bisect_left(starts, (row.ts, row.id), key=lambda start: (start.ts, start.id))
-                    yield Death(resource, row, starts[place] if place < len(starts) else None)
+                    yield UnitDeath(resource, row, starts[place] if place < len(starts) else None)
                 last[row.node] = row.kind

@@ -19,40 +19,24 @@ from typing import Any, NamedTuple
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, record
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses, list_departures
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.monitors import Monitors
+from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.removals import find_removal
-from pcmklog.state.resources.transitions import move
+from pcmklog.state.resources.transitions import parse_move
 from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Query, Row, Store
 
 # Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
-RESULTS = r"""
-with told as (
-  select id, ts, digits, kind, node as observer, coalesce(fields->>'node', node) as node, fields->>'op_key' as op_key,
-    fields->>'rsc' as rsc, fields->>'task' as task, coalesce(fields->>'rc', '') as rc,
-    lower(coalesce(fields->>'result', '')) as result, fields->>'ms' as ms, fields->>'after' as waited, text
-  from event
-  where kind in (
-    'resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result',
-    'transition.action_confirmed', 'resource.unexpected_result', 'resource.execution_requested', 'resource.action_sent',
-    'resource.cancelled'
-  ) and ts is not null
-), own as (
-  select distinct node from told
-  where kind in ('resource.ok', 'resource.not_running', 'resource.failed', 'resource.timed_out', 'resource.result')
+STEPS = """
+kind in ('resource.action_sent', 'resource.execution_requested') or stage = 'result'
+or stage = 'confirmation' and node not in (
+  select node from resource_operation
+  where stage = 'result' and kind <> 'resource.cancelled' and ts is not null and node is not null
 )
-select id, ts, digits <= 0 as is_coarse, kind, node, rc, result, ms, waited,
-  try_cast(regexp_extract(coalesce(op_key, text), '_monitor_(\d+)(\s|$)', 1) as double) / 1000 as interval,
-  coalesce(rsc, regexp_extract(op_key, '^(.+?)_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) as rsc,
-  case when op_key like '%!_monitor!_0' escape '!' then 'probe'
-    else coalesce(task, regexp_extract(op_key, '_(migrate_to|migrate_from|[a-z-]+)_\d+$', 1)) end as task
-from told
-where node is not null
-  and not (kind in ('transition.action_confirmed', 'resource.unexpected_result') and node in (select node from own))
-order by ts, id
 """
 FORMS = """
 select fields->>'device' as name, 'fencing' as form, 1 as rank from event where kind = 'fencing.device_added'
@@ -76,8 +60,7 @@ PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recov
 REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
-PROMOTED = {"promoted", "master"}
-NEITHER = {"cancelled", "pending", "done", "not installed"}
+INCONCLUSIVE = ("cancelled", "pending", "not installed")
 WRAPPERS = ("master", "clone", "bundle")
 MOVE_SECONDS = 120  # a start that follows a stop so soon belongs to the same move or restart
 REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
@@ -201,24 +184,22 @@ class _Tracker:
         )
         plans = (record(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
                  for e in (store.events(*PLANS) if find_node_losses(store) else ()))  # fmt: skip
-        self._plans = Near(extended(row, node=move(row).source) for row in plans if row.resource)
+        self._plans = Near(extended(row, node=parse_move(row).source) for row in plans if row.resource)
 
     def follow(self) -> None:
         losses = find_node_losses(self._store)
         reactions = [row.notified for row in self._store.table("fencing") if row.notified]
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
-        rows = merge(self._store.rows(RESULTS), _list_unit_steps(self._store), key=attrgetter("ts"))
+        rows = merge(select_operations(self._store, STEPS), _list_unit_steps(self._store), key=attrgetter("ts"))
         for row in rows:
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])
                 at += 1
             if place := bisect_left(reactions, row.ts):
                 self._recover_from(reactions[place - 1])
-            if row.kind.startswith("unit."):
-                self._apply_unit(self._get_service(row.rsc), row)
-            elif row.rsc and row.task:
-                self._apply(self._get_service(row.rsc), row)
+            apply = self._apply if isinstance(row, ResourceOperation) else self._apply_unit
+            apply(self._get_service(row.resource), row)
         for loss in losses[at:]:
             self._lose(loss)
         for service in self.services.values():
@@ -240,7 +221,7 @@ class _Tracker:
     def _get_service(self, rsc: str) -> Service:
         """Return the service of a resource: the copies of a clone are one, and so are the containers of a bundle."""
         replica = REPLICA.fullmatch(rsc)
-        name = replica["bundle"] if replica else rsc.split(":", maxsplit=1)[0]
+        name = replica["bundle"] if replica else strip_instance(rsc)
         return self.services.get(name) or self.services.setdefault(name, Service(name))
 
     def _recover_from(self, ts: float) -> None:
@@ -278,14 +259,14 @@ class _Tracker:
         elif service.running.down:
             service.up(service.running, row.node, at)
 
-    def _apply(self, service: Service, row: Row) -> None:
+    def _apply(self, service: Service, row: ResourceOperation) -> None:
         """Apply one result, or the request for an operation."""
         at = Moment(row.ts, row.id, row.is_coarse)
         service.monitors[row.node].see(row)
         if row.task in ("start", "migrate_from", "probe"):
             self._end_if_removed(service, row.ts)
             service.configured = row.ts
-        if row.kind in ("resource.execution_requested", "resource.action_sent"):
+        if row.stage == "request":
             run = service.running.nodes.get(row.node)
             # With whole seconds, the DC's request may be sorted behind the restart that it led to.
             is_running = run.ts < row.ts or not row.is_coarse if run else not service.running.known
@@ -295,19 +276,18 @@ class _Tracker:
             if down and down.requested is None:
                 down.requested = row.ts
             return
-        result = _result(row)
-        if result == "neither" or row.kind == "resource.cancelled":
+        if row.result in INCONCLUSIVE:
             return
         match row.task:
             case "start" | "migrate_from" | "promote":
-                self._started(service, row, at, ok=result == "ok")
+                self._started(service, row, at, ok=row.ok)
             case "stop" | "demote":
-                self._stopped(service, row, at, ok=result in ("ok", "off"))
+                self._stopped(service, row, at, ok=row.result in ("ok", "not running"))
             case "monitor" | "probe":
-                self._watched(service, row, at, result)
+                self._watched(service, row, at)
         service.monitors[row.node].paused.clear()
 
-    def _explain_stop(self, row: Row) -> str:
+    def _explain_stop(self, row: ResourceOperation) -> str:
         """Return the cause of an outage that begins with a stop."""
         shutdown = self._shutdowns.last(row.node, row.ts)
         if shutdown and row.ts <= shutdown.until:
@@ -318,7 +298,7 @@ class _Tracker:
             return "stopped" if departure and departure.is_planned else "no quorum"
         return "recovery" if row.ts <= self._recovering_until else "stopped"
 
-    def _started(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+    def _started(self, service: Service, row: ResourceOperation, at: Moment, *, ok: bool) -> None:
         role = service.promoted if row.task == "promote" else service.running
         if ok:
             service.failed.pop(row.node, None)
@@ -331,7 +311,7 @@ class _Tracker:
             if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_SECONDS:
                 role.down.cause = "failed"  # a planned move that became an outage
 
-    def _stopped(self, service: Service, row: Row, at: Moment, *, ok: bool) -> None:
+    def _stopped(self, service: Service, row: ResourceOperation, at: Moment, *, ok: bool) -> None:
         """The service is down since its stop began, or since it failed."""
         asked, cause = service.stopping.get(row.node) or (at, self._explain_stop(row))
         failed = service.failed.get(row.node)
@@ -349,26 +329,26 @@ class _Tracker:
         if row.task == "stop" or failed is None:  # after a demotion it runs on
             service.stopping.pop(row.node, None)
 
-    def _watched(self, service: Service, row: Row, at: Moment, result: str) -> None:
+    def _watched(self, service: Service, row: ResourceOperation, at: Moment) -> None:
         """A probe that finds nothing is no failure; after a monitor that timed out the service may still run."""
-        if result in ("ok", "promoted"):
+        if row.result in ("ok", "promoted"):
             service.failed.pop(row.node, None)
             service.stopping.pop(row.node, None)
             is_found = row.task == "probe" or not service.running.known
             service.up(service.running, row.node, at, is_found=is_found)
-            if result == "promoted":
+            if row.result == "promoted":
                 service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
         elif row.task == "monitor" or row.node in service.running.nodes:
             since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
-            onset = service.monitors[row.node].bound_failure(self._store, row, since, is_late=result == "late")
+            onset = service.monitors[row.node].bound_failure(self._store, row, since)
             onset = service.failed.setdefault(row.node, onset)
             self._recover_from(row.ts)
-            if row.task == "probe" or result != "late":
+            if row.task == "probe" or not row.timed_out:
                 for role in [service.promoted] * service.promoted.known + [service.running]:
                     service.off(role, row.node, onset, "failed")
 
 
-def note_services(store: Store) -> None:
+def fill_services(store: Store) -> None:
     """Fill `service`, `outage` and `resource_run`."""
     tracker = _Tracker(store)
     tracker.follow()
@@ -383,26 +363,12 @@ def _list_unit_steps(store: Store) -> list[Row]:
     from pcmklog.state.resources.resource_units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
 
     steps = ((death.resource, row) for death in find_unmanaged_deaths(store) for row in (death.failed, death.restart))
-    return sorted((extended(row, rsc=name) for name, row in steps if row), key=attrgetter("ts"))
+    return sorted((extended(row, resource=name) for name, row in steps if row), key=attrgetter("ts"))
 
 
 def _precedes(loss: NodeLoss, result: Row) -> bool:
     """Return whether a loss came before a result; of one second, the node's own results are first."""
     return bool(loss.since < result.ts or (loss.since == result.ts and loss.node != result.node))
-
-
-def _result(row: Row) -> str:
-    """Sorts a result into ok, promoted, off, failed, late and neither."""
-    word = row.result.split(" (")[0]
-    if row.kind == "resource.ok" or word == "ok" or row.rc == "0":
-        return "ok"
-    if row.kind == "resource.not_running" or word == "not running" or row.rc == "7":
-        return "off"
-    if word in PROMOTED or row.rc == "8":
-        return "promoted"
-    if row.kind == "resource.timed_out" or word.startswith("timed out"):
-        return "late"
-    return "neither" if word in NEITHER else "failed"
 
 
 def _write(store: Store, services: list[Service]) -> None:

@@ -1,4 +1,4 @@
-"""What schedulers planned, transition by transition, and what became of the operations."""
+"""What schedulers planned, transition by transition."""
 
 from __future__ import annotations
 
@@ -20,21 +20,7 @@ where kind in (
   ) and ts between ? and ? and node is not null
 order by scheduler, ts, id
 """
-RESULTS = r"""
-select id, ts, digits, node, kind = 'resource.ok' as ok, kind = 'resource.timed_out' as timed_out, rsc, task from (
-  select id, ts, digits, kind, coalesce(fields->>'node', node) as node,
-    coalesce(fields->>'rsc', regexp_extract(fields->>'op_key', '^(.+?)_(migrate_to|migrate_from|[a-z]+)_\d+$', 1))
-      as rsc,
-    coalesce(fields->>'task', regexp_extract(fields->>'op_key', '_(migrate_to|migrate_from|[a-z]+)_\d+$', 1)) as task
-  from event
-  where kind in ('resource.ok', 'resource.failed', 'resource.timed_out', 'resource.result') and ts is not null
-)
-where task in ('start', 'stop', 'promote', 'demote', 'migrate_to', 'migrate_from')
-order by ts, id
-"""
-SOME_RESULTS = RESULTS.replace("ts is not null", "ts between ? and ?")
 ROLES = frozenset(["Started", "Stopped", "Master", "Slave", "Promoted", "Unpromoted", "blocked", "unmanaged", "FAILED"])
-DONE_BY = {"stop": ("stop",), "demote": ("demote",), "promote": ("promote",)}
 
 
 class Move(NamedTuple):
@@ -63,12 +49,12 @@ class Transition:
     events: list[int] = field(default_factory=list)
 
     def concerns(self, node: str) -> bool:
-        """Whether it plans anything because of this node."""
+        """Return whether it plans anything because of this node."""
         return node in self.stops or node in self.fences or any(move.source == node for move in self.moves)
 
 
-def transitions(store: Store, since: float = -inf, until: float = inf) -> list[Transition]:
-    """The transitions in order of time; the plans of one are what its scheduler said before it gave the number."""
+def list_transitions(store: Store, since: float = -inf, until: float = inf) -> list[Transition]:
+    """Return the transitions in order of time, each with the actions that its scheduler logged before its number."""
     found: list[Transition] = []
     current: dict[str, Transition] = {}
     for row in store.rows(PLANNED, since, until):
@@ -83,12 +69,12 @@ def transitions(store: Store, since: float = -inf, until: float = inf) -> list[T
         elif row.kind.startswith("fencing."):
             now.fences.add(row.about)
         elif row.resource:
-            now.moves.append(move(row))
+            now.moves.append(parse_move(row))
     return sorted(found, key=lambda transition: transition.ts)
 
 
-def move(row: Row) -> Move:
-    """Reads `( alpha -> beta )`, `(Started alpha)`, `(Slave -> Master alpha)`: roles are no nodes."""
+def parse_move(row: Row) -> Move:
+    """Parse the nodes of a planned action: `( alpha -> beta )`, `(Started alpha)`, `(Slave -> Master alpha)`."""
     action = row.kind.removeprefix("resource.").removesuffix("_planned")
     left, arrow, right = (row.place or "").partition("->")
     names = [[word for word in side.split() if word.strip("()") not in ROLES] for side in (left, right)]
@@ -97,22 +83,3 @@ def move(row: Row) -> Move:
     only = next((word for side in names for word in side), None)
     source = only if action in ("stop", "demote", "recover", "restart") else None
     return Move(row.resource, action, source, None if action in ("stop", "demote") else only, row.ts, row.id)
-
-
-class Results:
-    """Results of operations by resource and node."""
-
-    def __init__(self, store: Store, since: float = -inf, until: float = inf) -> None:
-        self.by_place: dict[tuple[str, str], list[Row]] = {}
-        for row in store.rows(RESULTS) if (since, until) == (-inf, inf) else store.rows(SOME_RESULTS, since, until):
-            if row.rsc and row.node:
-                self.by_place.setdefault((row.rsc, row.node), []).append(row)
-
-    def of(self, planned: Move, until: float) -> Row | None:
-        """The first result after the plan that ends it: of the stop where nothing was to start, else of the start."""
-        tasks = DONE_BY.get(planned.action, ("start", "migrate_from"))
-        node = planned.target or planned.source or ""
-        for row in self.by_place.get((planned.resource, node), ()):
-            if planned.ts - 1.0 <= row.ts <= until and row.task in tasks:
-                return row
-        return None
