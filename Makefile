@@ -15,7 +15,7 @@ export PYTHONDONTWRITEBYTECODE :=
 
 BIN := .venv/bin
 PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retries 5
-PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope -rfEs
+PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
 
 LOWEST := .venv-lowest
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.
@@ -39,10 +39,11 @@ lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among t
 	@$(BIN)/python -m pip --disable-pip-version-check --quiet install uv
 	@$(PYTHON) -m venv --clear $(LOWEST)
 	@$(BIN)/uv pip install --quiet --python $(LOWEST)/bin/python --resolution lowest-direct .
-	@$(OLD_CPU) $(LOWEST)/bin/python $(LOWEST)/bin/pcmklog analyze $(SAMPLE) --quiet --format json --format html --format png --output $(LOWEST)/out || test $$? -eq 1
 	@for bundle in $(filter-out $(SAMPLE),$(SAMPLES)); do \
 	    $(LOWEST)/bin/pcmklog analyze $$bundle --quiet --format json --output $(LOWEST)/out || test $$? -eq 1 || exit 2; \
 	done
+	@# Last, when the bytecode and the catalogue are compiled: under emulation that would take most of the time.
+	@$(OLD_CPU) $(LOWEST)/bin/python $(LOWEST)/bin/pcmklog analyze $(SAMPLE) --quiet --format json --format html --format png --output $(LOWEST)/out || test $$? -eq 1
 	@$(BIN)/python -m tools.golden $(LOWEST)/out
 	@rm -rf $(LOWEST)
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import gc
+import os
 import subprocess
 import sys
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path
@@ -15,6 +17,7 @@ from tests.support.browser import Browser
 from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder, slow_tests
 from tests.support.requirements import find_tool
+from tests.support.shared import share_in
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
 
@@ -25,6 +28,9 @@ MARKERS = (
     "slow: left out by `make quick`; so are the tests in slow.txt and those that use the fixture `run`",
 )
 SLOW = set(slow_tests())
+SLOW_MARKERS = {"slow", "browser", "corpus"}
+PRELOAD = {name: os.environ[name] for name in ["LD_PRELOAD"] if name in os.environ}
+"""The faster allocator of `.ci/run`: for workers and the fork server, while new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,6 +42,13 @@ def pytest_configure(config: pytest.Config) -> None:
         config.addinivalue_line("markers", marker)
     if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):
         raise pytest.UsageError(f"PCMKLOG_CORPUS names {folder}, which holds no labelled bundles")
+    if is_worker(config):
+        os.environ.pop("LD_PRELOAD", None)
+
+
+def is_worker(config: pytest.Config) -> bool:
+    """Return whether this process is one of those among which xdist shares out the tests."""
+    return hasattr(config, "workerinput")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
@@ -45,6 +58,14 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker(pytest.mark.needs("chromium"))
     if "run" in fixtures or not SLOW.isdisjoint({item.nodeid.partition("::")[0], item.nodeid.partition("[")[0]}):
         item.add_marker("slow")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Start with the files that have the most slow tests, so that the workers end together, with quick ones."""
+    if is_worker(config):
+        slow = Counter(item.path for item in items if SLOW_MARKERS & {marker.name for marker in item.iter_markers()})
+        items.sort(key=lambda item: -slow[item.path])
 
 
 def pytest_collection_finish() -> None:
@@ -60,6 +81,14 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     if missing := [tool for marker in item.iter_markers("needs") for tool in marker.args if not find_tool(tool)]:
         give_up = pytest.fail if item.config.getoption("--require-tools") else pytest.skip
         give_up(f"needs {' and '.join(missing)}")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def share_results(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Give `tests.support.shared` a folder of this run; those of the workers lie side by side."""
+    own = tmp_path_factory.getbasetemp()
+    with share_in((own.parent if is_worker(pytestconfig) else own) / "shared-results"):
+        yield
 
 
 @pytest.fixture(scope="session")
@@ -92,5 +121,5 @@ def run() -> Iterator[Run]:
         command = [sys.executable, "-m", "pcmklog", *words]
         return subprocess.run(command, capture_output=True, encoding="utf-8", timeout=timeout, check=False, **options)
 
-    with closing(ForkServer()) as server:
+    with closing(ForkServer(os.environ | PRELOAD)) as server:
         yield run

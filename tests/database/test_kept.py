@@ -14,6 +14,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.model import Given, PcmklogError
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 BUNDLES = sorted((ROOT / "sample_logs" / "bundles").iterdir())
 RULE = """'Counts.'
@@ -61,16 +62,23 @@ def when(report):
     return [(finding["code"], finding["at"]) for finding in report["findings"]]
 
 
+@pytest.fixture(scope="module")
+def with_clocks(tmp_path_factory):
+    """The report on a bundle whose clocks were given, its database, and the report with another offset."""
+    path, zones = tmp_path_factory.mktemp("clocks") / "first", {"": "+02:00"}
+    report = analyze([BUNDLES[3]], database=path, given=Given(zones=zones, offsets={"alpha": 3600.0}))
+    return report, path, analyze([BUNDLES[3]], given=Given(zones=zones, offsets={"alpha": 1800.0}))
+
+
 @pytest.mark.parametrize("mark", ["deriving", "reading", None])
-def test_what_was_said_of_the_clocks_is_kept_and_used_again(tmp_path, mark):
-    said = Given(zones={"": "+02:00"}, offsets={"alpha": 3600.0})
-    report = analyze([BUNDLES[3]], database=tmp_path / "first", given=said)
-    assert when(report) != when(analyze([BUNDLES[3]]))
-    copy = remark((None, tmp_path / "first"), tmp_path, **({mark: "other"} if mark else {}))
+def test_what_was_said_of_the_clocks_is_kept_and_used_again(with_clocks, tmp_path, mark):
+    report, _, with_other_offset = with_clocks
+    assert when(report) != when(sample_report(BUNDLES[3]))
+    copy = remark(with_clocks, tmp_path, **({mark: "other"} if mark else {}))
     assert when(analyze([copy], database=tmp_path / "again")) == when(report)
     assert when(analyze([tmp_path / "again"])) == when(report)
     other = analyze([copy], given=Given(offsets={"alpha": 1800.0}))
-    assert when(other) == when(analyze([BUNDLES[3]], given=Given(zones=said.zones, offsets={"alpha": 1800.0})))
+    assert when(other) == when(with_other_offset)
 
 
 def test_a_file_of_a_later_format_is_one_sentence(kept, tmp_path):

@@ -11,6 +11,8 @@ from pcmklog.pipeline import examine
 from pcmklog.report import encoded
 from pcmklog.report.data import event_log
 from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tests.support.rule_samples import examine_sample, find_alone
 
 FAULTY = sorted(path.parent.name for path in SAMPLES.glob("rules/*/bad"))
 
@@ -24,15 +26,10 @@ def treat_as_large(monkeypatch):
 @pytest.mark.parametrize("code", FAULTY)
 def test_every_fault_is_found_alike_in_a_large_bundle(monkeypatch, code):
     """All tables are derived in both ways; of the rules only the sample's own runs, and no report is built."""
-
-    def find():
-        done = examine([SAMPLES / "rules" / code / "bad"], jobs=1, select=[code])
-        return [(finding, done.store.evidences(finding.evidence)) for finding in done.findings]
-
-    as_small = find()
+    as_small = examine_sample(code, "bad").alone
     treat_as_large(monkeypatch)
     assert as_small
-    assert find() == as_small
+    assert find_alone(code)[1] == as_small
 
 
 @pytest.mark.parametrize(
@@ -46,7 +43,7 @@ def test_every_fault_is_found_alike_in_a_large_bundle(monkeypatch, code):
     ],
 )
 def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
-    as_few = analyze([SAMPLES / sample], jobs=1)
+    as_few = sample_report(SAMPLES / sample)
     treat_as_large(monkeypatch)
     monkeypatch.setattr(store.Store, "_meets_requirements", lambda *_: True)
     assert analyze([SAMPLES / sample], jobs=1) == as_few

@@ -13,6 +13,7 @@ from pcmklog.model import Given, PcmklogError
 from pcmklog.notebook import Analysis
 from tests.support.databases import unpack_database
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 pytestmark = pytest.mark.slow
@@ -45,7 +46,7 @@ ADDED = (
 
 @pytest.fixture(scope="module")
 def fresh():
-    return analyze([BUNDLE])
+    return sample_report(BUNDLE)
 
 
 def ask(path, *questions):

@@ -9,13 +9,14 @@ from pcmklog.incidents.caveats import Caveat, confidence
 from pcmklog.model import Finding, Given
 from pcmklog.report.html.node_cards import cards
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 
 
 @pytest.fixture(scope="module")
 def whole():
-    return analyze([SAMPLE])
+    return sample_report(SAMPLE)
 
 
 def test_keys_are_unique(whole):
@@ -40,7 +41,7 @@ def test_local_time_is_what_the_node_wrote():
 
 
 def test_a_node_whose_pacemaker_outlived_corosync_is_not_well(root):
-    report = analyze([root / "sample_logs/bundles/corosync2-stopped-under-pacemaker.tar.gz"])
+    report = sample_report(root / "sample_logs/bundles/corosync2-stopped-under-pacemaker.tar.gz")
     assert [(card.state, card.mood) for card in cards(report)] == [("without Corosync", "bad"), ("running", "ok")]
 
 

@@ -8,13 +8,14 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.query.timeline import Wanted
+from tests.support.reports import sample_report
 
 FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 
 
 @pytest.fixture(scope="module")
 def whole(root):
-    return analyze([root / FENCED])
+    return sample_report(root / FENCED)
 
 
 def narrowed(root, **wanted):

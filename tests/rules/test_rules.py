@@ -2,8 +2,6 @@
 
 import re
 from fnmatch import fnmatchcase
-from functools import cache
-from typing import NamedTuple
 
 import pytest
 
@@ -11,12 +9,11 @@ from pcmklog import analyze
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import SEVERITIES
 from pcmklog.rule import REMEDY, WHAT, WHY, rules
-from pcmklog.store import Store
 from tests.support.catalog import KINDS, kinds_named_in
 from tests.support.paths import ROOT, list_rule_files
+from tests.support.rule_samples import RULES, examine_sample
 
 SAMPLES = ROOT / "sample_logs/rules"
-RULES = {rule.code: rule for rule in rules()}
 SOURCES = list_rule_files("*.py")
 FAULTY = sorted(f"{path.parent.name}/{path.name}" for path in SAMPLES.glob("*/bad*"))
 INNOCENT = sorted(
@@ -65,26 +62,6 @@ NAMES = {
 }
 
 
-class Seen(NamedTuple):
-    """What a rule finds in a sample: how many lines prove each finding, and which kinds of events are in the sample."""
-
-    proofs: tuple[int, ...]
-    kinds: frozenset[str]
-    severities: set[str]
-    by_function: bool
-
-
-@cache
-def seen(code, sample):
-    store = Store()
-    analyze.load([SAMPLES / code / sample], store)
-    found = [one for one in analyze.find(store, [*RULES.values()]) if one.code == code]
-    assert store.rows("from note where text like 'It failed%'") == []
-    proofs = tuple(sum(len(store.evidence(proof, f.node)) for proof in f.evidence) for f in found)
-    kinds = frozenset(row.kind for row in store.rows("select distinct kind from event"))
-    return Seen(proofs, kinds, {one.severity for one in found}, any(RULES[code].find(store)))
-
-
 @pytest.fixture(params=RULES.values(), ids=lambda rule: f"{rule.code}-{rule.name}")
 def rule(request):
     return request.param
@@ -98,14 +75,14 @@ def test_has_a_bad_and_a_good_sample(rule):
 @pytest.mark.parametrize("sample", FAULTY)
 def test_finds_the_bad_sample(sample):
     """`bad` is the fault as it is seen most, `bad-<variant>` another face of it: a release, a stack, a daemon."""
-    found = seen(*sample.split("/"))
+    found = examine_sample(*sample.split("/"))
     assert any(found.proofs), f"nothing is found, or nothing is proved, in {sample}"
     assert found.by_function or RULES[sample.partition("/")[0]].table.declaration
 
 
 @pytest.mark.parametrize("code", sorted(path.parent.name for path in SAMPLES.glob("*/excerpt")))
 def test_a_line_that_only_an_excerpt_makes_a_finding_is_no_error(code):
-    found = seen(code, "excerpt")
+    found = examine_sample(code, "excerpt")
     assert found.severities in ({"info"}, {"warning"})
     assert not found.by_function
 
@@ -115,13 +92,13 @@ def test_the_good_sample_shows_what_the_rule_reads(rule):
 
     What a table alone reads is the fault, which a good sample cannot show.
     """
-    kinds = seen(rule.code, "good").kinds
+    kinds = examine_sample(rule.code, "good").kinds
     assert kinds & set(rule.reads) or not rule.reads or rule.table.declaration
 
 
 @pytest.mark.parametrize("sample", INNOCENT)
 def test_passes_the_good_and_the_innocent_sample(sample):
-    found = seen(*sample.split("/"))
+    found = examine_sample(*sample.split("/"))
     assert found.proofs == ()
     assert found.kinds or sample.startswith("LOG")
 

@@ -36,12 +36,14 @@ def _startup_variables(environment):
 class ForkServer:
     """The client side: starts the server and runs one command at a time in it."""
 
-    def __init__(self):
-        self._variables = _startup_variables(os.environ)
+    def __init__(self, environment=os.environ):
+        self._variables = _startup_variables(environment)
         self._socket, theirs = socket.socketpair()
         with theirs:
             command = [sys.executable, "-m", __name__, str(theirs.fileno())]
-            self._server = subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()])
+            self._server = subprocess.Popen(
+                command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()]
+            )
         self._replies = self._socket.makefile()
 
     def accepts(self, *, env=None, **options):

@@ -1,18 +1,18 @@
-"""Reports of the shipped samples, each analysed once in a process."""
+"""Reports of the shipped samples, each analysed once for all tests."""
 
 import base64
 import json
-import pickle
 import re
 import zlib
-from functools import cache
 
 from pcmklog.analyze import analyze
+from tests.support.shared import shared
 
 
+@shared
 def sample_report(path):
     """Return the report of `analyze([path])` as a copy that the caller may change.  Not for tests that patch."""
-    return pickle.loads(_analyze_once(path))  # noqa: S301 - written below
+    return analyze([path])
 
 
 def unpack_lines(page):
@@ -25,8 +25,3 @@ def with_embedded_lines(output):
     """Return an output with its compressed lines in plain text instead, to search it for what it must not have."""
     unpacked = json.dumps(unpack_lines(output), ensure_ascii=False)
     return re.sub(r'(<script type="application/zlib"[^>]*>)[^<]*', lambda found: found[1] + unpacked, output)
-
-
-@cache
-def _analyze_once(path):
-    return pickle.dumps(analyze([path]))

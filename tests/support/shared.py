@@ -1,0 +1,41 @@
+"""Compute a value once for all tests and workers of one run of pytest."""
+
+import fcntl
+import hashlib
+import pickle
+from contextlib import contextmanager
+from functools import cache, wraps
+
+_folders = []  # the folder of this run, while there is one
+
+
+@contextmanager
+def share_in(folder):
+    """Exchange results through a folder that is new in each run, so that none outlives the code that made it."""
+    folder.mkdir(exist_ok=True)
+    _folders.append(folder)
+    try:
+        yield
+    finally:
+        _folders.pop()
+
+
+def shared(function):
+    """Call a function once for the same arguments; each caller gets a copy of the result.  Not for tests that patch."""
+
+    @cache
+    def pickle_result(*arguments):
+        if not _folders:
+            return pickle.dumps(function(*arguments))
+        key = hashlib.sha256(repr((function.__module__, function.__qualname__, arguments)).encode()).hexdigest()
+        with (_folders[-1] / f"{key}.lock").open("wb") as lock:
+            fcntl.lockf(lock, fcntl.LOCK_EX)  # unlike `flock`, not inherited by the processes that an analysis forks
+            if not (file := _folders[-1] / key).exists():
+                file.write_bytes(pickle.dumps(function(*arguments)))
+            return file.read_bytes()
+
+    @wraps(function)
+    def copy_result(*arguments):
+        return pickle.loads(pickle_result(*arguments))  # noqa: S301 - written above
+
+    return copy_result
