@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-CREATES_EMPTY_TABLE = re.compile(r"(?:\s|--[^\n]*\n)*create table \w+ \(\s*\w+ \w")  # columns with types, no query
+CREATES_EMPTY_TABLE = re.compile(r"(?:\s|--[^\n]*\n)*create (?:temp )?table \w+ \(\s*\w+ \w")  # by columns, no query
 
 
 class TableCache:

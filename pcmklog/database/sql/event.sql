@@ -18,13 +18,19 @@ select f.id as fact, coalesce(k.leader, f.id) as leader, coalesce(k.rank, 1) as 
 from fact f left join ranked k using (id);
 
 -- A line of a file of whole seconds that another file leads: what only the first one has stands beside it.
-create temp table beside as
-select f.source, f.logged, f.line, p.source as lead_source, p.line as lead_line
+create temp table beside (source integer, logged double, line bigint, lead_source integer, lead_line bigint);
+
+-- needs same_fact
+insert into beside
+select f.source, f.logged, f.line, p.source, p.line
 from fact_leader w join fact f on f.id = w.fact
 join fact_leader l on l.leader = w.leader and l.rank = 1 join fact p on p.id = l.fact
 where w.rank > 1 and f.digits = 0 and p.logged = f.logged and p.source <> f.source;
 
-create temp table placed as
+create temp table placed (fact bigint, lead_source integer, lead_line bigint, side integer);
+
+-- needs beside
+insert into placed
 select f.id as fact, coalesce(a.lead_source, z.lead_source) as lead_source, coalesce(a.lead_line, z.lead_line) as lead_line,
   case when a.source is not null then 1 else -1 end as side
 from (select id, source, logged, line from fact where source in (select source from beside)) f

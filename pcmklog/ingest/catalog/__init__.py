@@ -150,7 +150,7 @@ class Template:
         return re.compile(_expression(self, text).encode())
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)  # by identity, so that it is a cheap key of caches
 class Catalog:
     """All templates, in the order of the files; among equals the earlier one is meant."""
 
@@ -161,6 +161,8 @@ class Catalog:
         """Load the packaged messages and those in the user's folders, which take precedence."""
         packaged = _load_packaged()
         files = [file for folder in folders for file in _list_files(folder)]
+        if not files:
+            return _get_packaged_catalog()
         ids = count(len(packaged))
         return cls(tuple(template for file in files for template in _parse_file(file, ids, user=True)) + packaged)
 
@@ -194,6 +196,11 @@ class Catalog:
 def _load_packaged() -> tuple[Template, ...]:
     """Load the packaged templates once per process, so that analyses share their compiled expressions."""
     return tuple(Template(*row) for row in _load_cached(".catalog", _parse_packaged))
+
+
+@cache
+def _get_packaged_catalog() -> Catalog:
+    return Catalog(_load_packaged())
 
 
 @cache

@@ -38,17 +38,24 @@ order by key, first, leader
 def join(store: Store) -> None:
     """Makes the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
+    store.execute("create table same_fact (fact bigint, leader bigint)")
+    if store.one("select 1 from fact having min(source) < max(source)"):
+        _match_facts(store)
+    if store.one("select 1 from fact where logged is null limit 1"):
+        store.script("untimed")
+    store.script("event")
+
+
+def _match_facts(store: Store) -> None:
+    """Fill `same_fact` with the facts that several sources have."""
     store.script("slot")
     store.execute("create temp table joined (leader bigint, into_leader bigint)")
     store.insert("joined", _joined(store))
     store.execute(
-        "create table same_fact as select s.id as fact, coalesce(j.into_leader, s.leader) as leader "
-        "from slot s left join joined j on j.leader = s.leader"
+        "insert into same_fact "
+        "select s.id, coalesce(j.into_leader, s.leader) from slot s left join joined j on j.leader = s.leader"
     )
     store.execute("drop table slot; drop table joined")
-    if store.one("select 1 from fact where logged is null limit 1"):
-        store.script("untimed")
-    store.script("event")
 
 
 @dataclass

@@ -11,9 +11,10 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.parsers import daemons
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import Version, ranges, version_key
@@ -127,7 +128,7 @@ def _told(store: Store) -> dict[tuple[str, str], Told]:
 
 def _used(store: Store, catalog: Catalog) -> dict[tuple[str, str], dict[str, int]]:
     """By node and product: the `versions` of the wordings that were used, each with its first event."""
-    by_id = {t.id: t for t in catalog.templates if t.versions and t.product in PRODUCTS}
+    by_id = _index_versioned_templates(catalog)
     used: dict[tuple[str, str], dict[str, int]] = defaultdict(dict)
     for row in store.rows(WORDINGS):
         template = by_id.get(row.template)
@@ -139,6 +140,11 @@ def _used(store: Store, catalog: Catalog) -> dict[tuple[str, str], dict[str, int
     return used
 
 
+@lru_cache(2)
+def _index_versioned_templates(catalog: Catalog) -> dict[int, Template]:
+    return {t.id: t for t in catalog.templates if t.versions and t.product in PRODUCTS}
+
+
 def _speakers(row: Row) -> tuple[str, ...]:
     """Whose wordings a line may have: by the program, and within Corosync by the subsystem; CMAN has none in MAIN."""
     if named := SUBSYSTEMS.get(row.subsystem):
@@ -147,6 +153,7 @@ def _speakers(row: Row) -> tuple[str, ...]:
     return (family, "cman") if family == "corosync" else (family,)
 
 
+@lru_cache(2)
 def _ends(catalog: Catalog) -> dict[str, tuple[Version, Version]]:
     """The oldest and the newest release of each product that the catalogue knows of: beyond them it is open."""
     known: dict[str, list[tuple[Version, Version]]] = {product: [] for product in PRODUCTS.values()}

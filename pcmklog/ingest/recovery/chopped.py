@@ -53,11 +53,7 @@ class Completer:
     def __init__(self, catalog: Catalog, heads: Heads) -> None:
         self.catalog = catalog
         self.heads = heads
-        self.templates: dict[str, list[Template]] = defaultdict(list)
-        for template in catalog.templates:
-            if not template.anywhere:
-                first = template.text[:KNOWN]
-                self.templates[HOLE.split(template.text, 1)[0][:KNOWN] if "<" in first else first].append(template)
+        self.templates = _group_by_beginning(catalog)
 
     def complete_cut_lines(self, block: bytes) -> bytes:
         """Complete the lines that are marked as cut."""
@@ -144,6 +140,17 @@ class Completer:
             return text + min(rests, key=len)  # of several wordings any tells the same
         wordings = (template.text for template in near if template.kind in kinds and not HOLE.search(template.text))
         return max(filter(text.startswith, wordings), key=len, default=text)
+
+
+@lru_cache(2)
+def _group_by_beginning(catalog: Catalog) -> dict[str, list[Template]]:
+    """Return the templates that begin a message, by their first letters."""
+    groups = defaultdict(list)
+    for template in catalog.templates:
+        if not template.anywhere:
+            first = template.text[:KNOWN]
+            groups[HOLE.split(template.text, 1)[0][:KNOWN] if "<" in first else first].append(template)
+    return dict(groups)
 
 
 def _match_beginning(template: Template, text: str) -> Begun | None:

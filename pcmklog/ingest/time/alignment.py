@@ -104,7 +104,8 @@ def align(store: Store, given: Mapping[str, float] = MappingProxyType({})) -> No
     store.script("aligned")
     if shapes:
         store.script("shifted")
-    store.script("within")
+    if store.one("select 1 from witness where rank > 1 limit 1"):
+        store.script("within")
     fixed = sorted(clocks, key=lambda c: (c.node != reference, c.node not in given, -c.anchors, c.node))
     order(store, bounds, [c.node for c in fixed])
 
