@@ -39,7 +39,7 @@ def join(store: Store) -> None:
     """Makes the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
     store.execute("create table same_fact (fact bigint, leader bigint)")
-    if store.one("select 1 from fact having min(source) < max(source)"):
+    if store.one("select 1 from fact where logged is not null group by key having min(source) < max(source) limit 1"):
         _match_facts(store)
     if store.one("select 1 from fact where logged is null limit 1"):
         store.script("untimed")
