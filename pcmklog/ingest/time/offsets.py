@@ -42,8 +42,13 @@ class UnsteadyClock(NamedTuple):
     steps: Sequence[Row]
     logged: np.ndarray
     offsets: np.ndarray
-    periods: np.ndarray
+    periods: dict[int, tuple[np.ndarray, np.ndarray]]  # `logged` and `offsets` of those that have events
     period_of_event: dict[int, int]
+
+    def compute_offset(self, logged: float) -> float:
+        """Return how many seconds the clock was ahead at a timestamp; of one that it showed twice, the first time."""
+        period = sum(logged > _find_step_time(step) for step in self.steps)
+        return float(np.interp(logged, *self.periods.get(period, (self.logged, self.offsets))))
 
     def compute_offsets(self, store: Store, source: int, lines: np.ndarray, logged: np.ndarray) -> np.ndarray:
         """Return how many seconds the clock was ahead at some lines of this node in one file, given in its order."""
@@ -57,9 +62,8 @@ class UnsteadyClock(NamedTuple):
             above, below = known[np.searchsorted(places, lines, "right")], known[np.searchsorted(places, lines) + 1]
             periods = np.clip(periods, np.minimum(above, below), np.maximum(above, below))
         offsets = np.interp(logged, self.logged, self.offsets)
-        for period in np.unique(self.periods) if self.steps else ():
-            wanted, events = periods == period, self.periods == period
-            offsets[wanted] = np.interp(logged[wanted], self.logged[events], self.offsets[events])
+        for period, events in self.periods.items() if self.steps else ():
+            offsets[periods == period] = np.interp(logged[periods == period], *events)
         return np.asarray(offsets)
 
 
@@ -76,7 +80,8 @@ def load_unsteady_clocks(store: Store) -> dict[str, UnsteadyClock]:
             has_new_offset = abs(offsets - step.after_s) < abs(offsets - step.before_s)
             periods += np.where(abs(later) <= abs(step.after_s - step.before_s), has_new_offset, later > 0)
         by_event = dict(zip(row.ids, periods.tolist(), strict=True))
-        clocks[row.node] = UnsteadyClock(row.node, steps, logged, offsets, periods, by_event)
+        by_period = {n: (logged[periods == n], offsets[periods == n]) for n in set(by_event.values())}
+        clocks[row.node] = UnsteadyClock(row.node, steps, logged, offsets, by_period, by_event)
     return clocks
 
 
@@ -94,5 +99,10 @@ def _is_after(step: Row, logged: np.ndarray) -> np.ndarray:
         falls = np.flatnonzero((was - now >= LEAST_FALL) & is_near)
         if len(falls):
             return np.arange(len(logged)) > int(falls[np.argmax((was - now)[falls])])
+    return np.asarray(logged > _find_step_time(step))
+
+
+def _find_step_time(step: Row) -> float:
+    """Return the last timestamp that counts as written before a step."""
     # The first lines after a step need not be events.  With the old offset they would come after the first event.
-    return np.asarray(logged > max(step.first_after - max(jump, LEAST_STEP), step.last_before))
+    return float(max(step.first_after - max(step.after_s - step.before_s, LEAST_STEP), step.last_before))

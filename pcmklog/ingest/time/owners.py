@@ -13,40 +13,33 @@ import numpy as np
 
 from pcmklog.database.rows import grouped
 from pcmklog.database.speakers import speakers
+from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
 from pcmklog.parsers import formats
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
     from pcmklog.ingest.scanner.headers import Heads
 
 PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
 LONGEST = 64  # bytes of a name
-# The hosts of logs with several nodes: which node each is, and what is known of its clock.
+# The hosts of logs with several nodes, and which node each is.
 HOSTS = """
-with said as (
+with named as (
   select r.source, r.host, coalesce(a.node, r.host) as node
   from (select distinct source, host from raw_event where host <> '') r left join node_alias a on a.host = r.host
 )
-select s.source, s.host, s.node, z.zone, coalesce(z.utc_offset, 0) as utc_offset, coalesce(k.zone_s, 0) as zone_s,
-  coalesce(k.offset_s, 0) as offset_s, coalesce(k.given, false) as given,
-  u.swing is not null as unsteady, coalesce(u.swing, 0) as swing
-from said s left join node_zone z on z.node = s.node left join clock k on k.node = s.node
-left join (
-  select node, max(offset_s) - min(offset_s) as swing from event_shift x join event e on e.id = x.event group by node
-) u on u.node = s.node
-where s.source in (select source from said group by source having count(distinct node) > 1)
-order by s.source, s.host
+from named where source in (select source from named group by source having count(distinct node) > 1)
+order by source, host
 """
-Hosts = Mapping[str, Row]
 
 
 @once
-def hosts(store: Store) -> Mapping[int, Hosts]:
-    """By the number of a log of several nodes: its hosts by their names."""
-    found: dict[int, dict[str, Row]] = {}
+def hosts(store: Store) -> Mapping[int, Mapping[str, str]]:
+    """Return the node of each host name, by the id of each log that has several nodes."""
+    found: dict[int, dict[str, str]] = {}
     shared = len(grouped(speakers(store), "source", "host")) > len(grouped(speakers(store), "source"))
     for row in store.rows(HOSTS) if shared else ():
-        found.setdefault(row.source, {})[row.host] = row
+        found.setdefault(row.source, {})[row.host] = row.node
     return found
 
 
@@ -81,11 +74,12 @@ def _host(heads: Heads, text: bytes, start: int, end: int) -> str:
     return heads.head(text, parts, (start, start), 0)[0].host if parts.header else ""
 
 
-def spread(known: Mapping[int, Hosts]) -> float:
-    """Seconds by which the clocks of one log differ at most."""
-    return max((_differ([*each.values()]) for each in known.values()), default=0.0)
+def spread(store: Store) -> float:
+    """Return the seconds by which the clocks of the nodes in one log differ at most."""
+    clocks = ([get_own_clock(store, node) for node in nodes.values()] for nodes in hosts(store).values())
+    return max(map(_measure_difference, clocks), default=0.0)
 
 
-def _differ(rows: Sequence[Row]) -> float:
-    ahead = [row.utc_offset + row.zone_s + row.offset_s for row in rows]
-    return float(max(ahead) - min(ahead) + max(row.swing for row in rows))
+def _measure_difference(clocks: Sequence[NodeClock]) -> float:
+    ahead = [clock.utc_offset_s + clock.zone_s + clock.offset_s for clock in clocks]
+    return max(ahead) - min(ahead) + max(clock.swing_s for clock in clocks)

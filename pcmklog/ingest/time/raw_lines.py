@@ -1,7 +1,6 @@
 """All lines of all nodes around a moment, known messages or not, in the order of the cluster's time.
 
-The chunks say from when to when they are, so few are unpacked.  The stamps of a chunk are read as columns; only lines
-that begin with no usual stamp are parsed by the expressions of the formats.
+The chunks say from when to when they are, so few are unpacked.
 """
 
 from __future__ import annotations
@@ -18,13 +17,12 @@ from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.signs import Sign
-from pcmklog.ingest.time.offsets import load_unsteady_clocks
+from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.owners import hosts, named, spread
-from pcmklog.ingest.time.seasons import compute_utc_offsets
 from pcmklog.ingest.time.spans import spans
 from pcmklog.ingest.time.unwrapped import Span, unwrap_chunk
 from pcmklog.parsers import formats
-from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
+from pcmklog.parsers.timestamps.columns import BlockStart, read_timestamps
 from pcmklog.store import Row, Store, once
 from pcmklog.words import IN_UTC, Zone
 
@@ -34,11 +32,6 @@ FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its l
 YEARLESS = 1000
 COMMON = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
 """Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
-LEAST_WHOLE, LEAST_PRECISE = 1.0, 0.05  # seconds
-MONTH_CODES = np.zeros(1 << 16, np.int64)  # by the second and third letter of the name
-for _name, _number in MONTHS.items():
-    MONTH_CODES[_name[1] << 8 | _name[2]] = _number
-DAY = 86400.0
 
 
 Parts = Callable[[bytes], Iterable[tuple[int, int]]]
@@ -57,14 +50,6 @@ class RawLine(NamedTuple):
     text: str
     origin: str = ""
     zone: Zone = IN_UTC
-
-
-class Timestamps(NamedTuple):
-    """Numbers of lines, what the clock showed at each, and the offset from UTC that it names (nan for none)."""
-
-    lines: np.ndarray
-    faces: np.ndarray
-    zones: np.ndarray
 
 
 class Columns(NamedTuple):
@@ -197,7 +182,7 @@ def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Li
 def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:
     """The chunks that may have lines of that time, and of these nodes."""
     shared = hosts(store)
-    of_them = {source for source, known in shared.items() if any(row.node in nodes for row in known.values())}
+    of_them = {source for source, known in shared.items() if any(node in nodes for node in known.values())}
     found = (chunk for chunk in _spans(store) if chunk.until >= since and chunk.since <= until)
     return [chunk for chunk in found if not nodes or chunk.node in nodes or chunk.source in of_them]
 
@@ -254,32 +239,20 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[S
     if shown.count(b"\n") != len(ends):
         shown = plain(text)  # line for line the same
     grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))
-    faces, zones = _read_timestamps(shown, grid, chunk)
-    numbers = np.arange(len(faces)) + chunk.first_line
-    ts = _convert(store, chunk, chunk.source, Timestamps(numbers, faces, zones))
+    written = Timestamps(
+        np.arange(len(ends)) + chunk.first_line, *read_timestamps(shown, *grid, _get_block_start(chunk))
+    )
+    ts = get_own_clock(store, chunk.node).convert_lines(store, chunk.source, written)
     known = hosts(store).get(chunk.source)
     if known is None:
         return Lines(chunk, text, starts, ends, ts, readable=shown)
     names, owners = named(shown, *grid)
     for number, name in enumerate(names):
-        if host := known.get(name):  # else its clock is not known
+        if name in known:  # else its clock is not known
             mine = owners == number
-            ts[mine] = _convert(store, host, chunk.source, Timestamps(numbers[mine], faces[mine], zones[mine]))
-    nodes = [known[name].node if name in known else name for name in names]
+            ts[mine] = get_own_clock(store, known[name]).convert_lines(store, chunk.source, written.select(mine))
+    nodes = [known.get(name, name) for name in names]
     return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
-
-
-def _convert(store: Store, clock: Row, source: int, written: Timestamps) -> np.ndarray:
-    """Return the cluster's time of lines of one node; as in `aligned.sql`, whole seconds tell no smaller offset."""
-    lines, faces, zones = written
-    if (is_bare := np.isnan(zones)).any():
-        zones = np.where(is_bare, compute_utc_offsets(store, clock, source, lines, faces), zones)
-    logged = faces - zones
-    if clock.unsteady:
-        ahead = load_unsteady_clocks(store)[clock.node].compute_offsets(store, source, lines, logged)
-        return np.asarray(logged - ahead - clock.zone_s)
-    least = LEAST_PRECISE if (logged % 1).any() else LEAST_WHOLE
-    return np.asarray(logged - clock.zone_s - (clock.offset_s if clock.given or abs(clock.offset_s) >= least else 0.0))
 
 
 def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
@@ -288,108 +261,12 @@ def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     return np.concatenate(([0], ends[:-1] + 1)), ends
 
 
-def _read_timestamps(text: bytes, grid: tuple[np.ndarray, np.ndarray], chunk: Row) -> tuple[np.ndarray, np.ndarray]:
-    """Return the `faces` and `zones` of `Timestamps`; a line without a timestamp has that of the line before."""
-    block, (starts, ends) = np.frombuffer(text, np.uint8), grid
-    first_zone = np.nan if chunk.first_zone is None else float(chunk.first_zone)
+def _get_block_start(chunk: Row) -> BlockStart:
     year = (chunk.base_year or 2000) + chunk.first_year if chunk.first_year < YEARLESS else 0
     month = int(np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int) % 12) + 1
-    faces, zones = np.full(len(starts), np.nan), np.full(len(starts), first_zone)
-    room = ends - starts > 18  # so that a stamp is inside the line
-    at = starts[room]
-    columns = np.stack([block[at + n] for n in range(19)]) if len(at) else np.zeros((19, 0), np.uint8)
-    times = _bsd(columns, year, month)
-    is_iso = np.isnan(times)
-    fraction, behind = _fraction(block, at + np.where(is_iso, 19, 15), ends[room])
-    if is_iso.any():
-        times = np.where(is_iso, _iso(columns), times)
-        zones[room] = np.where(is_iso, _read_zones(block, behind, ends[room], first_zone), first_zone)
-    faces[room] = times + fraction
-    for index in np.flatnonzero(np.isnan(faces) & (ends > starts)).tolist():
-        faces[index], zones[index] = _parsed(text, (int(starts[index]), int(ends[index])), year, month)
-    before = np.maximum.accumulate(np.where(np.isnan(faces), -1, np.arange(len(faces))))
-    return np.where(before >= 0, faces[before], chunk.first_face), np.where(before >= 0, zones[before], first_zone)
-
-
-def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: float) -> np.ndarray:
-    """Return the seconds east of Greenwich that stand at these places as `Z`, `+02:00` or `+0200`."""
-    c = np.stack([block[np.minimum(at + n, ends)] for n in range(6)]).astype(np.int64)
-    digits = np.stack([c[1], c[2], *np.where(c[3] == ord(":"), c[4:6], c[3:5])])
-    fits = ((c[0] == ord("+")) | (c[0] == ord("-"))) & ((digits >= ord("0")) & (digits <= ord("9"))).all(axis=0)
-    east = (_number_of(digits[:2]) * 3600 + _number_of(digits[2:]) * 60) * np.where(c[0] == ord("-"), -1, 1)
-    return np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
-
-
-def _bsd(columns: np.ndarray, year: int, month: int) -> np.ndarray:
-    """`Nov  2 10:15:01`: local seconds; nan for other lines.  A month far from the chunk's first is of another year."""
-    c = columns.astype(np.int64)
-    fits = (c[3] == 32) & (c[6] == 32) & (c[9] == 58) & (c[12] == 58)
-    months = MONTH_CODES[np.where(fits, c[1] << 8 | c[2], 0)]
-    fits &= months > 0
-    step = months - month
-    years = year + (step <= -2).astype(np.int64) - (step >= 10)
-    days = np.where(c[4] == 32, 0, c[4] - 48) * 10 + c[5] - 48
-    return np.where(fits, _seconds(years, months, days, _clock(c[7:15])), np.nan)
-
-
-def _iso(columns: np.ndarray) -> np.ndarray:
-    """`2026-11-02T10:15:01`: local seconds; nan for other lines."""
-    c = columns.astype(np.int64)
-    fits = (c[4] == 45) & (c[7] == 45) & (c[13] == 58) & (c[16] == 58)
-    years = _number_of(c[0:4])
-    return np.where(fits, _seconds(years, _number_of(c[5:7]), _number_of(c[8:10]), _clock(c[11:19])), np.nan)
-
-
-def _number_of(digits: np.ndarray) -> np.ndarray:
-    value = np.zeros(digits.shape[1], np.int64)
-    for digit in digits:
-        value = value * 10 + digit - 48
-    return value
-
-
-def _clock(c: np.ndarray) -> np.ndarray:
-    return np.asarray(_number_of(c[0:2]) * 3600 + _number_of(c[3:5]) * 60 + _number_of(c[6:8]))
-
-
-def _seconds(years: np.ndarray, months: np.ndarray, days: np.ndarray, clock: np.ndarray) -> np.ndarray:
-    firsts = ((years - 1970) * 12 + months - 1).astype("datetime64[M]").astype("datetime64[D]").astype(np.int64)
-    return np.asarray((firsts + days - 1) * DAY + clock)
-
-
-def _fraction(block: np.ndarray, at: np.ndarray, ends: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return the value of `.123` or `,123456` at these places, and the places behind it."""
-    value = np.zeros(len(at))
-    dot = block[at]
-    more = (dot == ord(".")) | (dot == ord(","))
-    behind = at + more
-    for n in range(1, 10):
-        if not more.any():
-            break
-        digit = block[np.minimum(at + n, ends)].astype(np.int64) - 48
-        more &= (digit >= 0) & (digit <= 9)
-        value += np.where(more, digit * 10.0**-n, 0)
-        behind += more
-    return value, behind
-
-
-def _parsed(text: bytes, span: tuple[int, int], year: int, month: int) -> tuple[float, float]:
-    """Return face and zone of a line whose stamp is not at its beginning, by the expressions of the formats."""
-    for form in formats():
-        found = form.HEADER.match(text, *span)
-        if found and (stamp := found.groupdict().get("ts")) and (read := FACES[form.STAMP](stamp)):
-            return _of(read, year, month), np.nan if read.offset is None else read.offset
-        if found:
-            break
-    return np.nan, np.nan
-
-
-def _of(stamp: Stamp, year: int, month: int) -> float:
-    step = stamp.month - month
-    turned = year + (step <= -2) - (step >= 10)
-    days = np.datetime64(f"{stamp.year or turned:04d}-{stamp.month:02d}-01", "D").astype(int) + stamp.day - 1
-    return float(days * DAY + stamp.seconds)
+    return BlockStart(chunk.first_face, chunk.first_zone, year, month)
 
 
 @once
 def _spans(store: Store) -> list[Row]:
-    return ordered(spans(store, SLACK + spread(hosts(store))), "since", "source", "first_line")
+    return ordered(spans(store, SLACK + spread(store)), "since", "source", "first_line")

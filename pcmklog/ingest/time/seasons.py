@@ -7,21 +7,17 @@ from datetime import UTC, datetime
 import numpy as np
 
 from pcmklog.ingest.time.zones import find_changes, get_rules
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 MIN_FALL_S = 1200.0  # by which timestamps go back where the clock was set back for the winter
 LAST_EVENT_OFFSET = "select arg_max(utc_offset, line) as utc_offset from zone_shift where source = ? and line <= ?"
 
 
-def compute_utc_offsets(
-    store: Store, clock: Row, source: int, lines: np.ndarray, faces: np.ndarray
-) -> np.ndarray | float:
-    """Return the seconds east of Greenwich for lines of one node in one file; `faces` is what its clock showed."""
-    if not clock.zone or not len(faces):
-        return float(clock.utc_offset)
+def compute_utc_offsets(store: Store, zone: str, source: int, lines: np.ndarray, faces: np.ndarray) -> np.ndarray:
+    """Return the seconds east of Greenwich for some lines of one node in one file; `faces` is what its clock showed."""
     begin, end = np.clip([faces.min(), faces.max()], 0, 2.0**33)
-    offsets = np.full(len(faces), get_utc_offset(clock.zone, begin))
-    for change in find_changes(clock.zone, *(datetime.fromtimestamp(at, UTC).year for at in (begin, end))):
+    offsets = np.full(len(faces), get_utc_offset(zone, begin))
+    for change in find_changes(zone, *(datetime.fromtimestamp(at, UTC).year for at in (begin, end))):
         is_after = faces >= change.face
         is_twice = ~is_after & (faces >= change.face - (change.before - change.after))
         if is_twice.any():  # the order of the lines decides; without a fall among them, the last event above does

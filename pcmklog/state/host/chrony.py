@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog import words
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.logs.clocks import get_clock
 from pcmklog.state.host.logs.search import Output, read_outputs
 from pcmklog.state.host.measurement import Measurement
 from pcmklog.store import Store, once

@@ -8,11 +8,11 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog import words
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.logs.clocks import get_clock
+from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.logs.search import Output, read_outputs
-from pcmklog.state.host.logs.timestamps import DAY_S
 from pcmklog.state.host.measurement import Measurement
 from pcmklog.store import Row, Store, once
 

@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.analyze import load
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import between
 from pcmklog.model import Given
 from pcmklog.rule import rules
@@ -47,6 +48,12 @@ def rebooted(tmp_path_factory):
 
 def test_a_line_has_one_time_in_all_files_across_a_boot(rebooted):
     assert times(rebooted) == {"before": {100}, "booting": {277}, "after": {327}}
+
+
+def test_the_log_of_a_service_has_the_same_times_across_a_boot(rebooted):
+    clock = get_clock(rebooted, "b")
+    lines = log("b", [(100, "before"), (260, "booting"), (310, "after")])
+    assert [round(clock.read_time(line) % 3600) for line in lines] == [100, 277, 327]
 
 
 def test_a_clock_that_is_wrong_after_a_boot_changed_at_the_boot(rebooted):

@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
+from pcmklog.ingest.time.node_clock import NodeClock
+from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
-from pcmklog.state.host.logs.clocks import NodeClock
-from pcmklog.state.host.logs.timestamps import DAY_S, Timestamp
 from pcmklog.store import Query, Row, Store, once
 
 NEAR_S = 15.0  # to an operation, within which a line of a service goes with it
@@ -31,7 +31,7 @@ def is_open_to_doubt(stamp: Timestamp) -> bool:
 
 def choose_order(clock: NodeClock, texts: Sequence[str]) -> NodeClock:
     """Return the clock with the order of day and month in which these lines of a log make most sense."""
-    from pcmklog.parsers.timestamps.days import list_orders  # noqa: PLC0415 - as in `timestamps.py`
+    from pcmklog.parsers.timestamps.days import list_orders  # noqa: PLC0415 - as in `parsers/timestamps/finder.py`
 
     dated = [(text, stamp.date) for text in texts if (stamp := clock.find_timestamp(text)) and stamp.date]
     readings: dict[tuple[float, ...], str] = {}

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import Format, daemons, formats, lead
-from pcmklog.state.host.logs.fields import split_fields
-from pcmklog.state.host.logs.timestamps import Timestamp
+from pcmklog.parsers.named_fields import split_fields
+from pcmklog.parsers.timestamps.finder import Timestamp
 
 LEVELS = {
     **{name: name for name in (*lead.PRIORITIES, "trace")},

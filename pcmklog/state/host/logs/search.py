@@ -10,9 +10,9 @@ from typing import NamedTuple
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import grouped
 from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import read_parts
 from pcmklog.model import Line
-from pcmklog.state.host.logs.clocks import get_clock
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
 from pcmklog.store import Row, Store, once
 

@@ -13,13 +13,13 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.ingest.files.other_logs import LOG_PATH
+from pcmklog.ingest.time.node_clock import NodeClock, get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import STATUS_FORMAT, Line
-from pcmklog.state.host.logs.clocks import NodeClock, get_clock
+from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
 from pcmklog.state.host.logs.programs import name_program
 from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, is_open_to_doubt
 from pcmklog.state.host.logs.records import LogLine, Record, split_after_timestamp
-from pcmklog.state.host.logs.timestamps import Timestamp, remove_colours
 from pcmklog.store import Row, Store, once
 
 PAGE_LINES = 128

@@ -12,6 +12,7 @@ from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
 from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
+from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.state.host.logs.records import (
     LogLine,
     Record,
@@ -20,7 +21,6 @@ from pcmklog.state.host.logs.records import (
     split_cut_header,
     split_known_header,
 )
-from pcmklog.state.host.logs.timestamps import find_timestamp
 from pcmklog.store import Row, Store, once
 
 CACHED_CHUNKS = 16  # of about a megabyte, and their lines as far as they were split

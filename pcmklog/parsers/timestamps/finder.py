@@ -1,4 +1,4 @@
-"""Find the timestamp of a line, whichever program wrote it; `parsers/timestamps` reads its date.
+"""Find the timestamp of a line, whichever program wrote it; `times.py` reads its date.
 
 Lines of one hour share all but minutes and seconds, so the rest is parsed once and cached.
 """
@@ -10,10 +10,10 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.cleanup.terminal import plain
+from pcmklog.parsers.named_fields import find_time_values
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
-from pcmklog.state.host.logs.fields import find_time_values
 
 if TYPE_CHECKING:
     from pcmklog.parsers.timestamps.times import Time
@@ -76,7 +76,7 @@ def find_timestamp(line: str, latest: float, order: str = "") -> Timestamp | Non
     """Return the timestamp near the start of a line without colours, or in one of its fields.
 
     One without a year is the last such date up to `latest`.  `order` is that of a date in numbers, as
-    `parsers.timestamps.times` names it; by default the day comes first where it can.
+    `times.py` names it; by default the day comes first where it can.
 
     >>> find_timestamp("7:M 02 Jan 1970 00:00:01.500 * Ready", 0)[:4]
     (4, 28, 86401.5, None)
