@@ -8,20 +8,11 @@ from pcmklog.parsers.cib.expressions import Context, read_nvpairs
 from pcmklog.parsers.cib.model import Cib, Node, Value, Values
 from pcmklog.parsers.cib.resources import read_resources
 from pcmklog.parsers.cib.tree import Element, index_ids, parse_tree
-from pcmklog.parsers.cib.values import parse_bool, parse_int
+from pcmklog.parsers.cib.values import OLD_PROPERTY_NAMES, parse_bool, parse_int
 from pcmklog.parsers.pasted.cib import SEND, CibText
 
 __all__ = ["Cib", "parse_cib"]
 
-# Pacemaker 3.0.2 renamed these; the new name wins where both are set.  Source: lib/common/options.c.
-OLD_PROPERTY_NAMES = {
-    "fencing-enabled": "stonith-enabled",
-    "fencing-action": "stonith-action",
-    "fencing-timeout": "stonith-timeout",
-    "fencing-watchdog-timeout": "stonith-watchdog-timeout",
-    "fencing-max-attempts": "stonith-max-attempts",
-    "fencing-reaction": "fence-reaction",
-}
 NODE_KINDS = {"cluster": "cluster", "remote": "remote", "guest": "container", "bundle": "container"}  # as in #kind
 LAST_TIMESTAMP = 1 << 33
 

@@ -194,6 +194,11 @@ class Cib:
         return self.properties.flag("stonith-enabled", default=True)
 
     @property
+    def fences_by_power_off(self) -> bool:
+        """Whether a fenced node stays off, instead of being rebooted."""
+        return self.properties.text("stonith-action") in ("off", "poweroff")
+
+    @property
     def no_quorum_policy(self) -> str:
         policy = self.properties.text("no-quorum-policy", "stop").lower()
         return "fence" if policy == "suicide" else policy

@@ -1,4 +1,4 @@
-"""Parse the scalar values of a CIB: booleans, scores, durations and roles."""
+"""Parse the scalar values of a CIB: booleans, scores, durations, roles and the names of properties."""
 
 from __future__ import annotations
 
@@ -7,6 +7,15 @@ import re
 INFINITY = 1_000_000
 STARTED, PROMOTED, UNPROMOTED, STOPPED = "started", "promoted", "unpromoted", "stopped"
 OLD_ROLES = {"master": PROMOTED, "slave": UNPROMOTED}
+# Pacemaker 3.0.2 renamed these; the new name wins where both are set.  Source: lib/common/options.c.
+OLD_PROPERTY_NAMES = {
+    "fencing-enabled": "stonith-enabled",
+    "fencing-action": "stonith-action",
+    "fencing-timeout": "stonith-timeout",
+    "fencing-watchdog-timeout": "stonith-watchdog-timeout",
+    "fencing-max-attempts": "stonith-max-attempts",
+    "fencing-reaction": "fence-reaction",
+}
 BOOLEANS = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(("false", "off", "no", "n", "0"), False)
 INFINITIES = {"infinity": INFINITY, "+infinity": INFINITY, "-infinity": -INFINITY}
 INTEGER = re.compile(r"\s*[+-]?[0-9]{1,18}")
@@ -21,6 +30,11 @@ ISO_UNITS_S = {"Y": 365 * 86_400, "M": 30 * 86_400, "W": 7 * 86_400, "D": 86_400
 def parse_bool(text: str, *, default: bool = False) -> bool:
     """Parse a boolean in any of Pacemaker's spellings."""
     return BOOLEANS.get(text.lower(), default)
+
+
+def list_property_names(name: str) -> tuple[str, ...]:
+    """Return the present name of a cluster property, then the one before Pacemaker 3.0.2 if that differs."""
+    return (name, OLD_PROPERTY_NAMES[name]) if name in OLD_PROPERTY_NAMES else (name,)
 
 
 def parse_int(text: str, default: int = 0) -> int:

@@ -95,8 +95,10 @@ def _list_evidence(store: Store, finding: Finding) -> list[Event]:
     return list(store.known([proof for proof in finding.evidence if isinstance(proof, int)]).values())
 
 
-def _quote(finding: Finding) -> str:
-    return f"{finding.title.removesuffix('.')}; {STILL}"
+def _quote_fault(finding: Finding, events: Sequence[Event]) -> str:
+    """Word a standing fault by what its finding quotes, or else by the first of these lines."""
+    on = f" on {finding.node}" if finding.node else ""
+    return f'{events[0].daemon or "a program"}{on} logged "{finding.quote or events[0].text}"; {STILL}'
 
 
 # ---------------------------------------------------------------------- fence devices
@@ -154,7 +156,7 @@ def _read_logs(
         agent = next(agents, "")
         device = _name_device(placement, events, agent)
         if (device or agent) and _is_repeated_to_end(store, finding.node, last):
-            fault = Fault("device", finding.node, _quote(finding), finding.evidence, device)
+            fault = Fault("device", finding.node, _quote_fault(finding, events), finding.evidence, device)
             yield device or agent, _Sighting(_to_time(last), fault)
 
 
@@ -258,9 +260,9 @@ def _count_disks(store: Store) -> int:
 def _find_lost_watchdogs(store: Store, findings: Sequence[Finding]) -> Iterator[Fault]:
     """Yield that sbd has no watchdog on a node, or does not run there."""
     for finding in (one for one in findings if one.daemon == "sbd"):
-        is_meant = any(event.kind in (*WATCHDOG_GONE, *UNIT_FAILED) for event in _list_evidence(store, finding))
-        if is_meant and not _is_followed(store, finding.node, finding.until or finding.at, SBD_RUNS):
-            yield Fault("watchdog", finding.node, _quote(finding), finding.evidence)
+        events = [event for event in _list_evidence(store, finding) if event.kind in (*WATCHDOG_GONE, *UNIT_FAILED)]
+        if events and not _is_followed(store, finding.node, finding.until or finding.at, SBD_RUNS):
+            yield Fault("watchdog", finding.node, _quote_fault(finding, events), finding.evidence)
 
 
 def _find_stated_sbd_faults(store: Store) -> Iterator[Fault]:
@@ -304,7 +306,7 @@ def _find_lost_votes(store: Store, findings: Sequence[Finding]) -> Iterator[Faul
         if not events or is_seen_voting or _is_restarted(store, finding.node, last):
             continue
         if any(one.kind in QDEVICE_FINAL for one in events) or _is_repeated_to_end(store, finding.node, last):
-            yield Fault("quorum device", finding.node, _quote(finding), finding.evidence)
+            yield Fault("quorum device", finding.node, _quote_fault(finding, events), finding.evidence)
 
 
 def _is_restarted(store: Store, node: str | None, ts: float | None) -> bool:

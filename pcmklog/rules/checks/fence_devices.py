@@ -136,8 +136,7 @@ def name_agent(resource: Resource) -> str:
 
 def _read_action(cib: Cib, device: Resource) -> str:
     """Return the action that a device is set to run in place of the cluster's fencing action, or ""."""
-    is_off = cib.properties.text("stonith-action") in ("off", "poweroff")
-    return device.parameters.text("pcmk_off_action" if is_off else "pcmk_reboot_action")
+    return device.parameters.text("pcmk_off_action" if cib.fences_by_power_off else "pcmk_reboot_action")
 
 
 def _explain_disuse(cib: Cib, device: Resource, kind: str) -> str:

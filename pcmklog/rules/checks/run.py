@@ -2,16 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from importlib import import_module
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import Finding, Line
+from pcmklog.rules.checks import fencing, resources, timeouts
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.store import Store
 
 Status = Literal["failed", "passed", "not checked", "not applicable"]
+FUNCTIONS: dict[str, Callable[[Setup], Traps]] = {
+    "fencing-enabled": fencing.check_fencing_enabled,
+    "fence-targets": fencing.check_fence_targets,
+    "fence-race": fencing.check_fence_race,
+    "sbd-watchdog": fencing.check_sbd_watchdog,
+    "quorum-device": fencing.check_quorum_device,
+    "sbd-fencing-timeout": timeouts.check_sbd_fencing_timeout,
+    "sbd-msgwait": timeouts.check_sbd_msgwait,
+    "watchdog-fencing-timeout": timeouts.check_watchdog_fencing,
+    "qdevice-sync-timeout": timeouts.check_qdevice_sync,
+    "sbd-start-delay": timeouts.check_sbd_start_delay,
+    "sbd-start-timeout": timeouts.check_sbd_start_timeout,
+    "consensus": timeouts.check_consensus,
+    "leftover-constraints": resources.check_leftover_constraints,
+    "drbd-outdated": resources.check_drbd_fences,
+    "fail-counts": resources.check_fail_counts,
+    "monitors": resources.check_monitors,
+    "cluster-fs-quorum": resources.check_cluster_fs_quorum,
+    "cluster-fs-interleave": resources.check_cluster_fs_interleave,
+}
+"""What decides each check that no rule does, by its name in the table."""
 FILE_NAMES = {"packages": "a list of packages"}
 
 
@@ -33,7 +54,7 @@ def run_checks(setup: Setup) -> list[Result]:
         if "codes" in entry and findings is None:
             continue
         try:
-            traps = _ask_rules(setup.store, entry, findings or ()) if "codes" in entry else _call(entry, setup)
+            traps = _ask_rules(setup.store, entry, findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
         except UndecidedError as error:
             results.append(Result(name, entry, "not checked", undecided=str(error)))
         else:
@@ -41,12 +62,6 @@ def run_checks(setup: Setup) -> list[Result]:
             status: Status = "not applicable" if traps is None else "failed" if failed else "passed"
             results.append(Result(name, entry, status, failed, remarks=[one for one in traps or () if one.is_remark]))
     return results
-
-
-def _call(entry: Mapping[str, Any], setup: Setup) -> Traps:
-    module, _, function = entry["function"].partition(".")
-    traps: Traps = getattr(import_module(f"pcmklog.rules.checks.{module}"), function)(setup)
-    return traps
 
 
 def _ask_rules(store: Store, entry: Mapping[str, Any], findings: Sequence[Finding]) -> Traps:

@@ -14,16 +14,15 @@ from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.checks.faults import Fault, find_faults
 from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fencing, read_devices
+from pcmklog.state.config.token_timeout import compute_token_ms, parse_number
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.store import Row, Store
-from pcmklog.words import version_key
 
 SBD_OUTPUT = re.compile(r"sbd[^/]*(?:/[^/]*)?$|(?:^|[/!])ha\.txt")
 """Files in which collectors keep what `sbd dump` prints, and the unit of sbd with its drop-ins."""
 FEW_FILES = 10  # in such an input somebody chose each file, whatever its name
 MAX_LINES = 50_000
-TOKEN_MS, TOKEN_MS_SINCE_3_1, TOKEN_COEFFICIENT_MS = 1000, 3000, 650  # corosync: exec/totemconfig.c
 SPAN = re.compile(r"\d+\s*[a-z]*", re.IGNORECASE)
 
 
@@ -150,9 +149,8 @@ class Setup:
     def read_corosync(self, path: str, default: float) -> Number:
         """Return a number of corosync.conf."""
         row = self.corosync.get(path)
-        return (
-            Number(int(row.value), locate_row(row)) if row and re.fullmatch(r"\d{1,12}", row.value) else Number(default)
-        )
+        value = parse_number(row)
+        return Number(default) if value is None else Number(value, locate_row(row))
 
     @property
     def has_qdevice(self) -> bool:
@@ -160,14 +158,8 @@ class Setup:
 
     @cached_property
     def token_ms(self) -> Number:
-        """The token timeout in effect; where the release is not known, the shorter default is assumed."""
-        releases = [version_key(node.corosync) for node in self.store.table("node") if node.corosync]
-        token = self.read_corosync(
-            "totem.token", TOKEN_MS_SINCE_3_1 if min(releases, default=()) >= (3, 1) else TOKEN_MS
-        )
-        listed = len({path.split(".")[1] for path in self.corosync if path.startswith("nodelist.node[")})
-        coefficient = self.read_corosync("totem.token_coefficient", TOKEN_COEFFICIENT_MS)
-        return token._replace(value=token.value + max(0, listed - 2) * coefficient.value)
+        """The token timeout that follows from corosync.conf."""
+        return self.read_corosync("totem.token", 0)._replace(value=compute_token_ms(self.store, self.corosync))
 
     # ------------------------------------------------------------------ sbd
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import ceil
 
 from pcmklog.rules.checks.setup import Number, Setup, Trap, Traps, UndecidedError, join_proofs, locate_row, parse_span
-from pcmklog.state.config.properties import OFF, ON
+from pcmklog.state.config.properties import is_off, is_on
 
 MARGIN = 1.2
 FENCING_TIMEOUT_S = 60  # pacemaker: lib/common/options.c
@@ -34,8 +34,7 @@ def check_sbd_fencing_timeout(setup: Setup) -> Traps:
         return None
     msgwait = max(setup.read_sbd_header("msgwait"))
     general = setup.read_seconds(setup.cib.properties.get("stonith-timeout"), FENCING_TIMEOUT_S)
-    is_off = setup.cib.properties.text("stonith-action") in ("off", "poweroff")
-    parameter = "pcmk_off_timeout" if is_off else "pcmk_reboot_timeout"
+    parameter = "pcmk_off_timeout" if setup.cib.fences_by_power_off else "pcmk_reboot_timeout"
     traps = []
     for device in setup.sbd_devices:
         own = setup.read_seconds(device.parameters.get(parameter), 0)
@@ -137,6 +136,6 @@ def _read_start_delays(setup: Setup) -> list[Number]:
     """Return the nodes' start delays; none if sbd is not used or starts at once."""
     if not setup.has_sbd_disk and not setup.watchdog_fencing.value:
         return []
-    rows = [row for row in setup.list_sbd_settings("SBD_DELAY_START") if row.value.lower() not in OFF]
-    seconds = (_read_fencing_wait(setup) if row.value.lower() in ON else parse_span(row.value) for row in rows)
+    rows = [row for row in setup.list_sbd_settings("SBD_DELAY_START") if not is_off(row)]
+    seconds = (_read_fencing_wait(setup) if is_on(row) else parse_span(row.value) for row in rows)
     return [Number(value, locate_row(row)) for row, value in zip(rows, seconds, strict=True) if value]

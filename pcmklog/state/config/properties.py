@@ -7,27 +7,16 @@ read; where a configuration has both, the new one wins.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterable
 from itertools import takewhile
 from math import inf
 from operator import attrgetter
 
 from pcmklog.database.near import Near
 from pcmklog.model import Line
+from pcmklog.parsers.cib.values import list_property_names, parse_bool
 from pcmklog.state.config.property_changes import PropertyChange, list_changes
 from pcmklog.store import Query, Row, Store, once
 
-FORMER = {
-    "fencing-enabled": ("stonith-enabled",),
-    "fencing-timeout": ("stonith-timeout",),
-    "fencing-action": ("stonith-action",),
-    "fencing-max-attempts": ("stonith-max-attempts",),
-    "fencing-watchdog-timeout": ("stonith-watchdog-timeout",),
-    "fencing-reaction": ("fence-reaction",),
-}
-"""The former names of each property."""
-OFF = frozenset({"false", "no", "off", "n", "0"})
-ON = frozenset({"true", "yes", "on", "y", "1"})
 SETTINGS = Query(
     requires="setting:cib.xml",
     sql="""
@@ -50,25 +39,20 @@ SLACK_S = 2.0
 MAX_PROOFS = 4
 
 
-def names(name: str) -> tuple[str, ...]:
-    """A property's names, today's first."""
-    return (name, *FORMER.get(name, ()))
-
-
 def property_settings(store: Store, name: str) -> list[Row]:
     """The settings of a property by its present name that count: one name for each cib.xml of the bundle."""
-    paths = [f"property.{known}" for known in names(name)]
+    paths = [f"property.{known}" for known in list_property_names(name)]
     return store.rows(SETTINGS, paths, paths)
 
 
-def switched_off(rows: Iterable[Row]) -> list[Row]:
-    """Those whose value says no."""
-    return [row for row in rows if str(row.value).strip().lower() in OFF]
+def is_on(setting: Row | PropertyChange) -> bool:
+    """Return whether a value is one of Pacemaker's spellings of true."""
+    return parse_bool((setting.value or "").strip())
 
 
-def is_on(row: Row | PropertyChange) -> bool:
-    """Whether the value says yes."""
-    return str(row.value).strip().lower() in ON
+def is_off(setting: Row | PropertyChange) -> bool:
+    """Return whether a value is one of Pacemaker's spellings of false; an unset one is neither on nor off."""
+    return not parse_bool((setting.value or "").strip(), default=True)
 
 
 def find_change(store: Store, name: str, ts: float) -> PropertyChange | None:
@@ -88,7 +72,7 @@ def fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
     place = bisect_right(changes, at, key=attrgetter("ts"))
     following = changes[place].ts if place < len(changes) else inf
     until, plans = min(at + REACTION_S, following - SLACK_S), _index_fencing_plans(store)
-    said = [*takewhile(lambda change: (change.value or "").lower() in OFF, (changes[n] for n in range(place)[::-1]))]
+    said = [*takewhile(is_off, (changes[n] for n in range(place)[::-1]))]
     if said and plans.has("", said[0].ts + SLACK_S, until):
         said = []
     version, lines = _read_disabling_lines(store)
@@ -102,13 +86,13 @@ def fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
 def was_fencing_ever_disabled(store: Store) -> bool:
     """Return whether cib.xml or any change disables fencing."""
     changes = _get_changes(store, "fencing-enabled")
-    return bool(_read_disabling_lines(store)[1]) or any((change.value or "").lower() in OFF for change in changes)
+    return bool(_read_disabling_lines(store)[1]) or any(map(is_off, changes))
 
 
 def _get_changes(store: Store, name: str) -> list[PropertyChange]:
     known = _get_cache(store)
     if name not in known:
-        known[name] = list_changes(store, names(name))
+        known[name] = list_changes(store, list_property_names(name))
     return known[name]
 
 
@@ -121,7 +105,7 @@ def _get_cache(_store: Store) -> dict[str, list[PropertyChange]]:
 def _read_disabling_lines(store: Store) -> tuple[tuple[int, ...], list[Line]]:
     """Return the version of the newest cib.xml, and the lines in which its copies disable fencing."""
     newest = {row.source: tuple(row.version) for row in store.rows(NEWEST_CIB)}
-    off = switched_off(row for row in property_settings(store, "fencing-enabled") if row.source in newest)
+    off = [row for row in property_settings(store, "fencing-enabled") if row.source in newest and is_off(row)]
     return max(newest.values(), default=()), [Line(row.source, row.line) for row in off[:MAX_PROOFS]]
 
 

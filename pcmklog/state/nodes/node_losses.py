@@ -15,6 +15,7 @@ from typing import NamedTuple
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
 from pcmklog.database.stamps import stamps
+from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.state.onset import Onset, read_timeout
@@ -24,7 +25,6 @@ from pcmklog.store import Query, Row, Store, once
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 TOKEN_HOLD_SHARE = 0.2
 """The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
-TOKEN_COEFFICIENT_MS = 650  # is added to totem.token for each node of the nodelist beyond two (totemconfig.c)
 CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
 REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the token
 TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
@@ -261,7 +261,7 @@ class _LossDater:
         waited = (parse_int(warning.fields.get("ms")) or 0) / 1000 if warning else 0.0
         if warning and timeout.ts - warning.ts <= waited:
             return float(warning.ts - waited)
-        ms = _read_token_timeout(self._store, timeout.node)
+        ms = find_token_ms(self._store, timeout.node)
         return timeout.ts - ms / 1000 if ms else None
 
     def _find_last_line(self, signs: _Signs, search_from: float | None) -> float | None:
@@ -320,19 +320,6 @@ class _LossDater:
         if off - earliest <= SLACK_S and signs.fencing:
             return Onset.seen(earliest, "fencing", signs.event)
         return Onset.between(earliest, off, "fencing" if signs.fencing else "last line", signs.event)
-
-
-def _read_token_timeout(store: Store, node: str) -> int | None:
-    """Return the token timeout in milliseconds that the bundle's configuration sets."""
-    if running := store.setting("cmap", "runtime.config.totem.token", node):
-        return parse_int(running.value)
-    token = store.setting("corosync.conf", "totem.token", node) or store.setting("cluster.conf", "totem.token", node)
-    if token is None or not (ms := parse_int(token.value)):
-        return None
-    addresses = store.settings("corosync.conf", "nodelist.node[%].ring0_addr")
-    members = sum(row.source == token.source for row in addresses)
-    coefficient = store.setting("corosync.conf", "totem.token_coefficient", node)
-    return ms + max(0, members - 2) * int(coalesce(coefficient and parse_int(coefficient.value), TOKEN_COEFFICIENT_MS))
 
 
 def list_unplanned_departures(store: Store) -> Iterator[Row]:

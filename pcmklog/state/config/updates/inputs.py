@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache, partial
 from itertools import pairwise
 
-from pcmklog.parsers.config import _xml
+from pcmklog.parsers.cib import tree
+from pcmklog.parsers.pasted.cib import CibText
 from pcmklog.state.config.updates.edit import Edit, Element
 from pcmklog.state.config.updates.logged import Logged
 from pcmklog.store import Query, Store
@@ -61,22 +62,21 @@ def between_inputs(
 
 
 def _configuration(store: Store, source: int) -> Elements:
-    """The elements of the configuration by their places."""
-    found: Elements = {}
-    stack: list[str] = []
-
-    def opened(tag: str, values: dict[str, str], _: int) -> None:
-        name = values.get("id")
-        stack.append(f"/{tag}" + (f"[@id='{name}']" if name else ""))
-        if len(stack) > 2 and stack[1] == "/configuration":
-            found["".join(stack)] = tag, values
-
-    def closed(_: str) -> None:
-        stack.pop()
-
+    """Return the elements of an input's configuration by their paths; none if it is damaged."""
     text = "\n".join(store.raw_lines(source, 1, ALL)).lstrip("\0")
-    errors = _xml.read(text.encode("utf-8", "replace"), opened, closed)
-    return {} if errors else found
+    root, errors = tree.read_elements(CibText(text.encode("utf-8", "replace")))
+    sections = [] if errors else root.find_all("configuration")
+    return {path: element for one in sections for path, element in _walk(one, f"{_name(root)}/configuration")}
+
+
+def _walk(parent: tree.Element, path: str) -> Iterator[tuple[str, Element]]:
+    for child in parent.children:
+        yield path + _name(child), (child.tag, child.attributes)
+        yield from _walk(child, path + _name(child))
+
+
+def _name(element: tree.Element) -> str:
+    return f"/{element.tag}[@id='{element.id}']" if element.id else f"/{element.tag}"
 
 
 def _edits(before: Elements, now: Elements) -> Iterator[Edit]:

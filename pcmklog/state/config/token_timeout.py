@@ -1,0 +1,41 @@
+"""The token timeout of Corosync that is in effect.  Source: corosync, exec/totemconfig.c."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pcmklog.store import Row, Store
+from pcmklog.words import version_key
+
+DEFAULT_MS, DEFAULT_SINCE_3_1_MS = 1000, 3000
+COEFFICIENT_MS = 650  # is added for each node of the nodelist beyond two
+MAX_DIGITS = 12
+
+
+def find_token_ms(store: Store, node: str) -> int | None:
+    """Return the timeout that a node runs with, or else the one that its configuration sets; None if it sets none."""
+    if running := store.setting("cmap", "runtime.config.totem.token", node):
+        return parse_number(running)
+    for file in ("corosync.conf", "cluster.conf"):
+        if token := store.setting(file, "totem.token", node):
+            settings = {row.path: row for row in store.settings(file) if row.source == token.source}
+            return compute_token_ms(store, settings) if parse_number(token) else None
+    return None
+
+
+def compute_token_ms(store: Store, settings: Mapping[str, Row]) -> int:
+    """Return the timeout that follows from the settings of one file, given by their paths.
+
+    Where the release is not known, the shorter default is assumed.
+    """
+    oldest = min((version_key(node.corosync) for node in store.table("node") if node.corosync), default=())
+    token = parse_number(settings.get("totem.token")) or (DEFAULT_SINCE_3_1_MS if oldest >= (3, 1) else DEFAULT_MS)
+    coefficient = parse_number(settings.get("totem.token_coefficient"))
+    nodes = len({path.split(".")[1] for path in settings if path.startswith("nodelist.node[")})
+    return token + max(0, nodes - 2) * (COEFFICIENT_MS if coefficient is None else coefficient)
+
+
+def parse_number(setting: Row | None) -> int | None:
+    """Return the value of a setting of Corosync if it is a whole number."""
+    value = setting.value if setting else ""
+    return int(value) if value.isascii() and value.isdigit() and len(value) <= MAX_DIGITS else None
