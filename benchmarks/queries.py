@@ -55,10 +55,10 @@ def measure(path: Path) -> None:
     places = [(source.id, chance.randint(1, source.lines)) for source in chance.choices(sources, k=TIMES)]
 
     def screen(moment: float) -> Callable[[Store], int]:
-        return lambda store: len(list(islice(rawlines.between(store, moment - AROUND, moment + AROUND), SCREEN)))
+        return lambda store: len(list(islice(rawlines.read_raw_lines(store, moment - AROUND, moment + AROUND), SCREEN)))
 
     def everything(moment: float) -> Callable[[Store], int]:
-        return lambda store: sum(1 for _ in rawlines.between(store, moment - AROUND, moment + AROUND))
+        return lambda store: sum(1 for _ in rawlines.read_raw_lines(store, moment - AROUND, moment + AROUND))
 
     def neighbours(source: int, line: int) -> Callable[[Store], int]:
         return lambda store: len(store.raw_lines(source, line - 10, line + 10))

@@ -21,7 +21,7 @@ from pcmklog.incidents.saved_findings import kept
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import proofread
 from pcmklog.ingest.files.read import Progress, read
-from pcmklog.ingest.identity import clusters, facts, names, nodes, parts, releases
+from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_names, nodes, releases
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
@@ -62,7 +62,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
     checks = chosen(load_rules(options.get("rules", ())), options.get("select", ()), options.get("ignore", ()))
     accepted = baseline.load(Path(file)) if (file := options.get("baseline")) else []
     if options.get("display_tz") != display.NODE:
-        display.zone(options.get("display_tz"))
+        display.parse_display_zone(options.get("display_tz"))
     if target := options.get("database"):
         saved.check_target(Path(target), paths)
 
@@ -73,7 +73,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         say(_upgrade_hint(paths[0], database))
     bundle = _fill_store(paths, store, database, options, step)
 
-    store.zone = display.chosen(store, options.get("display_tz"))
+    store.zone = display.choose_display_zone(store, options.get("display_tz"))
     with shown_in(store.zone):
         state.reword(store)
         # 3. Apply the rules, link causes and group the findings into incidents.
@@ -154,13 +154,13 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
     saved.note(store, given)
     stages: tuple[Callable[[], object], ...] = (
         lambda: output.read(store),  # parse status output
-        lambda: nodes.attribute(store),  # assign files and lines to nodes
-        lambda: clusters.tell_apart(store),  # assign nodes to clusters
-        lambda: dates.date(store, given),  # complete timestamps with year and zone
-        lambda: facts.join(store),  # merge lines that several files have
-        lambda: names.settle(store),  # resolve node ids, addresses and aliases
-        lambda: alignment.align(store, given.offsets),  # put all nodes on one clock
-        lambda: releases.settle(store, catalog),  # identify releases
+        lambda: nodes.attribute_sources(store),  # assign files and lines to nodes
+        lambda: clusters.assign_clusters(store),  # assign nodes to clusters
+        lambda: dates.complete_timestamps(store, given),  # complete timestamps with year and zone
+        lambda: duplicates.merge_duplicate_lines(store),  # merge lines that several files have
+        lambda: node_names.normalize_node_names(store),  # resolve node ids, addresses and aliases
+        lambda: alignment.align_clocks(store, given.offsets),  # put all nodes on one clock
+        lambda: releases.identify_releases(store, catalog),  # identify releases
         lambda: sequences.derive_sequences(store),  # find process runs, startups and shutdowns
         lambda: state.derive(store),  # track membership, quorum, fencing and resources
     )
@@ -201,13 +201,13 @@ def examine_clusters(
     store: Store, checks: Sequence[Rule], messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
 ) -> tuple[Cluster, ...]:
     """Derive and examine each cluster separately if the bundle has several; otherwise return none."""
-    if not (known := parts.clusters(store)):
+    if not (known := cluster_stores.list_clusters(store)):
         return ()
     catalog, found = load_messages(messages), []
     for number, (name, members) in enumerate(known.items()):
         zones = {node: zone for node, zone in given.zones.items() if not node or node in members}
         offsets = {node: ahead for node, ahead in given.offsets.items() if node in members}
-        own = parts.part(store, number, name)
+        own = cluster_stores.make_cluster_store(store, number, name)
         derive(own, catalog, Given(given.year, zones, offsets))
         found.append(Cluster(name, tuple(members), own, tuple(find(own, checks))))
     return tuple(numbered(found))

@@ -108,9 +108,9 @@ def _given(reading: Reading) -> Given:
     """What the user says of the clocks."""
     if reading.year is None and not reading.tz and not reading.offset:
         return Given()
-    from pcmklog.ingest.time.dates import given
+    from pcmklog.ingest.time.dates import parse_clock_options
 
-    return given(reading.year, reading.tz, reading.offset)
+    return parse_clock_options(reading.year, reading.tz, reading.offset)
 
 
 def keep_names(reading: Reading, known: StandIns | None) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pcmklog.incidents.grouping import Incident, known_incidents, numbers, renamed
-from pcmklog.ingest.identity.parts import events_of_the_whole
+from pcmklog.ingest.identity.cluster_stores import map_event_ids
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
@@ -52,7 +52,7 @@ def all_findings(clusters: Sequence[Cluster]) -> list[Finding]:
 def _of_the_whole(cluster: Cluster) -> list[Finding]:
     """The findings with the ids that their events have in the store of the whole bundle."""
     events = {proof for one in cluster.findings for proof in one.evidence if isinstance(proof, int)}
-    known: Mapping[int, int] = events_of_the_whole(cluster.store, sorted(events))
+    known: Mapping[int, int] = map_event_ids(cluster.store, sorted(events))
     return [
         replace(
             one, evidence=tuple(known.get(proof, proof) if isinstance(proof, int) else proof for proof in one.evidence)

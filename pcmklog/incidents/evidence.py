@@ -25,7 +25,7 @@ def shown(evidence: Evidence) -> Section:
 def told(store: Store, findings: Sequence[Finding], missed: Sequence[Section]) -> list[Section]:
     """The key `findings`; `missed` is the key `not_checked`."""
     caveats = Caveats(store, missed)
-    faces = LocalTimes(store).at([(f.node or next(iter(f.nodes), None), f.at) for f in findings])
+    faces = LocalTimes(store).format_times([(f.node or next(iter(f.nodes), None), f.at) for f in findings])
     rows = [_finding(*each) for each in zip(findings, _proofs(store, findings), faces, strict=True)]
     for row, finding in zip(rows, findings, strict=True):
         found = caveats.of(finding, row["evidence"])

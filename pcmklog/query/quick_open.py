@@ -42,5 +42,5 @@ def open_if_current(
     findings = kept(store) if old.use is saved.Use.ALL else None
     if findings is None:
         return None
-    store.zone = display.chosen(store, options.get("display_tz"))
+    store.zone = display.choose_display_zone(store, options.get("display_tz"))
     return SavedAnalysis(store, old.bundle, findings)

@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pcmklog.incidents.downtime import describe_length
-from pcmklog.ingest.time.raw_lines import RawLine, ends
+from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.state.nodes.presence import describe_return, find_absence
 from pcmklog.store import Row, Store
@@ -81,7 +81,7 @@ def whois(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]
     found += [_finding(store, findings, one) for one in findings if one.id == name.lower()]
     if found:
         return [replace(profile, zone=store.zone) for profile in found]
-    lines = ends(store, _pattern([name])) if name.strip() else None
+    lines = find_first_and_last(store, _pattern([name])) if name.strip() else None
     if lines:
         about = _about(store, findings, name)
         return [Profile(name, "no node, resource or process, but log lines name it", {}, about, *lines, store.zone)]
@@ -176,7 +176,7 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
     of_it = [
         one for one in findings if row.pid in (one.pid, *one.other_pids) and row.node in (one.node, *one.nodes, None)
     ]
-    lines = ends(store, re.compile(rb"\[%d\]" % row.pid), [row.node])
+    lines = find_first_and_last(store, re.compile(rb"\[%d\]" % row.pid), [row.node])
     name = f"{row.daemon}[{row.pid}]"
     return Profile(name, f"a process on {row.node}", _told(facts), _findings(of_it), *(lines or ()))
 
@@ -208,7 +208,7 @@ def _result(row: Row) -> str:
 def _profile(
     store: Store, name: str, what: str, facts: dict[str, Any], chapters: dict[str, list[Moment]], names: Iterable[str]
 ) -> Profile:
-    lines = ends(store, _pattern(names))
+    lines = find_first_and_last(store, _pattern(names))
     return Profile(name, what, _told(facts), {head: told for head, told in chapters.items() if told}, *(lines or ()))
 
 

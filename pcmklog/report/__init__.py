@@ -55,9 +55,9 @@ def encoded(report: Mapping[str, Any], fmt: str) -> bytes:
 
 def in_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
     """Bind the zone that the report names, for the views and templates that format its times."""
-    from pcmklog.ingest.time.display import zone  # noqa: PLC0415 - views of what is analysed already need no more
+    from pcmklog.ingest.time.display import parse_display_zone  # noqa: PLC0415 - views of what is analysed already need no more
 
-    wanted = zone(report.get("display_timezone"))
+    wanted = parse_display_zone(report.get("display_timezone"))
     clocks = [node.get("clock") or {} for node in report.get("nodes") or ()]
     untold = clocks and all(clock.get("timezone_proof", wanted) is None for clock in clocks)
     return shown_in(NODE_TIME if untold and wanted == IN_UTC else wanted)

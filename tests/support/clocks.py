@@ -22,9 +22,9 @@ from typing import NamedTuple
 
 from pcmklog import analyze
 from pcmklog.analyze import Examined
-from pcmklog.ingest.time.causal import Bound, bounds, trips
-from pcmklog.ingest.time.moments import common
-from pcmklog.ingest.time.order import together
+from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips
+from pcmklog.ingest.time.sync.causal_order import select_unambiguous
+from pcmklog.ingest.time.sync.sync_points import find_sync_points
 from pcmklog.model import Finding
 from pcmklog.report.data import assemble
 from pcmklog.store import Row, Store
@@ -59,7 +59,7 @@ class Outcome(NamedTuple):
     new: Counter[tuple[str, str | None]]
     adrift: set[str]  # nodes of which nothing tells
     owned: bool  # ... and the report says so
-    misplaced: list[Bound]
+    misplaced: list[CausalBound]
 
 
 class Bundle:
@@ -114,12 +114,12 @@ def _unknown(done: Examined) -> set[str]:
     return {node["name"] for node in report["nodes"] if node["clock"]["offset_s"] is None}
 
 
-def misplaced(store: Store) -> list[Bound]:
+def misplaced(store: Store) -> list[CausalBound]:
     """The effects that stand before their causes, though the stamps leave it open where they stand."""
-    found = bounds(store)
+    found = find_causal_bounds(store)
     ts = {row.id: row.ts for row in store.rows("select id, ts from event where ts is not null")}
     return [
-        bound for bound in together(found, ts)
+        bound for bound in select_unambiguous(found, ts)
         if (ts[bound.effect], bound.effect) < (ts[bound.cause], bound.cause)
         and ts[bound.cause] - ts[bound.effect] < bound.late - 1e-5
     ]  # fmt: skip
@@ -163,7 +163,7 @@ def _spans(store: Store) -> dict[str, tuple[float, float]]:
     """From when to when the moments are that a node has in common with others."""
     ts = {row.id: row.ts for row in store.rows("select id, ts from event where ts is not null")}
     moments: dict[str, list[float]] = {}
-    for (node, _), points in common(store, trips(bounds(store))).items():
+    for (node, _), points in find_sync_points(store, find_round_trips(find_causal_bounds(store))).items():
         moments.setdefault(node, []).extend(ts[point.event] for point in points)
     return {node: (min(at), max(at)) for node, at in moments.items()}
 

@@ -75,14 +75,14 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.cli.watch.sources import default_state_file, detect_local_zone, open_sources
         from pcmklog.incidents.baseline import load
         from pcmklog.ingest.time import display
-        from pcmklog.ingest.time.dates import given
+        from pcmklog.ingest.time.dates import parse_clock_options
         from pcmklog.query.timeline.moments import Known, moment
         from pcmklog.words import shown_in
 
         # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
         protect_inputs(state, [path for path in (*logs, baseline) if path and not path.is_dir()])
         zone = detect_local_zone()
-        shown = display.zone(display_tz or zone)
+        shown = display.parse_display_zone(display_tz or zone)
         if baseline:
             load(baseline)  # a mistake in it is an error now, and a complaint later
         reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
@@ -92,7 +92,8 @@ def watch(  # noqa: PLR0913 - one parameter an option
         config.settle = settle
         config.since = moment(since, Known(0.0, now, {}, shown)) if since else None
         config.options = {
-            "rules": rules, "baseline": baseline, "display_tz": display_tz or zone, "given": given(None, [zone], []),
+            "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
+            "given": parse_clock_options(None, [zone], []),
             "jobs": 1,
         }  # fmt: skip
         with shown_in(shown):

@@ -1,4 +1,4 @@
--- How far the clocks of the nodes are apart; filled by clock/.
+-- How far the clocks of the nodes are apart; filled by ingest/time/alignment.py.
 create table clock (
   node varchar,
   reference varchar,      -- the node whose clock is taken as right

@@ -1,4 +1,4 @@
--- What proves the year and the zone of stamps; filled by dating/.
+-- What proves the year and the zone of stamps; filled by ingest/time/dates.py.
 
 -- lines in which a daemon tells the seconds since 1970, beside the stamp of the same moment: by its own clock, or, of
 -- the attributes that are set on all nodes at once, by that of the DC
@@ -64,7 +64,7 @@ create table node_zone (
   node varchar,
   utc_offset double,      -- seconds east of Greenwich; where the zone changes it, the last one
   zone varchar,           -- name of the zone, where it is known
-  proof varchar,          -- given, epoch, history, file, stamps, times, others; see dating/zones.py
+  proof varchar,          -- given, epoch, history, file, stamps, times, others; see ingest/time/zones.py
   n bigint                -- lines that prove it
 );
 

@@ -1,5 +1,5 @@
 -- Facts and their witnesses.  Needs source.node, source.base_year, node_alias (filled by nodes.py), node_zone
--- and zone_shift (filled by dating/).
+-- and zone_shift (filled by ingest/time/zones.py).
 
 -- a raw event with its node and the time that the node wrote; what it says stands in raw_event alone
 create table fact as

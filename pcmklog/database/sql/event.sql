@@ -63,7 +63,7 @@ create table event as
 select
   o.id::bigint as id,        -- in the order of `logged`
   o.node,                    -- null when no file says whose line it is
-  o.logged as ts,            -- seconds since 1970 UTC on the cluster clock (clock.py corrects it)
+  o.logged as ts,            -- seconds since 1970 UTC on the cluster clock (aligned.sql corrects it)
   o.logged,                  -- the same as the node itself wrote it
   o.digits,                  -- decimals of the stamp; -1 when the line has no stamp of its own
   s.daemon,                  -- program as logged: crmd, pacemaker-controld, corosync, systemd ...

@@ -1,1 +1,1 @@
-"""Whose line it is: nodes and their names, one event with its witnesses, and the releases that a node ran."""
+"""Identify nodes and their names, the lines that are one event, and the releases that each node ran."""

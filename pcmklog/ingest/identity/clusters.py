@@ -1,4 +1,4 @@
-"""Which nodes make a cluster, where a folder or a central log has several.
+"""Assign nodes to clusters, where a folder or a central log has several.
 
 Nodes belong together when a configuration, a status output or a line of a log names them together.  Two clusters are
 told apart only if both have members that are named together, and nothing names one of either beside one of the other.
@@ -37,7 +37,7 @@ order by place, member
 """,
 )
 # Nodes that a line of one of them names.
-TOLD = """
+LOGGED = """
 with line as (
   select coalesce(a.node, s.node) as node, r.fields
   from raw_event r join source s on s.id = r.source left join node_alias a on a.host = r.host
@@ -57,8 +57,8 @@ where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') an
 FILES = "select node, path from source where node is not null order by id"
 
 
-def tell_apart(store: Store) -> None:
-    """Fills `node_cluster`."""
+def assign_clusters(store: Store) -> None:
+    """Fill the table `node_cluster`."""
     store.script("cluster")
     named = {row.node for row in (*store.table("node_alias"), *store.table("source")) if row.node is not None}
     nodes = sorted(sorted(named), key=natural)
@@ -70,17 +70,17 @@ def tell_apart(store: Store) -> None:
         places[row.place].append(row.member)
     for members in places.values():
         groups.join(members)
-    if len(groups.of(nodes)) > 1:
-        for row in store.rows(TOLD):
+    if len(groups.group(nodes)) > 1:
+        for row in store.rows(LOGGED):
             groups.join((row.node, row.other))
-    found = groups.of(nodes)
+    found = groups.group(nodes)
     strong = [group for group in found if len(group) > 1]
     if len(strong) < 2:
         return
     for group in found:
         if len(group) == 1:
-            _nearest(store, group[0], strong).append(group[0])
-    names = _names(store, strong)
+            _find_nearest_cluster(store, group[0], strong).append(group[0])
+    names = _name_clusters(store, strong)
     rows = [(node, name) for name, group in zip(names, strong, strict=True) for node in group]
     store.insert("node_cluster", {"node": [row[0] for row in rows], "cluster": [row[1] for row in rows]})
 
@@ -91,29 +91,29 @@ class _Groups:
     def __init__(self, names: Iterable[str]) -> None:
         self.above = {name: name for name in names}
 
-    def root(self, name: str) -> str:
-        """The name that stands for the group."""
+    def find_root(self, name: str) -> str:
+        """Return the name that stands for the group."""
         self.above.setdefault(name, name)
         while self.above[name] != name:
             self.above[name] = name = self.above[self.above[name]]
         return name
 
     def join(self, names: Iterable[str]) -> None:
-        """Makes one group of all groups that the names are in."""
-        first, *others = map(self.root, names)
+        """Make one group of all groups that the names are in."""
+        first, *others = map(self.find_root, names)
         for other in others:
-            self.above[self.root(other)] = self.root(first)
+            self.above[self.find_root(other)] = self.find_root(first)
 
-    def of(self, names: Iterable[str]) -> list[list[str]]:
-        """The names by group, in their order."""
+    def group(self, names: Iterable[str]) -> list[list[str]]:
+        """Return the names by group, in their order."""
         found: dict[str, list[str]] = defaultdict(list)
         for name in names:
-            found[self.root(name)].append(name)
+            found[self.find_root(name)].append(name)
         return list(found.values())
 
 
-def _nearest(store: Store, node: str, clusters: list[list[str]]) -> list[str]:
-    """The cluster whose files stand nearest to those of a node that nothing names together with others."""
+def _find_nearest_cluster(store: Store, node: str, clusters: list[list[str]]) -> list[str]:
+    """Return the cluster whose files stand nearest to those of a node that nothing names together with others."""
     folders: dict[str, list[str]] = defaultdict(list)
     for row in store.rows(FILES):
         folders[row.node].append(str(PurePosixPath(row.path.replace("!", "/")).parent))
@@ -125,8 +125,8 @@ def _nearest(store: Store, node: str, clusters: list[list[str]]) -> list[str]:
     return max(clusters, key=near)
 
 
-def _names(store: Store, clusters: list[list[str]]) -> list[str]:
-    """The configured name of each; its members where it has none, or shares it with another."""
+def _name_clusters(store: Store, clusters: list[list[str]]) -> list[str]:
+    """Return the configured name of each; its members where it has none, or shares it with another."""
     configured = store.rows(NAMES)
     found = [next((row.name for row in configured if row.node in cluster), "") for cluster in clusters]
     return [

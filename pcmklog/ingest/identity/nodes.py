@@ -1,4 +1,4 @@
-"""Whose file is it: node names from folders, from the host names in lines, and from configuration.
+"""Attribute files to nodes, by folders, by the host names in lines, and by configuration.
 
 A host name counts as a node when a daemon of the cluster speaks under it.  Short and full names are one node.  The
 name of a folder wins over a host name that says nothing (`localhost`).
@@ -14,8 +14,14 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import grouped, ordered, record
 from pcmklog.database.speakers import speakers
-from pcmklog.ingest.identity import headers, masked, renamed
-from pcmklog.ingest.time.rotation import YEARLESS, Rotation, base_years, rotations, years_of_neighbours
+from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
+from pcmklog.ingest.time.rotation import (
+    YEARLESS,
+    Rotation,
+    estimate_base_years,
+    find_rotations,
+    infer_years_from_neighbours,
+)
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import NOBODY
 
@@ -136,7 +142,7 @@ where daemon in ('crmd', 'pacemaker-controld') and coalesce(fields->>'node', '')
   and (starts_with(text, 'Result of ') or regexp_matches(text, '^(process_lrm_event: *)?Operation .*[(]node='))
 group by name order by count(*) desc, name limit 1
 """
-# Where stamps with and without a year stand in one source: the last of these and the first of those.
+# Where timestamps with and without a year stand in one source: the last of these and the first of those.
 MIXED = f"""
 with mixed as (
   select source, min(line) filter (year >= {YEARLESS}) as dated, max(line) filter (year < {YEARLESS}) as bare
@@ -149,39 +155,39 @@ join raw_event d on d.source = m.source and d.line = m.dated
 """
 
 
-class Names(NamedTuple):
+class NodeNames(NamedTuple):
     """The nodes, and which node each host or folder name stands for."""
 
     nodes: tuple[str, ...]
     alias: dict[str, str]
 
 
-def attribute(store: Store) -> None:
-    """Fills `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
+def attribute_sources(store: Store) -> None:
+    """Fill `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
     sources = ordered(store.table("source"), "id")
     asked = [row for row in store.rows(STATUS_HOSTS) if not _is_address(row.host)]
     ran = {row.source: row.host for row in asked}
-    unknown = headers.hosts(store)
+    unknown = header_hosts.count_header_hosts(store)
     # Of a central log the owner is one who speaks for the cluster, not the busiest file server.
     members = grouped((row for row in speakers(store) if row.member), "source")
-    counted = unknown | {source: _counted(rows) for source, rows in members.items()}
+    counted = unknown | {source: _count_hosts(rows) for source, rows in members.items()}
     busiest = {source: found.most_common(1)[0][0] for source, found in counted.items()}
     sources = [s._replace(host=busiest.get(s.id) or s.host or ran.get(s.id)) for s in sources]
-    names = _names(
+    names = _collect_names(
         store, sources, [*(row.host for row in asked), *(host for found in unknown.values() for host in found)]
     )
     store.execute("create table node_alias (host varchar, node varchar)")
     store.insert("node_alias", {"host": [*names.alias], "node": [*names.alias.values()]})
-    owners: dict[int, str | None] = {s.id: _owner(s, names) for s in sources}
-    if hidden := masked.owners(store, [s for s in sources if not _named(s, names)]):
+    owners: dict[int, str | None] = {s.id: _find_owner(s, names) for s in sources}
+    if hidden := masked_hosts.name_masked_nodes(store, [s for s in sources if not _find_folder_node(s, names)]):
         owners |= hidden
         hosts = {s.host for s in sources if s.id in hidden}
         store.execute("delete from node_alias where node in (select unnest(?::varchar[]))", [*hosts])
-    owners |= _unnamed(store, sources, owners)
-    _note_foreign(store, {s.id for s in sources if _named(s, names)})
-    _set(store, "node", {**owners, **_neighbours(sources, owners)})
-    _set(store, "base_year", base_years(sources) | years_of_neighbours(store.rows(MIXED)))
-    found = rotations(sources)
+    owners |= _name_unnamed_logs(store, sources, owners)
+    _note_foreign(store, {s.id for s in sources if _find_folder_node(s, names)})
+    _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources, owners)})
+    _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(store.rows(MIXED)))
+    found = find_rotations(sources)
     store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
     store.execute("update setting set node = source.node from source where source.id = setting.source")
     store.execute(
@@ -192,8 +198,8 @@ def attribute(store: Store) -> None:
     )
 
 
-def _unnamed(store: Store, sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
-    """The logs of a node that no host and no folder names: they are one node's if each is another log.
+def _name_unnamed_logs(store: Store, sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
+    """Return the logs of a node that no host and no folder names: they are one node's if each is another log.
 
     It has the name that its controller uses for it, if there is one.
     """
@@ -206,7 +212,7 @@ def _unnamed(store: Store, sources: list[Row], owners: Mapping[int, str | None])
     return {source.id: name for source in logs if owners[source.id] or len(kinds) == len(logs)}
 
 
-def _set(store: Store, column: str, values: Mapping[int, object]) -> None:
+def _update_sources(store: Store, column: str, values: Mapping[int, object]) -> None:
     known = {key: value for key, value in values.items() if value is not None}
     kind = "integer" if column == "base_year" else "varchar"
     store.execute(
@@ -216,7 +222,7 @@ def _set(store: Store, column: str, values: Mapping[int, object]) -> None:
     )  # fmt: skip
 
 
-def _counted(rows: Iterable[Row]) -> Counter[str]:
+def _count_hosts(rows: Iterable[Row]) -> Counter[str]:
     hosts: Counter[str] = Counter()
     for row in rows:
         hosts[row.host] += row.n
@@ -239,43 +245,43 @@ def _note_foreign(store: Store, named: set[int]) -> None:
     store.add("foreign_host", found)
 
 
-def _names(store: Store, sources: list[Row], ran: Iterable[str]) -> Names:
+def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> NodeNames:
     named = [row for row in speakers(store) if row.host.lower() not in EMPTY_HOSTS]
-    counted = _counted(row for row in named if row.member or row.agent)
+    counted = _count_hosts(row for row in named if row.member or row.agent)
     hosts = sorted(counted, key=lambda host: (-counted[host], host))
     if hosts and any(row.host not in counted for row in named):
         hosts += [row.host for row in store.rows(CONCERNED) if row.host.lower() not in EMPTY_HOSTS]
     hosts += [host for host in ran if host.lower() not in EMPTY_HOSTS]
     configured = [row.name for row in store.rows(MEMBER_SETTINGS)]
     members = configured + [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
-    folders = _folders(sources, {_short(name) for name in (*hosts, *members)})
+    folders = _list_node_folders(sources, {_shorten(name) for name in (*hosts, *members)})
     preferred: dict[str, str] = {}
     for name in configured:
-        preferred.setdefault(_short(name), name)
+        preferred.setdefault(_shorten(name), name)
     for name in (*members, *folders, *hosts):
         host = CHAIN.sub("", name)
-        preferred.setdefault(_short(name), host if _is_address(host) else host.partition(".")[0])
-    speaking = {_short(host) for host in hosts}
-    for host, name in renamed.names(store).items():
-        if _short(host) in speaking and _short(name) not in speaking:
-            preferred[_short(host)] = preferred.setdefault(_short(name), name)
-    alias = {name: preferred[_short(name)] for name in (*members, *folders, *hosts)}
-    alias |= {_short(name): node for name, node in alias.items()}
+        preferred.setdefault(_shorten(name), host if _is_address(host) else host.partition(".")[0])
+    speaking = {_shorten(host) for host in hosts}
+    for host, name in renamed_hosts.find_renamed_hosts(store).items():
+        if _shorten(host) in speaking and _shorten(name) not in speaking:
+            preferred[_shorten(host)] = preferred.setdefault(_shorten(name), name)
+    alias = {name: preferred[_shorten(name)] for name in (*members, *folders, *hosts)}
+    alias |= {_shorten(name): node for name, node in alias.items()}
     nodes = dict.fromkeys(alias[name] for name in (*folders, *hosts))
-    return Names(tuple(sorted(nodes)), alias)
+    return NodeNames(tuple(sorted(nodes)), alias)
 
 
 def _is_address(name: str) -> bool:
     return re.fullmatch(r"[\d.]+|[\da-fA-F:]*:[\da-fA-F:]*", name) is not None
 
 
-def _short(name: str) -> str:
+def _shorten(name: str) -> str:
     name = CHAIN.sub("", name)
     return name.lower() if _is_address(name) else name.split(".", maxsplit=1)[0].lower()
 
 
-def _folders(sources: list[Row], known: set[str]) -> list[str]:
-    """Folder names that are nodes: those that hosts or configuration name, and their siblings with files of a node."""
+def _list_node_folders(sources: list[Row], known: set[str]) -> list[str]:
+    """Return the folders that hosts or configuration name as nodes, and their siblings with files of a node."""
     parents: dict[str, Counter[str]] = defaultdict(Counter)
     for source in sources:
         parts = PurePosixPath(source.path.replace("!", "/")).parts
@@ -284,13 +290,13 @@ def _folders(sources: list[Row], known: set[str]) -> list[str]:
                 parents["/".join(parts[:depth])][part] += 1
     found: list[str] = []
     for children in parents.values():
-        if any(_short(child) in known for child in children):
-            found.extend(child for child in children if _plausible(child))
-        found.extend(match for child in children if (match := _root(child)))
+        if any(_shorten(child) in known for child in children):
+            found.extend(child for child in children if _is_plausible_node(child))
+        found.extend(match for child in children if (match := _parse_root(child)))
     return list(dict.fromkeys(found))
 
 
-def _plausible(folder: str) -> bool:
+def _is_plausible_node(folder: str) -> bool:
     return (
         folder.lower() not in COMMON
         and not folder.startswith((".", "sos"))
@@ -298,24 +304,24 @@ def _plausible(folder: str) -> bool:
     )
 
 
-def _root(folder: str) -> str | None:
+def _parse_root(folder: str) -> str | None:
     match = ROOT.match(folder)
     return (match["sos"] or match["scc"]) if match else None
 
 
-def _named(source: Row, names: Names) -> str | None:
-    """The node that the deepest folder of a source names."""
+def _find_folder_node(source: Row, names: NodeNames) -> str | None:
+    """Return the node that the deepest folder of a source names."""
     for part in reversed(PurePosixPath(source.path.replace("!", "/")).parts[:-1]):
-        name = names.alias.get(part) or names.alias.get(_short(part)) if _plausible(part) else None
-        name = name or names.alias.get(_root(part) or "")
+        name = names.alias.get(part) or names.alias.get(_shorten(part)) if _is_plausible_node(part) else None
+        name = name or names.alias.get(_parse_root(part) or "")
         if name:
             return name
     return None
 
 
-def _owner(source: Row, names: Names) -> str | None:
-    """The node of a source: the deepest folder that names one, else the host that dominates its lines."""
-    if name := _named(source, names):
+def _find_owner(source: Row, names: NodeNames) -> str | None:
+    """Return the node of a source: the deepest folder that names one, else the host that dominates its lines."""
+    if name := _find_folder_node(source, names):
         return name
     parts = PurePosixPath(source.path.replace("!", "/")).parts
     if source.host and source.host in names.alias:
@@ -324,13 +330,13 @@ def _owner(source: Row, names: Names) -> str | None:
         return names.nodes[0]
     if source.role != "log":
         return None
-    own = [part for part in parts[:-1] if _plausible(part)]
+    own = [part for part in parts[:-1] if _is_plausible_node(part)]
     if len(own) > 1 or (own and not names.nodes):
         return own[-1]
     return names.alias.get(source.host, source.host) or None
 
 
-def _neighbours(sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
+def _attribute_by_neighbours(sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:
     """Configuration that nothing names is that of the node whose logs, and no other's, stand nearest above it.
 
     So it is in the archives that a collector made on each node, when their folders bear no names of nodes.
@@ -339,17 +345,17 @@ def _neighbours(sources: list[Row], owners: Mapping[int, str | None]) -> dict[in
     for source in sources:
         owner = owners[source.id]
         if owner is not None and source.role == "log":
-            for folder in _above(source):
+            for folder in _list_parents(source):
                 whose[folder].add(owner)
     found: dict[int, str] = {}
     for source in sources:
         if owners[source.id] is None and source.role == "config":
-            near = next((whose[folder] for folder in _above(source) if folder in whose), set())
+            near = next((whose[folder] for folder in _list_parents(source) if folder in whose), set())
             if len(near) == 1:
                 found[source.id] = next(iter(near))
     return found
 
 
-def _above(source: Row) -> list[str]:
-    """The folders and archives that hold a source, the nearest first."""
+def _list_parents(source: Row) -> list[str]:
+    """Return the folders and archives that hold a source, the nearest first."""
     return [str(folder) for folder in PurePosixPath(source.path.replace("!", "/")).parents]

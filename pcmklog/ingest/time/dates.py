@@ -1,6 +1,6 @@
-"""When it was: the year and the zone of stamps that name none, each with what proves it.
+"""Complete timestamps that name no year or zone, and say what proves each.
 
-Both are needed before events can be laid side by side; how far the clocks were apart is told by `ingest/time/` later.
+Both are needed before events can be laid side by side; how far the clocks were apart is told by `alignment.py` later.
 """
 
 from __future__ import annotations
@@ -33,8 +33,8 @@ YEAR_PROOFS = {
 """Proof -> its words; the strongest stands first."""
 
 
-def date(store: Store, given: Given) -> None:
-    """Fills `source.base_year` and the tables of `sql/dating.sql`.
+def complete_timestamps(store: Store, given: Given) -> None:
+    """Fill `source.base_year` and the tables of `sql/dating.sql`.
 
     Raises PcmklogError when the user names a node that there is not, or a zone.
     """
@@ -43,31 +43,31 @@ def date(store: Store, given: Given) -> None:
         if name and name not in known:
             raise PcmklogError(f"There is no node {name}; the nodes are {', '.join(sorted(known)) or 'not known'}.")
     store.script("dating")
-    years.find(store, given.year)
-    zones.find(store, given.zones)
+    years.resolve_years(store, given.year)
+    zones.resolve_zones(store, given.zones)
 
 
-def zone_proof(store: Store, node: str) -> str | None:
-    """What proves the zone of a node's stamps, in words; None when nothing does."""
+def describe_zone_proof(store: Store, node: str) -> str | None:
+    """Say what proves the zone of a node's timestamps; None if nothing does."""
     row = next((row for row in store.table("node_zone") if row.node == node), None)
-    return ZONE_PROOFS[row.proof].format(n=_lines(row.n)) if row else None
+    return ZONE_PROOFS[row.proof].format(n=_format_line_count(row.n)) if row else None
 
 
-def year_proof(store: Store, node: str) -> str | None:
-    """What proves the year of a node's stamps best, in words; None when they have one, or nothing does."""
+def describe_year_proof(store: Store, node: str) -> str | None:
+    """Say what best proves the year of a node's timestamps; None if they have one, or nothing does."""
     rows = grouped((row for row in store.table("year_proof") if row.node == node), "proof")
     best = min(rows, key=[*YEAR_PROOFS].index, default=None)
-    return YEAR_PROOFS[best].format(n=_lines(sum(row.n for row in rows[best]))) if best else None
+    return YEAR_PROOFS[best].format(n=_format_line_count(sum(row.n for row in rows[best]))) if best else None
 
 
-def given(year: int | None, zones_: Iterable[str], offsets: Iterable[str]) -> Given:
-    """What the user wrote: a year, `ZONE` or `NODE=ZONE`, and `NODE=SECONDS`.  Raises PcmklogError for other words."""
-    by_node = {node: zone for node, _, zone in (_split(text) for text in zones_)}
+def parse_clock_options(year: int | None, zones_: Iterable[str], offsets: Iterable[str]) -> Given:
+    """Parse a year, `ZONE` or `NODE=ZONE`, and `NODE=SECONDS`; raise PcmklogError for anything else."""
+    by_node = {node: zone for node, _, zone in (_split_assignment(text) for text in zones_)}
     for zone in by_node.values():
-        zones.named(zone)
+        zones.parse_zone(zone)
     ahead: dict[str, float] = {}
     for text in offsets:
-        node, _, seconds = _split(text)
+        node, _, seconds = _split_assignment(text)
         try:
             ahead[node] = float(seconds)
         except ValueError as error:
@@ -79,11 +79,11 @@ def given(year: int | None, zones_: Iterable[str], offsets: Iterable[str]) -> Gi
     return Given(year, by_node, ahead)
 
 
-def _split(text: str) -> tuple[str, str, str]:
-    """Node, `=` and what stands behind it; the node is empty where none is named."""
-    node, sign, value = text.rpartition("=")
-    return node.strip(), sign, value.strip()
+def _split_assignment(text: str) -> tuple[str, str, str]:
+    """Split `NODE=VALUE`; the node is empty where none is named."""
+    node, equals, value = text.rpartition("=")
+    return node.strip(), equals, value.strip()
 
 
-def _lines(n: int) -> str:
+def _format_line_count(n: int) -> str:
     return f"{n:,} line{'' if n == 1 else 's'}"

@@ -1,4 +1,4 @@
-"""What the clock of a node showed at a moment of the cluster's clock: its own error and its zone put back in."""
+"""Convert the cluster's time back to what the clock of a node showed, with its offset and its zone."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 from pcmklog.database.rows import record
 from pcmklog.store import Row, Store
 
-# How far the clock was ahead at the event that is nearest to each moment; of two equally near that before it.
+# How far the clock was ahead at the event that is nearest to each time; of two equally near that before it.
 NEAREST = """
 with asked as (select unnest(?::bigint[]) as n, unnest(?::varchar[]) as node, unnest(?::double[]) as ts),
 shown as (select node, ts, arg_min(logged - ts, id) as ahead from event where ts is not null group by node, ts)
@@ -21,7 +21,7 @@ where b.ts is not null or s.ts is not null
 
 
 class LocalTimes:
-    """The clock faces of the nodes whose zone something tells."""
+    """The local times of the nodes whose zone is known."""
 
     def __init__(self, store: Store) -> None:
         self.store = store
@@ -32,25 +32,25 @@ class LocalTimes:
             (zone, east), zone_s = zones.get(node, (None, 0.0)), apart.get(node, 0.0)
             self.nodes[node] = record(node=node, zone=None if zone_s else zone, zone_s=zone_s, east=east + zone_s)
 
-    def at(self, moments: Sequence[tuple[str | None, float | None]]) -> list[str | None]:
-        """What the nodes themselves would have written: ISO 8601 with the offset from UTC; None where nothing tells.
+    def format_times(self, times: Sequence[tuple[str | None, float | None]]) -> list[str | None]:
+        """Return what the nodes would have written, as ISO 8601 with the offset from UTC; None if not known.
 
-        A moment is a node and seconds since 1970 UTC on the cluster's clock.
+        A time is a node and seconds since 1970 UTC on the cluster's clock.
         """
-        known = [(n, node, ts) for n, (node, ts) in enumerate(moments) if node in self.nodes and ts is not None]
+        known = [(n, node, ts) for n, (node, ts) in enumerate(times) if node in self.nodes and ts is not None]
         columns = [list(column) for column in zip(*known, strict=True)] or [[], [], []]
         ahead = {row.n: row.ahead for row in self.store.rows(NEAREST, *columns)}
-        shown: list[str | None] = [None] * len(moments)
+        shown: list[str | None] = [None] * len(times)
         for n, node, ts in known:
             if n in ahead:
                 row = self.nodes[node]
-                face = datetime.fromtimestamp(round(ts + ahead[n] - row.zone_s, 3), UTC)
-                shown[n] = face.astimezone(zone_of(row.zone, row.east)).isoformat(timespec="milliseconds")
+                local_time = datetime.fromtimestamp(round(ts + ahead[n] - row.zone_s, 3), UTC)
+                shown[n] = local_time.astimezone(make_zone(row.zone, row.east)).isoformat(timespec="milliseconds")
         return shown
 
 
-def zone_of(name: str | None, east: float) -> tzinfo:
-    """A zone by its name; by its seconds east of Greenwich where it has none, or none that this machine knows."""
+def make_zone(name: str | None, east: float) -> tzinfo:
+    """Return the zone of a name; without one that this machine knows, that of an offset from UTC."""
     try:
         return ZoneInfo(name) if name else timezone(timedelta(seconds=round(east)))
     except (ValueError, OSError, KeyError):

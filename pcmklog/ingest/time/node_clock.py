@@ -11,9 +11,9 @@ from zoneinfo import ZoneInfo
 
 import numpy as np
 
-from pcmklog.ingest.time.local_time import zone_of
-from pcmklog.ingest.time.offsets import UnsteadyClock, load_unsteady_clocks
-from pcmklog.ingest.time.seasons import compute_utc_offsets
+from pcmklog.ingest.time.daylight_saving import compute_utc_offsets
+from pcmklog.ingest.time.local_time import make_zone
+from pcmklog.ingest.time.unsteady_offsets import UnsteadyClock, load_unsteady_clocks
 from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp, find_timestamp, remove_colours
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.store import Store, once
@@ -69,48 +69,56 @@ class NodeClock:
         """By how much the offset changed within the logs."""
         return float(np.ptp(self.unsteady.offsets)) if self.unsteady else 0.0
 
-    def get_utc_offset(self, face: float, *, is_later: bool = False) -> float:
+    def get_utc_offset(self, local_time: float, *, is_later: bool = False) -> float:
         """Return the offset of the node's zone at a local time; `is_later` chooses within a repeated hour."""
         if not isinstance(self.zone, ZoneInfo):
             return self.utc_offset_s
-        return round(face - datetime.fromtimestamp(face, UTC).replace(tzinfo=self.zone, fold=int(is_later)).timestamp())
+        return round(
+            local_time
+            - datetime.fromtimestamp(local_time, UTC).replace(tzinfo=self.zone, fold=int(is_later)).timestamp()
+        )
 
-    def measure_ambiguity(self, face: float) -> float:
+    def measure_ambiguity(self, local_time: float) -> float:
         """Return by how many seconds a local time is in doubt, because clocks showed it twice."""
-        return abs(self.get_utc_offset(face) - self.get_utc_offset(face, is_later=True))
+        return abs(self.get_utc_offset(local_time) - self.get_utc_offset(local_time, is_later=True))
 
-    def estimate(self, face: float, utc_offset: float | None) -> float:
+    def estimate(self, local_time: float, utc_offset: float | None) -> float:
         """Return the cluster's time for a time in the node's logs, to within `swing_s`."""
-        return face - (self.get_utc_offset(face) if utc_offset is None else utc_offset) - self.zone_s - self.offset_s
+        return (
+            local_time
+            - (self.get_utc_offset(local_time) if utc_offset is None else utc_offset)
+            - self.zone_s
+            - self.offset_s
+        )
 
-    def place(self, stamp: Timestamp) -> float:
+    def place(self, timestamp: Timestamp) -> float:
         """Return the cluster's time for a timestamp; the name of a zone means the node's own if it can."""
-        offset = stamp.utc_offset
-        if offset is None and (offsets := list_utc_offsets(stamp.zone_name)):
-            chosen = self.named_zones.get(stamp.zone_name)
+        offset = timestamp.utc_offset
+        if offset is None and (offsets := list_utc_offsets(timestamp.zone_name)):
+            chosen = self.named_zones.get(timestamp.zone_name)
             if self.zone is None:
-                return self.convert(stamp.face - (chosen or 0.0))
-            if self.get_utc_offset(stamp.face) not in offsets:
+                return self.convert(timestamp.face - (chosen or 0.0))
+            if self.get_utc_offset(timestamp.face) not in offsets:
                 offset = offsets[0] if chosen is None else chosen
-        return self.convert(stamp.face, offset)
+        return self.convert(timestamp.face, offset)
 
-    def convert(self, face: float, utc_offset: float | None = None) -> float:
+    def convert(self, local_time: float, utc_offset: float | None = None) -> float:
         """Return the cluster's time for a time as written, with the offset from UTC that it names."""
         if self.zone is None or utc_offset is None:
-            utc_offset = self.get_utc_offset(face)
-        logged = face - round(utc_offset)
+            utc_offset = self.get_utc_offset(local_time)
+        logged = local_time - round(utc_offset)
         if self.unsteady:
             return logged - self.unsteady.compute_offset(logged) - self.zone_s
-        return logged - self.zone_s - self._get_steady_offset(is_precise=bool(face % 1))
+        return logged - self.zone_s - self._get_steady_offset(is_precise=bool(local_time % 1))
 
     def convert_lines(self, store: Store, source: int, written: Timestamps) -> np.ndarray:
         """Return the cluster's time for lines of one of the node's logs; their order decides where times repeat."""
-        lines, faces, utc_offsets = written
+        lines, local_times, utc_offsets = written
         if (is_bare := np.isnan(utc_offsets)).any():
             name = self.zone.key if isinstance(self.zone, ZoneInfo) else None
-            own = compute_utc_offsets(store, name, source, lines, faces) if name else self.utc_offset_s
+            own = compute_utc_offsets(store, name, source, lines, local_times) if name else self.utc_offset_s
             utc_offsets = np.where(is_bare, own, utc_offsets)
-        logged = faces - utc_offsets
+        logged = local_times - utc_offsets
         if self.unsteady:
             return np.asarray(logged - self.unsteady.compute_offsets(store, source, lines, logged) - self.zone_s)
         return np.asarray(logged - self.zone_s - self._get_steady_offset(is_precise=bool((logged % 1).any())))
@@ -125,8 +133,8 @@ class NodeClock:
 
     def read_time(self, line: str) -> float | None:
         """Return the cluster's time for the timestamp near the start of a line."""
-        stamp = self.find_timestamp(line)
-        return self.place(stamp) if stamp else None
+        timestamp = self.find_timestamp(line)
+        return self.place(timestamp) if timestamp else None
 
 
 def get_clock(store: Store, node: str | None) -> NodeClock:
@@ -150,7 +158,7 @@ def _read_clocks(store: Store) -> dict[str | None, NodeClock]:
     without_zone = {row.node for row in logs if row.first_zone is None}
     clocks: dict[str | None, NodeClock] = {
         node: NodeClock(
-            zone_of(*zones[node]) if node in zones else None if node in without_zone else UTC,
+            make_zone(*zones[node]) if node in zones else None if node in without_zone else UTC,
             zones[node][1] if node in zones else 0.0,
             *errors.get(node, (0.0, 0.0, False)),
             load_unsteady_clocks(store).get(node),

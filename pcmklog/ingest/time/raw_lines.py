@@ -1,4 +1,4 @@
-"""All lines of all nodes around a moment, known messages or not, in the order of the cluster's time.
+"""Read the lines of all nodes in a time range, known messages or not, in the order of the cluster's time.
 
 The chunks say from when to when they are, so few are unpacked.
 """
@@ -17,28 +17,28 @@ from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.time.chunk_spans import list_chunk_spans
+from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
-from pcmklog.ingest.time.owners import hosts, named, spread
-from pcmklog.ingest.time.spans import spans
-from pcmklog.ingest.time.unwrapped import Span, unwrap_chunk
+from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes, measure_clock_spread, read_line_hosts
 from pcmklog.parsers import formats
 from pcmklog.parsers.timestamps.columns import BlockStart, read_timestamps
 from pcmklog.store import Row, Store, once
 from pcmklog.words import IN_UTC, Zone
 
-SLACK = 5.0  # seconds by which a line may stand behind later ones; syslog writes late what a busy daemon said
-CHUNKS = 6  # that begin in one slice of time: what is at hand at once
+MAX_DISORDER_S = 5.0  # seconds by which a line may stand behind later ones; syslog writes late what a busy daemon said
+CHUNKS_PER_SLICE = 6  # that begin in one slice of time: what is at hand at once
 FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its lines take as long
 YEARLESS = 1000
-COMMON = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
+COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
 """Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
 
 
-Parts = Callable[[bytes], Iterable[tuple[int, int]]]
+FindRanges = Callable[[bytes], Iterable[tuple[int, int]]]
 
 
 class RawLine(NamedTuple):
-    """A line as it stands in the bundle; one without a stamp has the time of the line before it.
+    """A line as it stands in the bundle; one without a timestamp has the time of the line before it.
 
     `origin` is where its message comes from, if that was asked for; `zone` is the one in which `ts` is shown.
     """
@@ -52,7 +52,7 @@ class RawLine(NamedTuple):
     zone: Zone = IN_UTC
 
 
-class Columns(NamedTuple):
+class LineColumns(NamedTuple):
     """Lines as `RawLine` has them, column by column."""
 
     ts: np.ndarray
@@ -63,8 +63,8 @@ class Columns(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Lines:
-    """A chunk unpacked: where each line begins and ends, and its time.
+class ChunkLines:
+    """An unpacked chunk: where each line begins and ends, and its time.
 
     In a log of several nodes, `owners` has for each line the place of its own in `nodes`.  `readable` is the text as
     the scanner saw it, line for line: without colours and wrappers, each record on one line.
@@ -79,16 +79,17 @@ class Lines:
     owners: np.ndarray | None = None
     readable: bytes = b""
 
-    def of(self, nodes: Sequence[str]) -> np.ndarray:
-        """For each line whether it is of one of these nodes."""
+    def match_nodes(self, nodes: Sequence[str]) -> np.ndarray:
+        """Return for each line whether it is of one of these nodes."""
         wanted = np.array([node in nodes for node in (*self.nodes, self.chunk.node)])
         return np.asarray(wanted[np.full(len(self.starts), -1) if self.owners is None else self.owners])
 
-    def line(self, index: int) -> RawLine:
-        return next(iterate_rows(self.some(np.array([index])), IN_UTC))
+    def get_line(self, index: int) -> RawLine:
+        """Return the line with this index."""
+        return next(iterate_rows(self.select(np.array([index])), IN_UTC))
 
-    def some(self, indices: np.ndarray) -> Columns:
-        """The lines with these indices."""
+    def select(self, indices: np.ndarray) -> LineColumns:
+        """Return the lines with these indices."""
         chunk, names = self.chunk, np.array([*self.nodes, self.chunk.node], object)  # the last for lines of nobody else
         count = len(indices)
         nodes = names[np.full(count, -1) if self.owners is None else self.owners[indices]]
@@ -96,70 +97,74 @@ class Lines:
         places = zip(self.starts[indices].tolist(), self.ends[indices].tolist(), strict=True)
         if count > len(self.starts) // 8 and self.text.isascii():
             text = self.text.decode("ascii")
-            said = [text[start:end] for start, end in places]
+            decoded = [text[start:end] for start, end in places]
         else:
-            said = [self.text[start:end].decode("utf-8", "replace") for start, end in places]
+            decoded = [self.text[start:end].decode("utf-8", "replace") for start, end in places]
         texts = np.empty(count, object)
-        texts[:] = [line.rstrip("\r") for line in said] if b"\r" in self.text else said
-        return Columns(self.ts[indices], nodes, np.full(count, chunk.path, object), numbers, texts)
+        texts[:] = [line.rstrip("\r") for line in decoded] if b"\r" in self.text else decoded
+        return LineColumns(self.ts[indices], nodes, np.full(count, chunk.path, object), numbers, texts)
 
 
-def between(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[RawLine]:
-    """The lines of these nodes (of all when none is named) from `since` to `until`, both on the cluster's clock.
+def read_raw_lines(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[RawLine]:
+    """Yield the lines of some nodes, or of all, from `since` to `until` on the cluster's clock.
 
     Lines come as they are found: the first ones at once, however many follow.
     """
-    for some in batches(store, since, until, nodes):
+    for some in read_line_batches(store, since, until, nodes):
         yield from iterate_rows(some, store.zone)
 
 
-def batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[Columns]:
-    """The same lines as columns, some thousand at a time."""
+def read_line_batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[LineColumns]:
+    """Yield the same lines as `read_raw_lines` in columns, some thousand at a time."""
     chunks = find_chunks(store, since, until, nodes)
     begins = [
         since,
-        *(chunk.since for chunk in chunks[CHUNKS::CHUNKS] if chunk.since > since),
+        *(chunk.since for chunk in chunks[CHUNKS_PER_SLICE::CHUNKS_PER_SLICE] if chunk.since > since),
         np.nextafter(until, np.inf),
     ]
-    at_hand: dict[int, Lines] = {}
+    at_hand: dict[int, ChunkLines] = {}
     for begin, end in pairwise(begins):
         inside = [chunk for chunk in chunks if chunk.since < end and chunk.until >= begin]
         store.frames.expect([(chunk.place, chunk.size) for chunk in inside if chunk.place not in at_hand])
         at_hand = {c.place: at_hand.get(c.place) or unpack_chunk(store, c) for c in inside}
-        if some := _merged([*at_hand.values()], begin, end, nodes):
+        if some := _merge_range([*at_hand.values()], begin, end, nodes):
             yield some
 
 
-def iterate_rows(some: Columns, zone: Zone) -> Iterator[RawLine]:
+def iterate_rows(some: LineColumns, zone: Zone) -> Iterator[RawLine]:
     """Return the lines of a batch one by one."""
     return map(RawLine._make, zip(*(column.tolist() for column in some), repeat(""), repeat(zone)))
 
 
-def ends(store: Store, pattern: re.Pattern[bytes], nodes: Sequence[str] = ()) -> tuple[RawLine, RawLine] | None:
-    """The first and the last line that the pattern is found in, in the logs of these nodes; None without any."""
+def find_first_and_last(
+    store: Store, pattern: re.Pattern[bytes], nodes: Sequence[str] = ()
+) -> tuple[RawLine, RawLine] | None:
+    """Return the first and the last line that match a pattern in the logs of these nodes, or None."""
     chunks = find_chunks(store, -np.inf, np.inf, nodes)
     first: RawLine | None = None
     for chunk in chunks:
         if first and chunk.since > first.ts:
             break
-        first = min(filter(None, (first, *_matching(store, chunk, pattern, nodes)[:1])), default=None, key=_moment)
+        first = min(
+            filter(None, (first, *_find_matches(store, chunk, pattern, nodes)[:1])), default=None, key=_get_time
+        )
     last = first
     for chunk in sorted(chunks, key=lambda chunk: -chunk.until) if first else ():
         if last and last is not first and chunk.until < last.ts:
             break
-        last = max(filter(None, (last, *_matching(store, chunk, pattern, nodes)[-1:])), default=None, key=_moment)
+        last = max(filter(None, (last, *_find_matches(store, chunk, pattern, nodes)[-1:])), default=None, key=_get_time)
     return (first, last) if first and last else None
 
 
-def having(store: Store, sign: Sign, parts: Parts) -> Iterator[Lines]:
-    """The parts of all logs that have a sign of something, source by source in the order of the text.
+def read_marked_parts(store: Store, marker: Sign, parts: FindRanges) -> Iterator[ChunkLines]:
+    """Yield the parts of all chunks that have a marker, source by source in the order of the text.
 
     `parts` says from where to where the lines of a chunk are wanted: times are read of these only.
     """
-    return read_parts(store, (chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & sign), parts)
+    return read_parts(store, (chunk for chunk in find_chunks(store, -np.inf, np.inf) if chunk.signs & marker), parts)
 
 
-def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Lines]:
+def read_parts(store: Store, chunks: Iterable[Row], parts: FindRanges) -> Iterator[ChunkLines]:
     """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
         text = unpacked(store.frames.read(chunk.place, chunk.size))
@@ -176,87 +181,89 @@ def read_parts(store: Store, chunks: Iterable[Row], parts: Parts) -> Iterator[Li
             else:
                 there = slice(before, before + text.count(b"\n", first, stop))
                 owners = None if whole.owners is None else whole.owners[there]
-                yield Lines(part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners)
+                yield ChunkLines(
+                    part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners
+                )
 
 
 def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:
-    """The chunks that may have lines of that time, and of these nodes."""
-    shared = hosts(store)
+    """Return the chunks that may have lines of that time, and of these nodes."""
+    shared = map_hosts_to_nodes(store)
     of_them = {source for source, known in shared.items() if any(node in nodes for node in known.values())}
-    found = (chunk for chunk in _spans(store) if chunk.until >= since and chunk.since <= until)
+    found = (chunk for chunk in _get_spans(store) if chunk.until >= since and chunk.since <= until)
     return [chunk for chunk in found if not nodes or chunk.node in nodes or chunk.source in of_them]
 
 
-def _moment(line: RawLine) -> float:
+def _get_time(line: RawLine) -> float:
     return line.ts
 
 
-def _matching(store: Store, chunk: Row, pattern: re.Pattern[bytes], nodes: Sequence[str]) -> list[RawLine]:
-    """The earliest and the latest line of a chunk with the pattern; times are read only where there is one."""
+def _find_matches(store: Store, chunk: Row, pattern: re.Pattern[bytes], nodes: Sequence[str]) -> list[RawLine]:
+    """Return the earliest and the latest line of a chunk with the pattern; times are read only where there is one."""
     places = [found.start() for found in pattern.finditer(unpacked(store.frames.read(chunk.place, chunk.size)))]
     if not places:
         return []
     lines = unpack_chunk(store, chunk)
     indices = np.searchsorted(lines.starts, places, "right") - 1
-    if nodes and not len(indices := indices[lines.of(nodes)[indices]]):
+    if nodes and not len(indices := indices[lines.match_nodes(nodes)[indices]]):
         return []
     times = lines.ts[indices]
     return [
-        lines.line(int(indices[np.argmin(times)])),
-        lines.line(int(indices[len(times) - 1 - np.argmax(times[::-1])])),
+        lines.get_line(int(indices[np.argmin(times)])),
+        lines.get_line(int(indices[len(times) - 1 - np.argmax(times[::-1])])),
     ]
 
 
-def _merged(parts: Sequence[Lines], begin: float, end: float, nodes: Sequence[str]) -> Columns | None:
-    """The lines of a time range in its order, if there are any."""
+def _merge_range(parts: Sequence[ChunkLines], begin: float, end: float, nodes: Sequence[str]) -> LineColumns | None:
+    """Return the lines of a time range in its order, if there are any."""
     inside = (
-        (part, np.flatnonzero((part.ts >= begin) & (part.ts < end) & (part.of(nodes) if nodes else True)))
+        (part, np.flatnonzero((part.ts >= begin) & (part.ts < end) & (part.match_nodes(nodes) if nodes else True)))
         for part in parts
     )
-    chosen = [part.some(indices) for part, indices in inside if len(indices)]
+    chosen = [part.select(indices) for part, indices in inside if len(indices)]
     return merge_columns(chosen) if chosen else None
 
 
-def merge_columns(chosen: Sequence[Columns]) -> Columns:
+def merge_columns(chosen: Sequence[LineColumns]) -> LineColumns:
     """Return the lines of several batches in order of time; those of one time keep their order."""
     order = np.argsort(np.concatenate([some.ts for some in chosen]), kind="stable")
-    return Columns(*(np.concatenate(column)[order] for column in zip(*chosen, strict=True)))
+    return LineColumns(*(np.concatenate(column)[order] for column in zip(*chosen, strict=True)))
 
 
 def _is_usual(chunk: Row) -> bool:
-    """Whether nothing stands around its lines."""
-    return chunk.format in COMMON or any(chunk.format == known.NAME for known in formats())
+    """Return whether nothing stands around its lines."""
+    return chunk.format in COMMON_FORMATS or any(chunk.format == known.NAME for known in formats())
 
 
-def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = ()) -> Lines:
+def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = ()) -> ChunkLines:
     """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already.
 
     If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
     """
     text = text or unpacked(store.frames.read(chunk.place, chunk.size))
-    starts, ends = _grid(np.frombuffer(text, np.uint8))
+    starts, ends = _find_line_bounds(np.frombuffer(text, np.uint8))
     shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):
         shown = plain(text)  # line for line the same
-    grid = (starts, ends) if shown is text else _grid(np.frombuffer(shown, np.uint8))
+    grid = (starts, ends) if shown is text else _find_line_bounds(np.frombuffer(shown, np.uint8))
     written = Timestamps(
         np.arange(len(ends)) + chunk.first_line, *read_timestamps(shown, *grid, _get_block_start(chunk))
     )
     ts = get_own_clock(store, chunk.node).convert_lines(store, chunk.source, written)
-    known = hosts(store).get(chunk.source)
+    known = map_hosts_to_nodes(store).get(chunk.source)
     if known is None:
-        return Lines(chunk, text, starts, ends, ts, readable=shown)
-    names, owners = named(shown, *grid)
+        return ChunkLines(chunk, text, starts, ends, ts, readable=shown)
+    names, owners = read_line_hosts(shown, *grid)
     for number, name in enumerate(names):
         if name in known:  # else its clock is not known
             mine = owners == number
             ts[mine] = get_own_clock(store, known[name]).convert_lines(store, chunk.source, written.select(mine))
     nodes = [known.get(name, name) for name in names]
-    return Lines(chunk, text, starts, ends, ts, nodes, owners, shown)
+    return ChunkLines(chunk, text, starts, ends, ts, nodes, owners, shown)
 
 
-def _grid(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Where the lines begin and end."""
+def _find_line_bounds(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return where the lines begin and end."""
     ends = np.flatnonzero(block == ord("\n"))
     return np.concatenate(([0], ends[:-1] + 1)), ends
 
@@ -268,5 +275,7 @@ def _get_block_start(chunk: Row) -> BlockStart:
 
 
 @once
-def _spans(store: Store) -> list[Row]:
-    return ordered(spans(store, SLACK + spread(store)), "since", "source", "first_line")
+def _get_spans(store: Store) -> list[Row]:
+    return ordered(
+        list_chunk_spans(store, MAX_DISORDER_S + measure_clock_spread(store)), "since", "source", "first_line"
+    )

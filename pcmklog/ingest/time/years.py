@@ -1,7 +1,7 @@
-"""The year of stamps that have none, where something tells more than the names and times of the files.
+"""Find the year of timestamps that have none, where something proves more than the names and times of the files.
 
 epoch     lines of the file in which a daemon tells the seconds since 1970
-stamps    other files of the node, or of its peers, or the dates of failed operations tell the year of the same days
+timestamps    other files of the node, or of its peers, or the dates of failed operations tell the year of the same days
 near      the other files of the node, or of all nodes, are of that year; this one was copied long after
 part      the same log, rotated, goes on in a file whose year is proved
 written   the file was last written, or has a date in its name, within days of its last line
@@ -21,11 +21,11 @@ from pcmklog.model import Note
 from pcmklog.store import Query, Row, Store
 
 YEARLESS = 1000
-SLACK = 2 * 86400.0  # zones, and stamps written after the time that limits them
-COLLECTED = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
-RECENT = 31 * 86400.0  # a failure that is repeated later proves no year
-COPIED = 330 * 86400.0
-HALF_ZONE = 15 * 3600.0  # no zone is further from UTC
+SLACK_S = 2 * 86400.0  # zones, and timestamps written after the time that limits them
+MAX_COLLECTION_DELAY_S = 7 * 86400.0  # from the last line of a log to the time of a file that still proves its year
+MAX_FAILURE_AGE_S = 31 * 86400.0  # a failure that is repeated later proves no year
+COPIED_AFTER_S = 330 * 86400.0
+MAX_UTC_OFFSET_S = 15 * 3600.0  # no zone is further from UTC
 SOURCES = """
 select id, node, path, mtime, base_year, first_year, first_local, last_year, last_local from source
 where last_local is not null order by id
@@ -74,41 +74,45 @@ where year(named) between 2000 and 2200 group by s.id, s.node order by s.id
 EPOCHS = "select node, min(epoch) as first, max(epoch) as last from epoch_line group by node"
 
 
-def find(store: Store, given: int | None) -> None:
-    """Fills `source.base_year`, the year of the first line, and `year_proof`."""
+def resolve_years(store: Store, given: int | None) -> None:
+    """Fill `source.base_year`, the year of the first line, and `year_proof`."""
     sources = store.rows(SOURCES)
     yearless = [s for s in sources if s.last_year < YEARLESS]
-    votes = _votes(store)
-    moments = _moments(store, [s for s in sources if s.last_year >= YEARLESS])
-    repeats = _date_repeated_failures(store) if yearless and not moments else []
-    moments += [(node, at) for node, at, age in repeats if age <= RECENT]
+    votes = _count_votes(store)
+    dated_times = _list_dated_times(store, [s for s in sources if s.last_year >= YEARLESS])
+    repeats = _date_repeated_failures(store) if yearless and not dated_times else []
+    dated_times += [(node, at) for node, at, age in repeats if age <= MAX_FAILURE_AGE_S]
     found: dict[int, tuple[int, str, int]] = {}
     for source in yearless:
-        year = _year(source, votes.get(source.id, Counter()), moments)
-        if repeats and not moments and not (year and _is_fresh(source, year[0])):  # the first year after the failure
-            year = _latest(source, max(at for _, at, _ in repeats) + COPIED), "near", 1
+        year = _choose_year(source, votes.get(source.id, Counter()), dated_times)
+        if (
+            repeats and not dated_times and not (year and _is_fresh(source, year[0]))
+        ):  # the first year after the failure
+            year = _find_latest_year(source, max(at for _, at, _ in repeats) + COPIED_AFTER_S), "near", 1
         if year is not None:
             found[source.id] = year
-    _parts(store, found)
+    _spread_to_parts(store, found)
     written = [s.id for s in yearless if s.id in found and found[s.id][1] == "files" and _is_fresh(s, found[s.id][0])]
     found |= {source: (found[source][0], "written", 1) for source in written}
-    _parts(store, found)
+    _spread_to_parts(store, found)
     if given is not None:
         newest = max((found[s.id][0] + s.last_year for s in yearless if s.id in found), default=given)
         first = {s.id: found[s.id][0] + given - newest if s.id in found else given - s.last_year for s in yearless}
         found = {source: (year, "given", 0) for source, year in first.items()}
-    _keep(store, found)
-    _leap_days(store)
+    _save_years(store, found)
+    _note_impossible_dates(store)
 
 
 def _is_fresh(source: Row, first_year: int) -> bool:
     """Return whether the time of a file or the date in its name lies just behind its last line."""
-    last = in_year(source.last_local, first_year + source.last_year)
-    return any(at and -SLACK <= at - last <= COLLECTED for at in (source.mtime, read_date_in_name(source.path)))
+    last = move_to_year(source.last_local, first_year + source.last_year)
+    return any(
+        at and -SLACK_S <= at - last <= MAX_COLLECTION_DELAY_S for at in (source.mtime, read_date_in_name(source.path))
+    )
 
 
-def _leap_days(store: Store) -> None:
-    """Tells of stamps that cannot be right: 29 February in a year that has none."""
+def _note_impossible_dates(store: Store) -> None:
+    """Tell of timestamps that cannot be right: 29 February in a year that has none."""
     rows = store.rows(LEAP_DAYS)
     text = (
         "Timestamps of 29 February fall in {}, which is not a leap year: the year or the clock was wrong. "
@@ -119,7 +123,7 @@ def _leap_days(store: Store) -> None:
     )
 
 
-def _keep(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
+def _save_years(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
     nodes = {source.id: source.node for source in store.table("source")}
     store.insert(
         "year_proof",
@@ -137,28 +141,30 @@ def _keep(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
     )  # fmt: skip
 
 
-def _year(source: Row, votes: Counter[int], moments: list[tuple[str | None, float]]) -> tuple[int, str, int] | None:
-    """The year of the first line, the kind of its proof and how many lines tell it."""
+def _choose_year(
+    source: Row, votes: Counter[int], dated_times: list[tuple[str | None, float]]
+) -> tuple[int, str, int] | None:
+    """Return the year of the first line, the kind of its proof and how many lines tell it."""
     if votes:
         (first, n), *_ = votes.most_common(1)
         return first, "epoch", n
     if source.first_year >= YEARLESS and source.base_year is not None:
         return source.base_year, "stamps", 1
-    own = [at for node, at in moments if node == source.node]
-    for peers in (own, [at for _, at in moments]):
-        fitting = Counter(year for at in peers if (year := _at_end(source, at)) is not None)
+    own = [at for node, at in dated_times if node == source.node]
+    for peers in (own, [at for _, at in dated_times]):
+        fitting = Counter(year for at in peers if (year := _find_last_year(source, at)) is not None)
         if fitting:
             (last, n), *_ = fitting.most_common(1)
             return last - source.last_year, "stamps", n
     # Files of a node, and of a bundle, are of one time: a file that seems years younger than the others was copied.
-    known = own or [at for _, at in moments]
-    if known and source.mtime and source.mtime - max(known) > COPIED:
-        return _latest(source, max(known)), "near", 1
+    known = own or [at for _, at in dated_times]
+    if known and source.mtime and source.mtime - max(known) > COPIED_AFTER_S:
+        return _find_latest_year(source, max(known)), "near", 1
     return None if source.base_year is None else (source.base_year, "files", 1)
 
 
-def _parts(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
-    """What is proved of one part of a log holds for its other parts, which keep their distance in years."""
+def _spread_to_parts(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
+    """Return what is proved of one part of a log holds for its other parts, which keep their distance in years."""
     before = {row.id: row.base_year for row in store.table("source") if row.base_year is not None}
     pairs = [(row.older, row.newer) for row in store.table("rotation")]
     for near, far in [*pairs, *((newer, older) for older, newer in pairs)]:
@@ -168,23 +174,23 @@ def _parts(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
             found[far] = (found[near][0] + by, "near" if proof == "near" else "part", 1)
 
 
-def _votes(store: Store) -> dict[int, Counter[int]]:
-    """For each source without years: how many of its lines tell which year for the first."""
+def _count_votes(store: Store) -> dict[int, Counter[int]]:
+    """Return for each source without years: how many of its lines tell which year for the first."""
     found: dict[int, Counter[int]] = {}
     for row in store.rows("select source, year, local, epoch from epoch_line where year < ? and not history", YEARLESS):
         middle = datetime.fromtimestamp(row.epoch, UTC).year
         for year in (middle - 1, middle, middle + 1):
-            if abs(in_year(row.local, year) - row.epoch) <= HALF_ZONE:
+            if abs(move_to_year(row.local, year) - row.epoch) <= MAX_UTC_OFFSET_S:
                 found.setdefault(row.source, Counter())[year - row.year] += 1
     return found
 
 
-def _moments(store: Store, dated: list[Row]) -> list[tuple[str | None, float]]:
-    """Moments with a year: ends of files that have it, epochs in lines, output of `date`, changes of a CIB."""
-    moments = [(s.node, at) for s in dated for at in (s.first_local, s.last_local)]
-    moments += [(row.node, at) for row in store.rows(EPOCHS) for at in (row.first, row.last)]
-    moments += [(row.node, row.at.replace(tzinfo=UTC).timestamp()) for row in store.rows(DATES) if row.at]
-    return moments
+def _list_dated_times(store: Store, dated: list[Row]) -> list[tuple[str | None, float]]:
+    """Return times with a year: ends of files that have it, epochs in lines, output of `date`, changes of a CIB."""
+    dated_times = [(s.node, at) for s in dated for at in (s.first_local, s.last_local)]
+    dated_times += [(row.node, at) for row in store.rows(EPOCHS) for at in (row.first, row.last)]
+    dated_times += [(row.node, row.at.replace(tzinfo=UTC).timestamp()) for row in store.rows(DATES) if row.at]
+    return dated_times
 
 
 def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float]]:
@@ -192,35 +198,37 @@ def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float
     found = []
     for row in store.rows(FAILURES):
         year = datetime.fromtimestamp(row.named, UTC).year
-        at = in_year(row.local, year + (in_year(row.local, year) < row.named - SLACK))
+        at = move_to_year(row.local, year + (move_to_year(row.local, year) < row.named - SLACK_S))
         found.append((row.node, at, at - row.named))
     return found
 
 
-def _at_end(source: Row, moment: float) -> int | None:
-    """The year of the last line, if it was within days of that moment."""
-    middle = datetime.fromtimestamp(moment, UTC).year
-    years = [y for y in (middle - 1, middle, middle + 1) if abs(in_year(source.last_local, y) - moment) <= SLACK]
+def _find_last_year(source: Row, dated_time: float) -> int | None:
+    """Return the year of the last line, if it was within days of that time."""
+    middle = datetime.fromtimestamp(dated_time, UTC).year
+    years = [
+        y for y in (middle - 1, middle, middle + 1) if abs(move_to_year(source.last_local, y) - dated_time) <= SLACK_S
+    ]
     return years[0] if years else None
 
 
-def _latest(source: Row, limit: float) -> int:
-    """The year of the first line, when the last one is not younger than the limit."""
+def _find_latest_year(source: Row, limit: float) -> int:
+    """Return the year of the first line, when the last one is not younger than the limit."""
     year = datetime.fromtimestamp(limit, UTC).year
-    if in_year(source.last_local, year) > limit + SLACK:
+    if move_to_year(source.last_local, year) > limit + SLACK_S:
         year -= 1
     return int(year - source.last_year)
 
 
-def in_year(local: float, year: int) -> float:
-    """Seconds since 1970 of a stamp that was put into the year 2000, in another year."""
+def move_to_year(local: float, year: int) -> float:
+    """Move a timestamp that was put into the year 2000 to another year; return seconds since 1970."""
     at = datetime.fromtimestamp(local, UTC)
     day = 28 if (at.month, at.day) == (2, 29) and not isleap(year) else at.day
     return at.replace(year=year, day=day).timestamp()
 
 
-def face(local: float, year: int, base_year: int | None) -> float | None:
-    """A stamp as the table `raw_event` has it, in seconds since 1970 by the writer's clock; None without a year."""
+def compute_local_time(local: float, year: int, base_year: int | None) -> float | None:
+    """Return a timestamp of the table `raw_event` in seconds since 1970 by the writer's clock; None without a year."""
     if year >= YEARLESS:
         return local
-    return None if base_year is None else in_year(local, base_year + year)
+    return None if base_year is None else move_to_year(local, base_year + year)

@@ -11,7 +11,7 @@ from math import inf
 
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import with_origins
-from pcmklog.ingest.time.raw_lines import CHUNKS, RawLine, between, ends, iterate_rows
+from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import Wanted, stretch
 from pcmklog.query.timeline.rawfilter import condition, fitting
@@ -20,7 +20,7 @@ from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 from pcmklog.words import local
 
-__all__ = ["CHUNKS", "RawLine", "between", "chosen", "ends", "render"]
+__all__ = ["CHUNKS_PER_SLICE", "RawLine", "chosen", "find_first_and_last", "read_raw_lines", "render"]
 
 SOME = 500
 

@@ -282,7 +282,7 @@ def _nodes(store: Store) -> list[Section]:
                     "residual_ms": clock.residual_ms if clock else None,
                     "error_s": clock.error_s if clock else None,
                     "timezone_proof": _zone_proof(store, node.name, clock),
-                    "year_proof": dates.year_proof(store, node.name),
+                    "year_proof": dates.describe_year_proof(store, node.name),
                 },
                 "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
                 "files": files[node.name].paths if node.name in files else [],
@@ -300,7 +300,7 @@ def _zone_proof(store: Store, node: str, clock: Row | None) -> str | None:
     """What proves the zone: the node's own lines and files, else the moments that it shares with others."""
     if clock is not None and clock.zone_s:
         return f"proved by {clock.anchors} events that other nodes logged too"
-    return dates.zone_proof(store, node)
+    return dates.describe_zone_proof(store, node)
 
 
 def _zone(seconds: float) -> str:

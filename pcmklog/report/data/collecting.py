@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
-from pcmklog.ingest.time.assumed import are_zones_known, is_year_assumed
+from pcmklog.ingest.time.assumptions import are_zones_known, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.report.data.missing_files import find_other_names
 from pcmklog.rules.advice.arguments import is_valid
@@ -101,7 +101,7 @@ def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[tuple[
     if not times:
         return {}
     names = [row.name for row in store.rows("select name from node where has_logs order by name")]
-    faces = iter(LocalTimes(store).at([(name, int(at)) for _, at in times for name in names]))
+    faces = iter(LocalTimes(store).format_times([(name, int(at)) for _, at in times for name in names]))
     shown = {}
     for end, at in times:
         utc = datetime.fromtimestamp(at, UTC).replace(tzinfo=None)

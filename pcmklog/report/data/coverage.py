@@ -5,7 +5,7 @@ from __future__ import annotations
 from pcmklog.database.rows import ordered
 from pcmklog.incidents.evidence import shown
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
-from pcmklog.ingest.identity.releases import words
+from pcmklog.ingest.identity.releases import format_release_range
 from pcmklog.model import Line, Section
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
@@ -57,7 +57,7 @@ def releases(store: Store, node: str) -> dict[str, Section]:
             "how": row.how,
             "low": row.low,
             "high": row.high,
-            "range": words(row.low, row.high),
+            "range": format_release_range(row.low, row.high),
             "wordings": row.wordings,
             "against": row.against,
             "evidence": shown(store.evidence(row.event)[0]) if row.event is not None else None,

@@ -10,7 +10,7 @@ from typing import NamedTuple, Protocol
 
 import numpy as np
 
-from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
+from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.report.data.application_lines import name_application
 from pcmklog.state.host.logs.records import LogLine, Record
@@ -106,7 +106,7 @@ class ChunkBlock:
 
     def __init__(self, store: Store, chunk: Row, *, hold: bool) -> None:
         self._store, self._chunk, self._hold = store, chunk, hold
-        self._held: Lines | None = None
+        self._held: ChunkLines | None = None
         self.path, self.first_line, self.lines = chunk.path, chunk.above + chunk.first_line, chunk.lines
         self.since, self.until = chunk.since, chunk.until
         self.is_detail = chunk.format in ROUTINE
@@ -129,7 +129,7 @@ class ChunkBlock:
     def read(self, indices: np.ndarray, ts: np.ndarray) -> Read:
         """Return the lines at these positions."""
         lines = self._held or unpack_chunk(self._store, self._chunk)
-        some = lines.some(indices)
+        some = lines.select(indices)
         return Read(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:

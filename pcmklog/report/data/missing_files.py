@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.ingest.time.assumed import is_year_assumed
+from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import Finding, Section
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts

@@ -13,8 +13,8 @@ from datetime import UTC, datetime
 from functools import cached_property
 from typing import NamedTuple
 
-from pcmklog.ingest.time.assumed import is_year_assumed
-from pcmklog.ingest.time.local_time import LocalTimes, zone_of
+from pcmklog.ingest.time.assumptions import is_year_assumed
+from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event, Finding
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.store import Store, once
@@ -135,7 +135,7 @@ class Arguments:
         zone = zones.get(node) or next(iter(zones.values()), None)
         if zone is None:  # its timestamps were taken as UTC
             return datetime.fromtimestamp(moment, UTC)
-        return datetime.fromtimestamp(moment - zone.zone_s, zone_of(zone.zone, zone.east))
+        return datetime.fromtimestamp(moment - zone.zone_s, make_zone(zone.zone, zone.east))
 
     def format_time(self, seconds: float) -> list[str]:
         """Return such a time as journalctl takes it, to the minute; a year that was guessed stays a placeholder."""

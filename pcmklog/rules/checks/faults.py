@@ -8,7 +8,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.ingest.time.spans import spans
+from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.checks.fence_devices import name_agent
 from pcmklog.state.config.origins import find_origin
@@ -83,7 +83,7 @@ def _is_repeated_to_end(store: Store, node: str | None, ts: float | None) -> boo
 def _find_log_ends(store: Store) -> dict[str | None, float]:
     """Return the time of the last line of each node, recognised or not."""
     ends = [(row.last_ts, row.name) for row in store.table("node")]
-    ends += ((chunk.last_ts, chunk.node) for chunk in spans(store, 0) if chunk.node)
+    ends += ((chunk.last_ts, chunk.node) for chunk in list_chunk_spans(store, 0) if chunk.node)
     return {node: ts for ts, node in sorted(pair for pair in ends if pair[0] is not None)}
 
 

@@ -6,7 +6,7 @@ import re
 from contextlib import suppress
 from datetime import UTC, datetime
 
-from pcmklog.ingest.time.local_time import LocalTimes, zone_of
+from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.store import Store, once
 
 DUMP = re.compile(r"(?:^|[/!])(?:var/crash/[^/]+/[^/]*dmesg[^/]*|vmcore-dmesg[^/]*|pstore/(?:[^/]+/)*dmesg[^/]*)$")
@@ -24,7 +24,7 @@ def find_crash_dumps(store: Store) -> dict[int, float | None]:
     for source in sources:
         if found := FOLDER_TIME.search(source.path):
             known = zones.get(source.node)
-            zone = zone_of(known.zone, known.east) if known else UTC
+            zone = make_zone(known.zone, known.east) if known else UTC
             year, month, day, hour, minute, second = map(int, found.groups("0"))
             with suppress(ValueError):  # digits that are no date
                 times[source.id] = datetime(year, month, day, hour, minute, second, tzinfo=zone).timestamp()

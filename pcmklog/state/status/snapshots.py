@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.ingest.time.seasons import get_utc_offset
+from pcmklog.ingest.time.daylight_saving import get_utc_offset
 from pcmklog.store import Store
 
 TIMES = """

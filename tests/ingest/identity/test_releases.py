@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog import analyze
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.identity.releases import narrow, words
+from pcmklog.ingest.identity.releases import format_release_range, narrow_releases
 from pcmklog.report import facts, render
 from pcmklog.rules.versions.ver315_release_newer_than_known import KNOWN
 from pcmklog.store import Store
@@ -66,13 +66,13 @@ def releases(tmp_path):
     ],
 )
 def test_a_release_has_all_the_wordings_of_the_log(wordings, low, high, against):
-    assert narrow([ranges(versions) for versions in wordings], OLDEST, NEWEST) == (low, high, against)
+    assert narrow_releases([ranges(versions) for versions in wordings], OLDEST, NEWEST) == (low, high, against)
 
 
 def test_a_contradiction_widens_the_range():
     """Three wordings of 1.1.7 to 1.1.9 and one that came with 1.1.10: a change taken back, or an upgrade under way."""
     known = [ranges(versions) for versions in ("1.1.7-1.1.9", "1.1.6-1.1.9", "1.1.8-1.1.12", "1.1.10-1.1.24")]
-    found = narrow(known, OLDEST, NEWEST)
+    found = narrow_releases(known, OLDEST, NEWEST)
     assert found.against == 1
     assert version_key(found.low) <= (1, 1, 8)
     assert version_key(found.high) >= (1, 1, 10)
@@ -80,7 +80,10 @@ def test_a_contradiction_widens_the_range():
 
 def test_a_contradiction_never_narrows():
     agreeing = [ranges("1.1.7-1.1.12")] * 5
-    alone, against = narrow(agreeing, OLDEST, NEWEST), narrow([*agreeing, ranges("2.0.0-2.0.5")], OLDEST, NEWEST)
+    alone, against = (
+        narrow_releases(agreeing, OLDEST, NEWEST),
+        narrow_releases([*agreeing, ranges("2.0.0-2.0.5")], OLDEST, NEWEST),
+    )
     assert version_key(against.low) <= version_key(alone.low)
     assert version_key(against.high) >= version_key(alone.high)
 
@@ -96,7 +99,7 @@ def test_a_contradiction_never_narrows():
     ],
 )
 def test_a_range_in_words(low, high, text):
-    assert words(low, high) == text
+    assert format_release_range(low, high) == text
 
 
 def test_the_wordings_of_a_log_without_its_start_leave_a_range(releases):

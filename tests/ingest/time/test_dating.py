@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from pcmklog import analyze
-from pcmklog.ingest.time.dates import given, year_proof, zone_proof
+from pcmklog.ingest.time.dates import describe_year_proof, describe_zone_proof, parse_clock_options
 from pcmklog.model import Given, PcmklogError
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import COROSYNC_START, bundle, corosync, loaded, text
@@ -75,8 +75,8 @@ def test_lines_that_tell_the_epoch_prove_year_and_zone(tmp_path):
     first = store.one("select min(ts) as ts from event").ts
     assert datetime.fromtimestamp(first, UTC) == datetime(2019, 4, 3, 2, 0, tzinfo=UTC)
     assert store.one("select utc_offset from node_zone where node = 'node1'").utc_offset == 8 * 3600
-    assert zone_proof(store, "node1") == "proved by 2 lines with seconds since 1970"
-    assert year_proof(store, "node1") == "proved by 2 lines with seconds since 1970"
+    assert describe_zone_proof(store, "node1") == "proved by 2 lines with seconds since 1970"
+    assert describe_year_proof(store, "node1") == "proved by 2 lines with seconds since 1970"
 
 
 def test_the_mark_of_a_collector_proves_year_and_zone(tmp_path):
@@ -94,7 +94,7 @@ def test_an_input_of_the_scheduler_tells_when_it_ran(tmp_path):
     (folder / "node1/pengine/pe-input-9.bz2").write_bytes(bz2.compress(root.encode()))
     store = analyze.examine([folder]).store
     assert store.one("select utc_offset from node_zone where node = 'node1'").utc_offset == 8 * 3600
-    assert year_proof(store, "node1") == "proved by 1 line with seconds since 1970"
+    assert describe_year_proof(store, "node1") == "proved by 1 line with seconds since 1970"
 
 
 def test_the_last_operation_of_the_cib_tells_the_year(tmp_path):
@@ -104,7 +104,7 @@ def test_the_last_operation_of_the_cib_tells_the_year(tmp_path):
     cib = f'<cib epoch="7"><configuration/><status>{state}</status></cib>\n'
     store = loaded(tmp_path, {"node1/corosync.log": START, "node1/cib.xml": cib})
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 10)
-    assert year_proof(store, "node1") == "from dated files of the same days"
+    assert describe_year_proof(store, "node1") == "from dated files of the same days"
 
 
 def test_the_time_in_utc_is_no_zone_and_tells_one_beside_the_local_time(tmp_path):
@@ -125,7 +125,7 @@ def test_the_time_in_utc_is_no_zone_and_tells_one_beside_the_local_time(tmp_path
 def test_the_last_change_of_the_cib_tells_the_year(tmp_path):
     cib = '<cib epoch="7" cib-last-written="Wed Apr  3 10:02:00 2019"><configuration/></cib>\n'
     store = loaded(tmp_path, {"node1/corosync.log": START, "node1/cib.xml": cib})
-    assert year_proof(store, "node1") == "from dated files of the same days"
+    assert describe_year_proof(store, "node1") == "from dated files of the same days"
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 10)
 
 
@@ -138,14 +138,14 @@ def test_whole_hours_are_an_offset_where_both_zones_are_proved(tmp_path):
     folder = bundle(tmp_path, logs)
     codes = {f.code for f in analyze.examine([folder]).findings}
     assert codes & {"CLK901", "CLK903"} == {"CLK903"}
-    said = given(None, ["UTC"], [])
+    said = parse_clock_options(None, ["UTC"], [])
     codes = {f.code for f in analyze.examine([folder], given=said).findings}
     assert codes & {"CLK901", "CLK903"} == {"CLK901"}
 
 
 def test_what_others_write_of_the_epoch_long_before_proves_nothing(tmp_path):
     store = loaded(tmp_path, {"node1/corosync.log": START + graph("11:01:41", at(2019, 4, 3, 3, 10))})
-    assert zone_proof(store, "node1") is None
+    assert describe_zone_proof(store, "node1") is None
 
 
 def test_files_of_one_node_are_of_one_time(tmp_path):
@@ -162,7 +162,7 @@ def test_a_date_in_the_name_tells_the_year(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log-20130105": text(corosync(0, COROSYNC_START)).replace("Nov", "Dec")})
     done = analyze.examine([folder])
     assert datetime.fromtimestamp(done.store.one("select min(ts) as ts from event").ts, UTC).year == 2012
-    assert year_proof(done.store, "node1") == "assumed from the times of the files"
+    assert describe_year_proof(done.store, "node1") == "assumed from the times of the files"
 
 
 def test_a_leap_day_is_in_a_leap_year(tmp_path):
@@ -194,11 +194,11 @@ def test_two_offsets_that_lines_prove_are_one_zone_with_summer_time(tmp_path):
 def test_the_user_knows_year_zone_and_offset_better(tmp_path):
     rings = [(n * 60.0, f"[TOTEM ] A new membership (1.{n + 5:x}) was formed. Members joined: 2") for n in range(3)]
     logs = {f"{node}/corosync.log": text(corosync(0, [*COROSYNC_START, *rings], node)) for node in ("node1", "node2")}
-    said = given(2011, ["+02:00", "node2=Asia/Tokyo"], ["node1=0", "node2=-5"])
+    said = parse_clock_options(2011, ["+02:00", "node2=Asia/Tokyo"], ["node1=0", "node2=-5"])
     done = analyze.examine([bundle(tmp_path, logs)], given=said)
     first = {row.node: row.ts for row in done.store.rows("select node, min(ts) as ts from event group by node")}
     assert first == {"node1": at(2011, 11, 2, 8), "node2": at(2011, 11, 2, 1) + 5}
-    assert zone_proof(done.store, "node2") == year_proof(done.store, "node2") == "as given"
+    assert describe_zone_proof(done.store, "node2") == describe_year_proof(done.store, "node2") == "as given"
 
 
 @pytest.mark.parametrize(
@@ -208,7 +208,7 @@ def test_the_user_knows_year_zone_and_offset_better(tmp_path):
 )  # fmt: skip
 def test_a_zone_or_offset_that_is_none_is_told(zones, offsets, word):
     with pytest.raises(PcmklogError, match=word):
-        given(None, zones, offsets)
+        parse_clock_options(None, zones, offsets)
 
 
 def test_a_node_that_there_is_not_is_told(tmp_path):
@@ -227,7 +227,7 @@ def test_the_command_line_takes_year_zone_and_offset(run, tmp_path):
 def test_what_the_user_says_holds_for_a_kept_database_too(tmp_path):
     folder = bundle(tmp_path / "b", {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
     analyze.examine([folder], database=tmp_path / "kept.duckdb")
-    said = given(2011, ["+02:00"], [])
+    said = parse_clock_options(2011, ["+02:00"], [])
     for path in (folder, tmp_path / "kept.duckdb"):
         done = analyze.examine([path], given=said)
         assert done.store.one("select min(ts) as ts from event").ts == at(2011, 11, 2, 8)
@@ -245,5 +245,5 @@ def test_a_node_without_a_proof_is_in_the_zone_of_those_it_logs_with(tmp_path):
     )
     store = loaded(tmp_path, {"history.log": log})
     assert [row.ts for row in store.rows("select ts from event order by line")] == [1429122614.0, 1429122615.0]
-    assert zone_proof(store, "node2") == "assumed to be that of the other nodes"
+    assert describe_zone_proof(store, "node2") == "assumed to be that of the other nodes"
     assert "CLK903" not in {finding.code for finding in analyze.examine([tmp_path]).findings}

@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from pcmklog.analyze import examine
-from pcmklog.ingest.time.joint import drifts
-from pcmklog.ingest.time.moments import Point
+from pcmklog.ingest.time.sync.drift_fit import fit_drifts
+from pcmklog.ingest.time.sync.sync_points import SyncPoint
 
 NODES = [f"node{n}" for n in range(24)]
 LATE = 0.003  # seconds by which a node logs a membership sooner or later
@@ -24,18 +24,18 @@ def moments(seed, rates):
         for node in NODES:
             for peer in NODES:
                 if node != peer:
-                    point = Point(at[node], at[node] - at[peer], events[node], events[peer], 0.0, "ring")
+                    point = SyncPoint(at[node], at[node] - at[peer], events[node], events[peer], 0.0, "ring")
                     found.setdefault((node, peer), []).append(point)
     return found
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_what_many_nodes_log_of_few_memberships_makes_no_clock_drift(seed):
-    assert drifts(moments(seed, {}), NODES[0], two=False) == (NODES[0], {})
+    assert fit_drifts(moments(seed, {}), NODES[0], two=False) == (NODES[0], {})
 
 
 def test_a_clock_that_drifts_is_found_among_many():
-    reference, lines = drifts(moments(1, {"node7": 1e-3}), NODES[0], two=False)
+    reference, lines = fit_drifts(moments(1, {"node7": 1e-3}), NODES[0], two=False)
     assert reference == NODES[0]
     assert {node for node, line in lines.items() if line.rate} == {"node7"}
     assert lines["node7"].rate == pytest.approx(1e-3, rel=0.02)

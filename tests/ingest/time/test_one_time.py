@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import load
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.ingest.time.raw_lines import between
+from pcmklog.ingest.time.raw_lines import read_raw_lines
 from pcmklog.model import Given
 from pcmklog.rule import rules
 from pcmklog.store import Store
@@ -25,7 +25,7 @@ def log(node, lines, day=2):
 def times(store):
     """Return the seconds after ten o'clock that each marked line has, in any file."""
     found = {}
-    for line in between(store, 0, 2e9):
+    for line in read_raw_lines(store, 0, 2e9):
         if " mark " in line.text:
             found.setdefault(line.text.split()[-1], set()).add(round(line.ts % 3600))
     return found
@@ -101,6 +101,6 @@ def test_lines_that_are_no_events_follow_a_change_of_daylight_saving(tmp_path, s
     lines = "".join(f"{stamp} a {text}\n" for stamp, text in zip(stamps, texts, strict=True))
     store = Store()
     load([bundle(tmp_path, {"a/messages": lines})], store, given=Given(2026, {"": "Europe/Berlin"}))
-    found = list(between(store, 0, 2e9))
+    found = list(read_raw_lines(store, 0, 2e9))
     assert [line.ts % 86400 // 60 for line in found] == minutes
-    assert [line.line for line in between(store, found[2].ts - 1, found[2].ts + 1)] == [3]
+    assert [line.line for line in read_raw_lines(store, found[2].ts - 1, found[2].ts + 1)] == [3]

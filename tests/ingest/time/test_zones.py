@@ -12,8 +12,8 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from pcmklog import analyze
-from pcmklog.ingest.time.dates import given, year_proof, zone_proof
-from pcmklog.ingest.time.zones import named
+from pcmklog.ingest.time.dates import describe_year_proof, describe_zone_proof, parse_clock_options
+from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import bundle, loaded
@@ -48,7 +48,7 @@ def test_the_link_of_localtime_names_the_zone(tmp_path, target):
     store = analyze.examine([tmp_path / "b.tar"]).store
     assert zones(store) == {"node1": (7200, "file")}
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 8)
-    assert zone_proof(store, "node1") == "from the configuration of the node"
+    assert describe_zone_proof(store, "node1") == "from the configuration of the node"
     assert not [said for said in notes(store) if "link" in said]
 
 
@@ -78,10 +78,10 @@ def test_a_localtime_that_is_damaged_proves_nothing(tmp_path, content):
 
 
 def test_a_zone_may_be_given_as_rules():
-    assert named(RULES).utcoffset(None) is None
-    assert given(None, [f"node1={RULES}"], []).zones == {"node1": RULES}
+    assert parse_zone(RULES).utcoffset(None) is None
+    assert parse_clock_options(None, [f"node1={RULES}"], []).zones == {"node1": RULES}
     with pytest.raises(PcmklogError, match="no time zone"):
-        given(None, ["CET-1CEST,M3"], [])
+        parse_clock_options(None, ["CET-1CEST,M3"], [])
 
 
 # ---------------------------------------------------------------------- the CIB, and the times of files
@@ -107,7 +107,7 @@ def test_operations_of_the_cib_prove_the_zone_beside_their_results(tmp_path):
     cib = history(*(at(2019, 4, 3, 3, n) for n in range(3)))
     store = loaded(tmp_path, {"node1/corosync.log": START, "node1/messages": lines, "node1/cib.xml": cib})
     assert zones(store) == {"node1": (8 * 3600, "history")}
-    assert zone_proof(store, "node1") == "proved by the last operations of the CIB beside 3 lines"
+    assert describe_zone_proof(store, "node1") == "proved by the last operations of the CIB beside 3 lines"
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 2)
 
 
@@ -122,7 +122,7 @@ def test_the_shutdown_that_the_cib_knows_tells_the_year(tmp_path):
     state = f"<node_state id='1' uname='node1'>{attributes}</transient_attributes></node_state>"
     cib = f'<cib epoch="7"><configuration/><status>{state}</status></cib>\n'
     store = loaded(tmp_path, {"node1/corosync.log": START, "node1/cib.xml": cib})
-    assert year_proof(store, "node1") == "from dated files of the same days"
+    assert describe_year_proof(store, "node1") == "from dated files of the same days"
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 10)
 
 
@@ -141,7 +141,7 @@ def written(tmp_path, ends, hours):
 def test_logs_that_were_written_last_at_their_ends_tell_the_zone(tmp_path):
     store = written(tmp_path, ["11:05:00", "11:42:10"], 5.5)
     assert zones(store) == {"node1": (5.5 * 3600, "times")}
-    assert zone_proof(store, "node1") == "estimated from the times of its logs"
+    assert describe_zone_proof(store, "node1") == "estimated from the times of its logs"
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 4, 30)
 
 
@@ -163,7 +163,7 @@ def test_the_better_of_two_proofs_counts_and_the_other_is_told(tmp_path):
 
 def test_what_the_user_says_is_contradicted_by_nothing(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log": START, "node1/timezone": "Europe/Berlin\n"})
-    done = analyze.examine([folder], given=given(None, ["node1=Asia/Tokyo"], []))
+    done = analyze.examine([folder], given=parse_clock_options(None, ["node1=Asia/Tokyo"], []))
     assert notes(done.store) == []
 
 
@@ -186,7 +186,7 @@ def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path,
     by = at(2026, 10, 25, 1) - middle(before)
     shown = dict(zip(NODES, (BERLIN, NEW_YORK, UTC), strict=True))
     clocks = {node: Clock(lambda t: t + by, zone) for node, zone in shown.items()}
-    said = given(None, [f"{node}={zone}" for node, zone in shown.items() if zone is not UTC], [])
+    said = parse_clock_options(None, [f"{node}={zone}" for node, zone in shown.items() if zone is not UTC], [])
     after = analyze.examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
     _same(before, after, by)
     assert [code for code, _ in faults(after) if code != "CLK903"] == [code for code, _ in faults(before)]

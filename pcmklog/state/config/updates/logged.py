@@ -30,7 +30,7 @@ from itertools import islice
 import numpy as np
 
 from pcmklog.ingest.files.signs import NEW_EDITS, OLD_EDIT, Sign, places
-from pcmklog.ingest.time.raw_lines import Lines, having
+from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
 from pcmklog.state.config.updates.edit import Edit, Element
 from pcmklog.store import Store
 
@@ -78,7 +78,7 @@ class Logged:
 def logged(store: Store) -> Iterator[Logged]:
     """Each change as each node logged it."""
     reader, source = _Reader(), None
-    for lines in having(store, Sign.EDIT, _parts):
+    for lines in read_marked_parts(store, Sign.EDIT, _parts):
         if lines.chunk.source != source:
             yield from reader.finished()
             reader, source = _Reader(), lines.chunk.source
@@ -103,7 +103,7 @@ def _parts(text: bytes) -> Iterator[tuple[int, int]]:
             yield begin, end
 
 
-def _hinted(lines: Lines) -> Iterator[int]:
+def _hinted(lines: ChunkLines) -> Iterator[int]:
     """The numbers of the lines that may be interesting."""
     if len(lines.starts):
         begin, end = int(lines.starts[0]), int(lines.ends[-1])
@@ -121,7 +121,7 @@ class _Reader:
         self.stack: list[Element] = []  # of the older form
         self.removed: list[Edit] = []  # of the older form, which logs them before the new version
 
-    def read(self, lines: Lines) -> Iterator[Logged]:
+    def read(self, lines: ChunkLines) -> Iterator[Logged]:
         for index in _hinted(lines):
             line = lines.text[int(lines.starts[index]) : int(lines.ends[index])]
             found = INTERESTING.search(line)
@@ -143,7 +143,7 @@ class _Reader:
             if self.now and not known and self.now.edits:
                 self.now.line = lines.chunk.first_line + index  # the first difference is the proof
 
-    def begin(self, version: str, lines: Lines, index: int) -> None:
+    def begin(self, version: str, lines: ChunkLines, index: int) -> None:
         chunk = lines.chunk
         self.now = Logged(version, float(lines.ts[index]), chunk.node, chunk.source, chunk.first_line + index)
         self.waiting = [*self.waiting[-3:], self.now]
@@ -177,7 +177,7 @@ class _Reader:
         elif rest:
             self.now.edits.append(Edit("set", path, dict(SET.findall(rest))))
 
-    def old(self, sign: str, text: str, lines: Lines, index: int) -> None:
+    def old(self, sign: str, text: str, lines: ChunkLines, index: int) -> None:
         """A line of the older form: an element of what was there, or of what is there now."""
         for end, tag, attributes, closed in TAG.findall(text):
             if end:

@@ -11,32 +11,32 @@ from operator import itemgetter
 
 import numpy as np
 
-from pcmklog.ingest.time.raw_lines import Columns, batches, merge_columns
+from pcmklog.ingest.time.raw_lines import LineColumns, merge_columns, read_line_batches
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.store import Store
 
 BATCH_LINES = 5000  # of services' logs, which are held at once
 Line = tuple[float, str | None, str, int, str]
-"""A row of `Columns`."""
+"""A row of `LineColumns`."""
 
 
-def read_all_lines(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[Columns]:
+def read_all_lines(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[LineColumns]:
     """Yield the lines of all logs of these nodes, or of all nodes, in order of time and some thousand at a time."""
     logs = [log for log in find_service_logs(store) if not nodes or log.source.node in nodes]
     services = heapq.merge(*(_read_service_log(store, log, since, until) for log in logs), key=itemgetter(0))
     waiting = deque(islice(services, 1))
-    for cluster in batches(store, since, until, nodes):
+    for cluster in read_line_batches(store, since, until, nodes):
         rest = cluster
         for some in _take_before(cluster.ts[-1], waiting, services):
             cut = np.searchsorted(rest.ts, some.ts.max(), "right")
-            yield merge_columns([Columns(*(column[:cut] for column in rest)), some])
-            rest = Columns(*(column[cut:] for column in rest))
+            yield merge_columns([LineColumns(*(column[:cut] for column in rest)), some])
+            rest = LineColumns(*(column[cut:] for column in rest))
         if len(rest.ts):
             yield rest
     yield from (merge_columns([some]) for some in _take_before(inf, waiting, services))
 
 
-def _take_before(end: float, waiting: deque[Line], later: Iterator[Line]) -> Iterator[Columns]:
+def _take_before(end: float, waiting: deque[Line], later: Iterator[Line]) -> Iterator[LineColumns]:
     """Yield the lines before `end` in batches; `waiting` holds the next line, as long as there is one."""
     while waiting and waiting[0][0] < end:
         rows: list[Line] = []
@@ -44,7 +44,7 @@ def _take_before(end: float, waiting: deque[Line], later: Iterator[Line]) -> Ite
             rows.append(waiting.pop())
             waiting.extend(islice(later, 1))
         ts, node, file, line, text = zip(*rows, strict=True)
-        yield Columns(
+        yield LineColumns(
             np.array(ts), np.array(node, object), np.array(file, object), np.array(line), np.array(text, object)
         )
 

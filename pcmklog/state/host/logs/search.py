@@ -38,7 +38,7 @@ class Output(NamedTuple):
 def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
     """Yield the lines that have one of the marks, from chunks as `find_chunks` returns them."""
     for lines in read_parts(store, chunks, partial(_find_lines, marks)):
-        line = lines.line(0)
+        line = lines.get_line(0)
         yield Hit(line.ts, line.node, line.text[:MAX_LINE_BYTES], Line(lines.chunk.source, lines.chunk.first_line))
 
 

@@ -9,7 +9,7 @@ import numpy as np
 
 from pcmklog.ingest.files.signs import places
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
-from pcmklog.ingest.time.raw_lines import Lines, find_chunks, unpack_chunk
+from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
 from pcmklog.parsers.timestamps.finder import find_timestamp
@@ -41,7 +41,7 @@ NO_RECORD = Record("", None, "", "")
 class SplitChunk:
     """The lines of a chunk, each split when it is first asked for."""
 
-    def __init__(self, lines: Lines) -> None:
+    def __init__(self, lines: ChunkLines) -> None:
         self._lines = lines
         self._ends = np.flatnonzero(np.frombuffer(lines.readable, np.uint8) == ord("\n"))
         self._split: dict[int, LogLine] = {}
@@ -49,7 +49,7 @@ class SplitChunk:
     def select(self, node: str | None, since: float, until: float) -> list[int]:
         """Return the indices of the lines of a node in a time range."""
         lines = self._lines
-        inside = (lines.ts >= since) & (lines.ts <= until) & (lines.of([node]) if node else True)
+        inside = (lines.ts >= since) & (lines.ts <= until) & (lines.match_nodes([node]) if node else True)
         if lines.chunk.format in ROUTINE and np.count_nonzero(inside) > BUSY_LINES:
             inside &= ~self._routine
         return [*np.flatnonzero(inside).tolist()]

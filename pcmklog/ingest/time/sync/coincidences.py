@@ -1,4 +1,4 @@
-"""Reject the common moments of nodes that are not in one cluster.
+"""Reject the sync points of nodes that are not in one cluster.
 
 Ring ids count up from the same start in every cluster, and so do the lines that come with them.  An equal id proves an
 offset only if something else shows that the two nodes belong together.
@@ -11,7 +11,7 @@ from collections import defaultdict
 from itertools import pairwise
 
 from pcmklog.ingest.identity.clusters import LISTED, SHOWN
-from pcmklog.ingest.time.moments import BESIDE_S, NEAR_S, Pairs, Point
+from pcmklog.ingest.time.sync.sync_points import BESIDE_S, NEAR_S, SyncPoint, SyncPoints
 from pcmklog.store import Store
 from pcmklog.words import NOBODY
 
@@ -27,8 +27,8 @@ NO_NAME = re.compile(rf"\d*|\W.*|{NOBODY}|none|null|unknown")  # node ids are th
 ADDRESS = re.compile(r"[\d.]+")
 
 
-def drop_strangers(store: Store, pairs: Pairs) -> Pairs:
-    """Return the moments without those of node pairs for which they may be a coincidence."""
+def drop_coincidences(store: Store, pairs: SyncPoints) -> SyncPoints:
+    """Return the sync points without those of node pairs for which they may be a coincidence."""
     doubtful = [pair for pair, points in pairs.items() if not _is_beyond_chance(points)]
     if not doubtful:
         return pairs
@@ -43,8 +43,8 @@ def drop_strangers(store: Store, pairs: Pairs) -> Pairs:
     return {pair: points for pair, points in pairs.items() if pair not in dropped}
 
 
-def _is_beyond_chance(points: list[Point]) -> bool:
-    """Return whether the clocks agree at one moment but for their zones, or two moments apart give one offset."""
+def _is_beyond_chance(points: list[SyncPoint]) -> bool:
+    """Return whether the clocks agree at one point but for their zones, or two distant ones give one offset."""
     if any(abs(point.ahead) < MAX_UNPROVED_OFFSET_S and _is_zone(point.ahead) for point in points):
         return True
     return any(b.logged - a.logged > BESIDE_S and abs(b.ahead - a.ahead) <= NEAR_S for a, b in pairwise(points))

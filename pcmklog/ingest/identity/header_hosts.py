@@ -1,4 +1,4 @@
-"""Who wrote a log of which no message is known: the hosts that its headers name."""
+"""Find who wrote a log of which no message is known, by the hosts that its headers name."""
 
 from __future__ import annotations
 
@@ -11,23 +11,23 @@ from pcmklog.ingest.scanner.headers import Heads
 from pcmklog.parsers import daemons, formats, unwrap_blocks
 from pcmklog.store import Store
 
-LINES = 400  # of one source
+MAX_LINES = 400  # of one source
 AGENT = re.compile(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource: `IPaddr2(vip)`
 
 
-def hosts(store: Store) -> dict[int, Counter[str]]:
-    """By source the hosts under whose names cluster daemons or agents speak, with how many lines say so."""
+def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
+    """Count by source the lines of cluster daemons and agents under each host name."""
     found: dict[int, Counter[str]] = {}
     known = {row.source for row in speakers(store)}
     sources = [row for row in store.table("source") if row.role == "log" and row.host is None and row.id not in known]
     heads = Heads(formats()) if sources else None
     for row in sources:
-        if heads is not None and (counted := _counted(heads, store.raw_lines(row.id, 1, LINES))):
+        if heads is not None and (counted := _count_hosts(heads, store.raw_lines(row.id, 1, MAX_LINES))):
             found[row.id] = counted
     return found
 
 
-def _counted(heads: Heads, lines: list[str]) -> Counter[str]:
+def _count_hosts(heads: Heads, lines: list[str]) -> Counter[str]:
     data = "".join(f"{line}\n" for line in lines).encode("utf-8", "replace")
     counted: Counter[str] = Counter()
     for _, text in unwrap_blocks([data], plain):

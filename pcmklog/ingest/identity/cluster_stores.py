@@ -1,4 +1,4 @@
-"""The raw tables of one cluster of several, so that it can be derived as if the bundle had no other."""
+"""Copy the raw tables of one cluster of several, so that it can be derived as if the bundle had no other."""
 
 from __future__ import annotations
 
@@ -45,13 +45,13 @@ where p.event in (select unnest(?::bigint[])) group by p.event
 """
 
 
-def clusters(store: Store) -> dict[str, list[str]]:
-    """The nodes of each cluster by its name; nothing for a bundle of one cluster."""
+def list_clusters(store: Store) -> dict[str, list[str]]:
+    """Return the nodes of each cluster by its name; nothing for a bundle of one cluster."""
     return {row.name: sorted(row.nodes, key=natural) for row in store.rows(CLUSTERS)}
 
 
-def part(store: Store, number: int, name: str) -> Store:
-    """A store with what was read of one cluster; `number` counts them from 0."""
+def make_cluster_store(store: Store, number: int, name: str) -> Store:
+    """Create a store with what was read of one cluster; `number` counts the clusters from 0."""
     own = store.part(f"cluster_{number}")
     for query in (OWNED, SOURCES):
         own.execute(query, name, number == 0)
@@ -62,6 +62,6 @@ def part(store: Store, number: int, name: str) -> Store:
     return own
 
 
-def events_of_the_whole(own: Store, events: list[int]) -> dict[int, int]:
-    """The ids of events in the store of the whole bundle by those in that of a cluster."""
+def map_event_ids(own: Store, events: list[int]) -> dict[int, int]:
+    """Map ids of events in the store of a cluster to those in the store of the whole bundle."""
     return {row.part: row.whole for row in own.rows(SAME, events)}

@@ -1,4 +1,4 @@
-"""Whose lines stand in a log of several machines: a central syslog, or the merged log of a crm_report.
+"""Attribute the lines of a log of several machines: a central syslog, or the merged log of a crm_report.
 
 Each line of it names its host, and has the time of that host's clock.
 """
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pcmklog.ingest.scanner.headers import Heads
 
 PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
-LONGEST = 64  # bytes of a name
+MAX_NAME_BYTES = 64  # bytes of a name
 # The hosts of logs with several nodes, and which node each is.
 HOSTS = """
 with named as (
@@ -34,7 +34,7 @@ order by source, host
 
 
 @once
-def hosts(store: Store) -> Mapping[int, Mapping[str, str]]:
+def map_hosts_to_nodes(store: Store) -> Mapping[int, Mapping[str, str]]:
     """Return the node of each host name, by the id of each log that has several nodes."""
     found: dict[int, dict[str, str]] = {}
     shared = len(grouped(speakers(store), "source", "host")) > len(grouped(speakers(store), "source"))
@@ -43,40 +43,40 @@ def hosts(store: Store) -> Mapping[int, Mapping[str, str]]:
     return found
 
 
-def named(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[list[str], np.ndarray]:
-    """The hosts that the lines name, and for each line the number of its own; that of the line before if it has none.
+def read_line_hosts(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[list[str], np.ndarray]:
+    """Return the hosts that lines name, and each line's index into them; one without has that of the line before.
 
-    What stands behind the stamp is parsed once for each spelling.
+    What stands behind the timestamp is parsed once for each spelling.
     """
     from pcmklog.ingest.scanner.headers import Heads, classify_stamps, find_stamp_ends  # noqa: PLC0415 - few bundles have such a log
 
     block = np.frombuffer(text, np.uint8)
-    stamps = starts.copy()
+    timestamps = starts.copy()
     for index in np.flatnonzero(block[starts] == ord("<")).tolist():  # as in a converted journal
         if priority := PRIORITY.match(text, starts[index]):
-            stamps[index] = priority.end()
-    begins = np.minimum(find_stamp_ends(block, stamps, classify_stamps(block, stamps)) + 1, ends)
-    reach = np.arange(LONGEST)
+            timestamps[index] = priority.end()
+    begins = np.minimum(find_stamp_ends(block, timestamps, classify_stamps(block, timestamps)) + 1, ends)
+    reach = np.arange(MAX_NAME_BYTES)
     words = block[np.minimum(begins[:, None] + reach, len(block) - 1)]
     over = np.maximum.accumulate((words <= ord(" ")) | (reach >= (ends - begins)[:, None]), axis=1)
-    spelled = np.where(over, 0, words).astype(np.uint8).view(f"S{LONGEST}").ravel()
+    spelled = np.where(over, 0, words).astype(np.uint8).view(f"S{MAX_NAME_BYTES}").ravel()
     _, first, which = np.unique(spelled, return_index=True, return_inverse=True)
     heads = Heads(formats())
-    said = [_host(heads, text, int(starts[index]), int(ends[index])) for index in first.tolist()]
-    names = [*dict.fromkeys(filter(None, said))]
-    numbers = np.array([names.index(name) if name else -1 for name in said])[which.ravel()]
+    parsed = [_parse_host(heads, text, int(starts[index]), int(ends[index])) for index in first.tolist()]
+    names = [*dict.fromkeys(filter(None, parsed))]
+    numbers = np.array([names.index(name) if name else -1 for name in parsed])[which.ravel()]
     known = np.maximum.accumulate(np.where(numbers >= 0, np.arange(len(numbers)), -1))
     return names, np.where(known >= 0, numbers[known], -1)
 
 
-def _host(heads: Heads, text: bytes, start: int, end: int) -> str:
+def _parse_host(heads: Heads, text: bytes, start: int, end: int) -> str:
     parts = heads.parts(text, start, end)
     return heads.head(text, parts, (start, start), 0)[0].host if parts.header else ""
 
 
-def spread(store: Store) -> float:
+def measure_clock_spread(store: Store) -> float:
     """Return the seconds by which the clocks of the nodes in one log differ at most."""
-    clocks = ([get_own_clock(store, node) for node in nodes.values()] for nodes in hosts(store).values())
+    clocks = ([get_own_clock(store, node) for node in nodes.values()] for nodes in map_hosts_to_nodes(store).values())
     return max(map(_measure_difference, clocks), default=0.0)
 
 

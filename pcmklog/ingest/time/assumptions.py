@@ -1,8 +1,8 @@
-"""Whether the year or the zone of a time was read or only assumed.  What was assumed must not enter a command."""
+"""Tell whether the year or the zone of a time was read or only assumed; an assumed one must not enter a command."""
 
 from __future__ import annotations
 
-from pcmklog.ingest.time.years import SLACK, YEARLESS
+from pcmklog.ingest.time.years import SLACK_S, YEARLESS
 from pcmklog.store import Store, once
 
 ASSUMED_YEAR_PROOFS = ("near", "files")
@@ -11,7 +11,7 @@ ASSUMED_ZONE_PROOFS = ("times", "others")
 
 def is_year_assumed(store: Store, ts: float) -> bool:
     """Return whether a time on the cluster's clock lies in logs without a proved year, and in no dated ones."""
-    spans = [is_assumed for first, last, is_assumed in _list_spans(store) if first - SLACK <= ts <= last + SLACK]
+    spans = [is_assumed for first, last, is_assumed in _list_spans(store) if first - SLACK_S <= ts <= last + SLACK_S]
     return bool(spans) and all(spans)
 
 

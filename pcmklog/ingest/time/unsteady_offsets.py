@@ -1,4 +1,4 @@
-"""The offset of a clock that drifts or was set, for any line of its node.
+"""Compute the offset of a clock that drifts or was set, for any line of its node.
 
 The offset depends on the node and the timestamp, not on the file, so a line has one time wherever it stands.  Only
 where a clock was set back and showed a time twice does the place in the file decide.
@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.ingest.time.shape import LEAST_FALL, LEAST_STEP
+from pcmklog.ingest.time.sync.clock_models import MIN_FALL_S, MIN_STEP_S
 from pcmklog.store import Query, Row, Store, once
 
 EVENTS = Query(
@@ -96,7 +96,7 @@ def _is_after(step: Row, logged: np.ndarray) -> np.ndarray:
         was, now = logged[:-1], logged[1:]
         low, high = sorted((step.last_before, step.first_after))
         is_near = (low <= was) & (was <= high - jump) & (low + jump <= now) & (now <= high)
-        falls = np.flatnonzero((was - now >= LEAST_FALL) & is_near)
+        falls = np.flatnonzero((was - now >= MIN_FALL_S) & is_near)
         if len(falls):
             return np.arange(len(logged)) > int(falls[np.argmax((was - now)[falls])])
     return np.asarray(logged > _find_step_time(step))
@@ -105,4 +105,4 @@ def _is_after(step: Row, logged: np.ndarray) -> np.ndarray:
 def _find_step_time(step: Row) -> float:
     """Return the last timestamp that counts as written before a step."""
     # The first lines after a step need not be events.  With the old offset they would come after the first event.
-    return float(max(step.first_after - max(step.after_s - step.before_s, LEAST_STEP), step.last_before))
+    return float(max(step.first_after - max(step.after_s - step.before_s, MIN_STEP_S), step.last_before))

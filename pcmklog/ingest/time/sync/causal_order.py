@@ -1,8 +1,8 @@
-"""The order of cause and effect on the cluster clock, where what is known of the clocks leaves it open.
+"""Put causes before their effects on the cluster's clock, where the errors of the clocks allow it.
 
-An offset that other moments prove is moved no further than to the nearest one with which no effect is before its cause;
-where there is none, it stays.  A stamp leaves open when within its second, or its last decimal, the line was written:
-not before the cause of what it tells, nor before the lines that stand above it in its file.
+An offset that other times prove is moved no further than to the nearest one with which no effect is before its cause;
+where there is none, it stays.  A timestamp leaves open when within its second, or its last decimal, the line was
+written: not before the cause of what it tells, nor before the lines that stand above it in its file.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ from collections.abc import Mapping, Sequence
 from itertools import product
 from math import inf
 
-from pcmklog.ingest.time.causal import Bound
+from pcmklog.ingest.time.sync.causal_bounds import CausalBound
 from pcmklog.store import Row, Store
 
 NEAR_S = 2.0  # an effect that seems to be so long before its cause has another one
-TICK = 1e-6  # an effect is at least so much later than its cause
+TICK_S = 1e-6  # an effect is at least so much later than its cause
 ROUNDS = 16  # of causes and effects in turn within one second
-STAMPS = "select id, ts from event where id in (select unnest(?::bigint[])) and ts is not null"
+TIMESTAMPS = "select id, ts from event where id in (select unnest(?::bigint[])) and ts is not null"
 BESIDE = """
 select id, source, ts from event
 where ts is not null and (source, logged) in (
@@ -28,25 +28,25 @@ order by source, line
 """
 MOVE_SHIFTS = "update event_shift set offset_s = offset_s - ? where event in (select id from event where node = ?)"
 
-Stamps = dict[int, float]
+EventTimes = dict[int, float]
 
 
-def order(store: Store, bounds: Sequence[Bound], nodes: Sequence[str]) -> None:
-    """Moves the clocks of `nodes` (the surest first, which stays), then single lines, as far as the bounds need it."""
+def enforce_causal_order(store: Store, bounds: Sequence[CausalBound], nodes: Sequence[str]) -> None:
+    """Shift the clocks of `nodes` but the first, then single lines, as far as the bounds require."""
     if not bounds:
         return
     events = [*{bound.cause for bound in bounds} | {bound.effect for bound in bounds}]
-    stamps = _stamps(store, events)
-    kept = together(bounds, stamps)
-    moved = moves(nodes, kept, stamps)
+    timestamps = _read_timestamps(store, events)
+    kept = select_unambiguous(bounds, timestamps)
+    moved = compute_node_shifts(nodes, kept, timestamps)
     for node, by in moved.items():
         store.execute("update event set ts = ts + ? where node = ?", by, node)
         store.execute("update clock set offset_s = round(offset_s - ?, 3) where node = ?", by, node)
         store.execute(MOVE_SHIFTS, by, node)
         store.execute("update source set first_ts = first_ts + $1, last_ts = last_ts + $1 where node = $2", by, node)
     if moved:
-        stamps = _stamps(store, events)
-    later = settled(store.rows(BESIDE, [bound.effect for bound in kept]), kept, stamps)
+        timestamps = _read_timestamps(store, events)
+    later = compute_line_times(store.rows(BESIDE, [bound.effect for bound in kept]), kept, timestamps)
     if later:
         store.execute(
             "update event set ts = l.ts from (select unnest(?::bigint[]) as id, unnest(?::double[]) as ts) l "
@@ -55,16 +55,18 @@ def order(store: Store, bounds: Sequence[Bound], nodes: Sequence[str]) -> None:
         )  # fmt: skip
 
 
-def _stamps(store: Store, events: Sequence[int]) -> Stamps:
-    return {row.id: row.ts for row in store.rows(STAMPS, events)}
+def _read_timestamps(store: Store, events: Sequence[int]) -> EventTimes:
+    return {row.id: row.ts for row in store.rows(TIMESTAMPS, events)}
 
 
-def together(bounds: Sequence[Bound], stamps: Mapping[int, float]) -> list[Bound]:
-    """The bounds of lines that do belong together: no other ones could, or those are far away."""
-    near = [b for b in bounds if {b.cause, b.effect} <= stamps.keys() and _later(b, stamps) >= -NEAR_S]
+def select_unambiguous(bounds: Sequence[CausalBound], timestamps: Mapping[int, float]) -> list[CausalBound]:
+    """Return the bounds whose lines surely belong together: no others could, or those are far away."""
+    near = [
+        b for b in bounds if {b.cause, b.effect} <= timestamps.keys() and _measure_inversion(b, timestamps) >= -NEAR_S
+    ]
     others: dict[tuple[int, bool, str], int] = defaultdict(int)
     for bound in near:
-        if not bound.certain and _later(bound, stamps) <= NEAR_S:
+        if not bound.certain and _measure_inversion(bound, timestamps) <= NEAR_S:
             others[bound.cause, True, bound.effect_node] += 1
             others[bound.effect, False, bound.cause_node] += 1
     return [
@@ -73,12 +75,14 @@ def together(bounds: Sequence[Bound], stamps: Mapping[int, float]) -> list[Bound
     ]  # fmt: skip
 
 
-def _later(bound: Bound, stamps: Mapping[int, float]) -> float:
-    return stamps[bound.effect] - stamps[bound.cause]
+def _measure_inversion(bound: CausalBound, timestamps: Mapping[int, float]) -> float:
+    return timestamps[bound.effect] - timestamps[bound.cause]
 
 
-def moves(nodes: Sequence[str], bounds: Sequence[Bound], stamps: Mapping[int, float]) -> dict[str, float]:
-    """By how many seconds the lines of a node have to be later, as little as can be; the first node stays.
+def compute_node_shifts(
+    nodes: Sequence[str], bounds: Sequence[CausalBound], timestamps: Mapping[int, float]
+) -> dict[str, float]:
+    """Return the least seconds by which the lines of each node must be later; the first node stays.
 
     The bounds are difference constraints: a node may be later than another by so much at most.  Two nodes whose bounds
     contradict each other stay as they are, and so do all where more of them do.
@@ -86,7 +90,9 @@ def moves(nodes: Sequence[str], bounds: Sequence[Bound], stamps: Mapping[int, fl
     most = dict.fromkeys(product(nodes, nodes), inf)
     for bound in bounds:
         pair = bound.cause_node, bound.effect_node
-        most[pair] = min(most.get(pair, inf), _later(bound, stamps) + (bound.late if bound.late >= 1 else 0.0))
+        most[pair] = min(
+            most.get(pair, inf), _measure_inversion(bound, timestamps) + (bound.late if bound.late >= 1 else 0.0)
+        )
     if all(spare >= 0 for spare in most.values()):
         return {}
     for a, b in product(nodes, nodes):
@@ -104,21 +110,23 @@ def moves(nodes: Sequence[str], bounds: Sequence[Bound], stamps: Mapping[int, fl
     return {node: seconds for node, seconds in by.items() if seconds}
 
 
-def settled(rows: Sequence[Row], bounds: Sequence[Bound], stamps: Mapping[int, float]) -> Stamps:
-    """The new times of effects, and of what stands below them; `rows` are the lines of their stamps and sources."""
-    now = {**stamps, **{row.id: row.ts for row in rows}}
+def compute_line_times(
+    rows: Sequence[Row], bounds: Sequence[CausalBound], timestamps: Mapping[int, float]
+) -> EventTimes:
+    """Return new times for effects and the lines below them that have the same timestamp."""
+    now = {**timestamps, **{row.id: row.ts for row in rows}}
     begin = {row.id: row.ts for row in rows}
     below: dict[tuple[int, float], list[int]] = defaultdict(list)
     for row in rows:
         below[row.source, row.ts].append(row.id)
     file = {event: ids for ids in below.values() for event in ids}
     place = {event: n for ids in below.values() for n, event in enumerate(ids)}
-    edges = sorted((b for b in bounds if b.effect in file), key=lambda b: (stamps[b.cause], b.cause, b.effect))
+    edges = sorted((b for b in bounds if b.effect in file), key=lambda b: (timestamps[b.cause], b.cause, b.effect))
     for _ in range(ROUNDS):
         changed = False
         for edge in edges:
             at, cause = now[edge.effect], now[edge.cause]
-            late = cause + TICK
+            late = cause + TICK_S
             if (at, edge.effect) > (cause, edge.cause) or late >= begin[edge.effect] + edge.late:
                 continue
             changed = True

@@ -1,4 +1,4 @@
-"""Host names that somebody made unreadable before he sent the logs: `XXXXXX` stands for any node."""
+"""Tell nodes apart whose host names were masked before the logs were sent: `XXXXXX` stands for any node."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ group by source, daemon, pid order by source
 
 
 def is_masked(host: str) -> bool:
-    """Whether a name says no more than that there was one.
+    """Return whether a name says no more than that there was one.
 
     >>> is_masked("XXXXXX"), is_masked("****"), is_masked("max1")
     (True, True, False)
@@ -29,8 +29,8 @@ def is_masked(host: str) -> bool:
     return MASK.fullmatch(host) is not None
 
 
-def owners(store: Store, sources: Sequence[Row]) -> dict[int, str]:
-    """Names for the files of nodes that bear the same mask, where their processes tell them apart; notes the mask."""
+def name_masked_nodes(store: Store, sources: Sequence[Row]) -> dict[int, str]:
+    """Name the files of nodes that bear the same mask, where their processes tell them apart, and note the mask."""
     hidden = [source for source in sources if source.role == "log" and source.host and is_masked(source.host)]
     store.add_notes(
         Note(

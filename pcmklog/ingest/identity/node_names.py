@@ -1,4 +1,4 @@
-"""One node, one name: what lines call `db2.example.com` or `"db2"` is the node db2 in the fields of all events."""
+"""Give each node one name in the fields of all events: `db2.example.com` and `"db2"` are the node db2."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import re
 from pcmklog.store import Store
 
 # Fields whose value is a node; others, such as what a configuration expects, are kept as they were written.
-NODES = "node|target|origin|peer|dc|owner|executor"
-PERHAPS = f"{NODES}|device|sender|client|from|to|by"
+NODE_FIELDS = "node|target|origin|peer|dc|owner|executor"
+POSSIBLE_NODE_FIELDS = f"{NODE_FIELDS}|device|sender|client|from|to|by"
 """Fields that may name a node or something else: there the name has to be one of a known node."""
 WRITTEN = r"""
 select distinct unnest(regexp_extract_all(
@@ -22,16 +22,16 @@ REPLACE = r"""
 update event set fields = regexp_replace(fields, '"(' || ? || ')": ?"' || ? || '"', '"\1": "' || ? || '"', 'g')
 where contains(fields, ?)
 """
-MOST = 500  # names; a cluster has some dozen
+MAX_NAMES = 500  # names; a cluster has some dozen
 
 
-def settle(store: Store) -> None:
-    """Gives each node the name that it has in the table `node_alias`, or its own without the domain."""
+def normalize_node_names(store: Store) -> None:
+    """Give each node the name that it has in the table `node_alias`, or its own without the domain."""
     known = {row.host: row.node for row in store.rows(KNOWN)}
-    for row in store.rows(WRITTEN, PERHAPS)[:MOST]:
+    for row in store.rows(WRITTEN, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
         plain = row.name.replace('\\"', "")
         short = plain.partition(".")[0]
         node = known.get(plain) or known.get(short.lower())
         if node != row.name:
-            fields = PERHAPS if node else NODES
+            fields = POSSIBLE_NODE_FIELDS if node else NODE_FIELDS
             store.execute(REPLACE, fields, re.escape(row.name), node or short, row.name)

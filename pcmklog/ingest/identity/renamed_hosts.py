@@ -1,4 +1,4 @@
-"""Hosts that the cluster calls by another name: `ip-10-0-0-7` in the header of a line may be its node `shop1`.
+"""Find hosts that the cluster calls by another name: `ip-10-0-0-7` in a line's header may be its node `shop1`.
 
 The controller of a node reports what the executor of the node ran.  It does the same for remote nodes, whose connection
 it has, but their own executors run the operations.
@@ -21,8 +21,8 @@ limit 1
 """
 
 
-def names(store: Store) -> dict[str, str]:
-    """The name in the cluster of each host that has another one there."""
+def find_renamed_hosts(store: Store) -> dict[str, str]:
+    """Return the name in the cluster of each host that has another one there."""
     reported: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
     for row in store.rows(REPORTED):
         resource, _, node = row.said.partition(" on ")

@@ -1,7 +1,7 @@
-"""One fact, many witnesses: joins the lines of several files that tell the same event.
+"""Merge the lines of several files that are the same event.
 
 Lines of one process with equal wording in the same second are one event when they stand in different sources; two
-equal lines of one source are two events.  Where stamps differ (whole seconds here and milliseconds there, a daemon
+equal lines of one source are two events.  Where timestamps differ (whole seconds here and milliseconds there, a daemon
 that writes its two files one after the other) the nearest within two seconds are joined.
 """
 
@@ -15,9 +15,9 @@ from operator import itemgetter
 
 from pcmklog.store import Store
 
-WINDOW = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
-WINDOW_UNSTAMPED = 60.0  # a line without a stamp has the time of the line before it
-NEAR = 8  # clusters of equal sources that are tried: floods would cost their square
+WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
+UNDATED_WINDOW_S = 60.0  # a line without a timestamp has the time of the line before it
+MAX_TRIED = 8  # clusters of equal sources that are tried: floods would cost their square
 # Clusters of keys of which not every cluster has all sources.
 PARTIAL = """
 with cluster as (
@@ -35,8 +35,8 @@ order by key, first, leader
 """
 
 
-def join(store: Store) -> None:
-    """Makes the tables `fact`, `event` and `witness` from the raw events."""
+def merge_duplicate_lines(store: Store) -> None:
+    """Make the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
     store.execute("create table same_fact (fact bigint, leader bigint)")
     if store.one("select 1 from fact where logged is not null group by key having min(source) < max(source) limit 1"):
@@ -50,7 +50,7 @@ def _match_facts(store: Store) -> None:
     """Fill `same_fact` with the facts that several sources have."""
     store.script("slot")
     store.execute("create temp table joined (leader bigint, into_leader bigint)")
-    store.insert("joined", _joined(store))
+    store.insert("joined", _merge_clusters(store))
     store.execute(
         "insert into same_fact "
         "select s.id, coalesce(j.into_leader, s.leader) from slot s left join joined j on j.leader = s.leader"
@@ -60,7 +60,7 @@ def _match_facts(store: Store) -> None:
 
 @dataclass
 class _Cluster:
-    """Facts of different sources that are one event, from the first stamp to the end of the last."""
+    """Facts of different sources that are one event, from the first timestamp to the end of the last."""
 
     leader: int
     pid: int | None
@@ -77,11 +77,11 @@ class _Cluster:
         return root
 
     def gap(self, later: _Cluster) -> float:
-        """Seconds between the two; none when the second of one has the other in it."""
+        """Return seconds between the two; none when the second of one has the other in it."""
         return max(0.0, later.first - self.last)
 
     def take(self, other: _Cluster) -> None:
-        """The other's facts are facts of this event, unless a source would tell it twice, or they had two pids."""
+        """Add the other's facts to this event, unless a source would have it twice, or they have two pids."""
         if self.sources & other.sources or (self.pid != other.pid and None not in (self.pid, other.pid)):
             return
         self.sources |= other.sources
@@ -89,8 +89,8 @@ class _Cluster:
         other.into = self
 
 
-def _joined(store: Store) -> dict[str, list[object]]:
-    """For each cluster that is part of another one, that one."""
+def _merge_clusters(store: Store) -> dict[str, list[object]]:
+    """Return for each cluster that is part of another one, that one."""
     rows = store.connection.execute(PARTIAL).fetchall()
     leaders: list[object] = []
     into: list[object] = []
@@ -99,7 +99,7 @@ def _joined(store: Store) -> dict[str, list[object]]:
             _Cluster(leader, pid, first, last, loose, frozenset(sources))
             for _, leader, pid, first, last, loose, sources in group
         ]
-        pairs = [(a.gap(b), b.first - a.first, n, a, b) for n, (a, b) in enumerate(_near(clusters))]
+        pairs = [(a.gap(b), b.first - a.first, n, a, b) for n, (a, b) in enumerate(_pair_near(clusters))]
         for *_, a, b in sorted(pairs, key=itemgetter(0, 1, 2)):
             if a.root() is not b.root():
                 a.root().take(b.root())
@@ -110,14 +110,14 @@ def _joined(store: Store) -> dict[str, list[object]]:
     return {"leader": leaders, "into_leader": into}
 
 
-def _near(clusters: list[_Cluster]) -> Iterator[tuple[_Cluster, _Cluster]]:
-    """Pairs, the earlier one first, that are near enough and have no source in common."""
+def _pair_near(clusters: list[_Cluster]) -> Iterator[tuple[_Cluster, _Cluster]]:
+    """Yield pairs, the earlier one first, that are near enough and have no source in common."""
     before: dict[frozenset[int], list[_Cluster]] = defaultdict(list)
     for later in clusters:
         for sources, earlier in before.items():
             if sources.isdisjoint(later.sources):
-                window = WINDOW_UNSTAMPED if later.loose else WINDOW
-                for cluster in earlier[-NEAR:]:
-                    if later.first - cluster.first <= (WINDOW_UNSTAMPED if cluster.loose else window):
+                window = UNDATED_WINDOW_S if later.loose else WINDOW_S
+                for cluster in earlier[-MAX_TRIED:]:
+                    if later.first - cluster.first <= (UNDATED_WINDOW_S if cluster.loose else window):
                         yield cluster, later
         before[later.sources].append(later)
