@@ -1,11 +1,12 @@
 """Put all nodes on one clock, by events that happen on several of them at the same time.
 
 The ring id of a membership is the best anchor: every member logs it within milliseconds; a message with its answer is
-as good (`causal.py`).  A difference of whole hours is a zone unless lines prove the zones of both, the rest is an
-offset.  Equal ids in two clusters prove nothing (`strangers.py`).  Without a common event the clock of a node is not
-known, and taken as right.  A clock whose offset changes from anchor to anchor drifts (`joint.py`) or was set
-(`unsteady.py`, `shape.py`, `offsets.py`).  A line of whole seconds is not before what stands above it in its file
-(`sql/within.sql`).  At last no effect stands before its cause, as far as that is open (`order.py`).
+as good (`sync/causal_bounds.py`).  A difference of whole hours is a zone unless lines prove the zones of both, the rest
+is an offset.  Equal ids in two clusters prove nothing (`sync/coincidences.py`).  Without a common event the clock of a
+node is not known, and taken as right.  A clock whose offset changes from one sync point to the next drifts
+(`sync/drift_fit.py`) or was set (`sync/unsteady.py`).  A line of whole seconds is not before what stands above it in
+its file (`sql/within.sql`).  At last no effect stands before its cause, as far as that is open
+(`sync/causal_order.py`).
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 The effect is never before its cause.  That bounds how far the clocks were apart: from one side by a message, from both
 by one that is answered.  An answer within milliseconds is a sync point as good as any (`trips`); what the bounds leave
-of an offset that other sync points prove is told by `order.py`.
+of an offset that other sync points prove is told by `causal_order.py`.
 """
 
 from __future__ import annotations
