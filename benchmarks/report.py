@@ -29,7 +29,6 @@ from pcmklog import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.report.data import assemble
 from pcmklog.report.html import page as html
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
@@ -124,7 +123,8 @@ def of_story(bundle: Path, times: int, folder: Path) -> Path:
     checks = analyze.load_rules()
     findings = causes.link(causes.number(analyze.find(store, checks)))
     page = folder / "story.html"
-    page.write_text(html.render(assemble.report(store, open_bundle([bundle]), checks, findings)), "utf-8")
+    done = analyze.Examined(store, open_bundle([bundle]), checks, findings)
+    page.write_text(html.render(analyze.build_report(done, secrets=True)), "utf-8")
     return page
 
 

@@ -196,6 +196,19 @@ class Link(NamedTuple):
     by: str
 
 
+class AdviceStep(NamedTuple):
+    """A step of an advice: sentences, and commands in backticks on lines of their own.
+
+    `commands` are the names of these in the table of commands, with "" for one that the table does not have.
+    A step is not safe if it forces an operation, resets a node or discards data.
+    """
+
+    text: str
+    commands: tuple[str, ...] = ()
+    is_safe: bool = True
+    is_numbered: bool = True
+
+
 @dataclass(frozen=True)
 class Finding:
     """One fault, on one node (or between nodes), at one moment, with the lines that prove it.
@@ -207,7 +220,8 @@ class Finding:
     The last fields say what it is about, so that nobody has to read the title: the `resources` and their `operation`,
     the `daemon` with its `pid` (`other_pids` where it names more processes), and the `variant`, which is the form of
     the fault where a rule knows several.  The engine fills `ids`, the ids in its evidence, and `link`, which goes with
-    `caused_by`.  `quote` is the part of the title that repeats what a log or an agent said.
+    `caused_by`.  `quote` is the part of the title that repeats what a log or an agent said, and `lead` the sentence
+    without the quote or other detail.  The engine turns the template in `advice` into `steps`, and prints them there.
     """
 
     node: str | None
@@ -234,6 +248,8 @@ class Finding:
     link: Link | None = None
     ids: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False, repr=False)
     quote: str = ""
+    lead: str = ""
+    steps: tuple[AdviceStep, ...] = ()
 
 
 Section = dict[str, Any]

@@ -1,6 +1,6 @@
 """The stages of an analysis, in order.  Start reading at `examine`.
 
-bundle -> lines -> events in DuckDB -> one clock -> sequences and states -> findings -> causes -> incidents -> report
+bundle -> lines -> events in DuckDB -> one clock -> sequences and states -> findings -> incidents -> claims -> report
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.incidents import baseline
 from pcmklog.incidents.clusters import Cluster, all_findings, numbered, together
+from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
 from pcmklog.incidents.grouping import known_incidents, renumbered
 from pcmklog.incidents.saved_findings import kept
 from pcmklog.ingest.catalog import Catalog
@@ -216,6 +217,15 @@ def examine_clusters(
 # ---------------------------------------------------------------------- findings -> database and report
 
 
+def explain(done: Examined, max_diagnosed: int = MAX_DIAGNOSED) -> Examined:
+    """Diagnose the incidents and build their reports.  Commands that show no incident leave this stage out."""
+    if done.reports is not None:
+        return done
+    with shown_in(done.store.zone):
+        reports = explain_incidents(done.store, done.incidents, done.findings, done.parts, max_diagnosed)
+    return done._replace(reports=reports)
+
+
 def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
     mark(done.store)
     is_standard = _is_standard(done.store, options)
@@ -236,10 +246,11 @@ def assemble_in_steps(
     done: Examined, clean: Shown | None, *, application_lines: bool = True
 ) -> tuple[Report, Callable[[], Report]]:
     """Return the report without what only the page needs, and a function that returns it with that."""
+    reports = explain(done).reports or ()
     with shown_in(done.store.zone):
-        result = assemble.report(
-            done.store, done.bundle, done.checks, done.findings, done.parts, done.incidents,
-            window=done.window, accepted=[finding for finding, _ in done.accepted], page=False,
+        result = assemble.build_report_data(
+            done.store, done.bundle, done.checks, done.findings, done.parts, reports,
+            window=done.window, accepted=[finding for finding, _ in done.accepted],
         )  # fmt: skip
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}

@@ -27,7 +27,7 @@ from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.advice.arguments import Arguments, Proofs
 from pcmklog.rules.advice.environment import Environment, stack_environment
-from pcmklog.rules.advice.render import lay_out_template, render_advice, render_for_finding
+from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
 from pcmklog.rules.engine.limit import limit_findings
@@ -119,14 +119,17 @@ class Rule:
         own = {} if by_pacemaker else self._templates_on(stack)
         variant = self.table.variants.get(found.variant, {})
         template = own.get("advice") or found.advice or variant.get("advice") or self._sections.get(REMEDY, "")
+        steps = render_for_finding(template, Arguments(proofs or Proofs(store, [found]), found))
         return replace(
             found,
             title=TWO_ENDS.sub("", _remove_stand_in(store, dated(found.title), found.evidence)),
+            lead=_remove_stand_in(store, dated(found.lead), ()),
             code=self.code,
             name=self.name,
             severity=found.severity or self.severity,
             explanation=own.get("why") or found.explanation or variant.get("why") or self.why,
-            advice=render_for_finding(template, Arguments(proofs or Proofs(store, [found]), found)),
+            advice=print_steps(steps),
+            steps=steps,
         )
 
     def on(self, stack: str | None) -> Mapping[str, str]:

@@ -14,9 +14,6 @@ NUMBER = re.compile(r"\d+")
 STEP = re.compile(r"\d+\. ")
 ITEM = "- "
 COMMAND = re.compile(r"`[^`]+`")
-SENTENCE = re.compile(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
-SHORTEST = 60
-"""Letters of a next step that says enough."""
 MANY, NAMED = 12, 10
 """Names in a sentence: of more than so many the first so many are named, and the rest is counted."""
 RELEASE = re.compile(r"\d+(?:\.\d+)+")
@@ -206,20 +203,6 @@ def laid_out(text: str) -> str:
         else:
             lines[-1] += f" {line}"
     return "\n".join(lines)
-
-
-def first_step(advice: str) -> str:
-    """What to do first: the first step of numbered advice without its number, else its first sentences."""
-    steps = [part for part in re.split(r"(?m)^\d+\. ", advice) if part.strip()]
-    if STEP.match(advice):
-        return "\n".join(line.strip() for line in steps[0].strip().splitlines())
-    parts = SENTENCE.split(" ".join(advice.split()))
-    said = parts[0]
-    for part in parts[1:]:
-        if len(said) >= SHORTEST:
-            break
-        said = f"{said.rstrip('.:')}. {part}"
-    return f"{said.rstrip('.:')}." if said else ""
 
 
 @lru_cache(1024)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from pcmklog.incidents.grouping import Incident, known_incidents, numbers, renamed
 from pcmklog.ingest.identity.cluster_stores import map_event_ids
@@ -14,21 +14,34 @@ from pcmklog.store import Store
 
 @dataclass(frozen=True)
 class Cluster:
-    """One cluster of several: its name, its nodes, the store with its tables alone, and its findings."""
+    """One cluster of several: its name, its nodes, the store with its tables alone, and its findings.
+
+    The evidence of the findings has the ids of the whole bundle's events; `event_ids` gives those in `store` for them.
+    """
 
     name: str
     nodes: tuple[str, ...]
     store: Store
     findings: tuple[Finding, ...]
+    event_ids: Mapping[int, int] = field(default_factory=dict)
+
+    def localize_findings(self) -> list[Finding]:
+        """Return the findings with the ids that their events have in the cluster's own store."""
+        return [_replace_events(finding, self.event_ids) for finding in self.findings]
 
 
 def numbered(clusters: Sequence[Cluster]) -> list[Cluster]:
     """The clusters with findings that have ids and causes; a fault of one cluster causes none in another."""
-    owners = [(finding, n) for n, cluster in enumerate(clusters) for finding in _of_the_whole(cluster)]
+    ids = [_map_events(cluster) for cluster in clusters]
+    owners = [(_replace_events(one, ids[n]), n) for n, cluster in enumerate(clusters) for one in cluster.findings]
     marked = [replace(finding, extra={**finding.extra, "cluster": str(n)}) for finding, n in owners]
     told = causes.number(marked)
     return [
-        replace(cluster, findings=tuple(causes.link([one for one in told if one.extra["cluster"] == str(n)])))
+        replace(
+            cluster,
+            findings=tuple(causes.link([one for one in told if one.extra["cluster"] == str(n)])),
+            event_ids={whole: own for own, whole in ids[n].items()},
+        )
         for n, cluster in enumerate(clusters)
     ]
 
@@ -49,13 +62,12 @@ def all_findings(clusters: Sequence[Cluster]) -> list[Finding]:
     return sorted(found, key=lambda one: (one.at is None, one.at or 0.0, int(one.id[1:])))
 
 
-def _of_the_whole(cluster: Cluster) -> list[Finding]:
-    """The findings with the ids that their events have in the store of the whole bundle."""
+def _map_events(cluster: Cluster) -> Mapping[int, int]:
+    """Return the ids that the events of a cluster's findings have in the store of the whole bundle."""
     events = {proof for one in cluster.findings for proof in one.evidence if isinstance(proof, int)}
-    known: Mapping[int, int] = map_event_ids(cluster.store, sorted(events))
-    return [
-        replace(
-            one, evidence=tuple(known.get(proof, proof) if isinstance(proof, int) else proof for proof in one.evidence)
-        )
-        for one in cluster.findings
-    ]
+    return map_event_ids(cluster.store, sorted(events))
+
+
+def _replace_events(finding: Finding, ids: Mapping[int, int]) -> Finding:
+    evidence = (ids.get(proof, proof) if isinstance(proof, int) else proof for proof in finding.evidence)
+    return replace(finding, evidence=tuple(evidence))

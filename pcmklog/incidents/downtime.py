@@ -1,29 +1,23 @@
-"""The downtime of an incident as a client felt it, and the return of its nodes, as rows and in words."""
+"""Assign outages to incidents, and merge them into the downtime that a client felt."""
 
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, extended, grouped
 from pcmklog.model import Finding
-from pcmklog.state.nodes.presence import Absence, describe_return
 from pcmklog.store import Row
-from pcmklog.words import clock, duration, listing, natural
 
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began, resource, role"
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 ROLES = 2  # started and promoted: so many outages of a resource can be under way at once
-MAX_SENTENCES = 4
-MAX_MEMBERS = 4  # of a group, that are named
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
 WAITING_S = 5.0  # the cluster plans a start in less
-SHORTEST_S = 0.1
-OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 
 Span = tuple[float | None, float | None]
 
@@ -150,119 +144,3 @@ def split_into_parts(outage: Row) -> list[Part]:
             parts += [Part(name, seconds)] if seconds else []
             since = until
     return parts
-
-
-# ---------------------------------------------------------------------- in words
-
-
-def describe_outages(outages: Iterable[Row]) -> Iterator[str]:
-    """Yield a sentence for each service that was down; those of which the same is said share one."""
-    alike: dict[str, list[Row]] = {}
-    for row in merge_outages(outages):
-        alike.setdefault(f"{row.is_partial} {row.role} {describe_length(row)} {row.target}", []).append(row)
-    groups = [*alike.values()]
-    yield from (describe_outage(*rows) for rows in groups[:MAX_SENTENCES])
-    if more := sum(map(len, groups[MAX_SENTENCES:])):
-        yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
-
-
-def describe_outage(*rows: Row) -> str:
-    """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
-    row, is_one = rows[0], len(rows) == 1
-    names = listing(map(name_service, rows))
-    verb = (
-        ("was" if is_one else "were")
-        if row.ended is not None or row.is_removed
-        else ("has been" if is_one else "have been")
-    )
-    what = "without a promoted instance" if row.role == "promoted" else "unavailable"
-    if row.is_partial:
-        what = f"down on {row.source}"
-    if row.is_removed:
-        outcomes = ["later removed from the configuration"]
-    elif row.ended is None:
-        outcomes = [f"no later {'promotion' if row.role == 'promoted' else 'start'} in this log"]
-    else:
-        outcomes = [] if row.is_partial and row.target == row.source else [f"recovered on {row.target}"]
-    outcomes += ["other instances may have been running"] if row.is_partial else []
-    return f"{names} {verb} {what} {describe_length(row)}; {'; '.join(outcomes)}."
-
-
-def name_service(outage: Row) -> str:
-    """Return the name of a resource, or of a group with the members that were down."""
-    if len(outage.resources) == 1:
-        return str(outage.resource)
-    members = (
-        ", ".join(outage.resources) if len(outage.resources) <= MAX_MEMBERS else f"{len(outage.resources)} resources"
-    )
-    return f"{outage.resource} ({members})"
-
-
-def describe_length(outage: Row) -> str:
-    """Return for how long and when, no more precisely than it is known: `for 12 s, from 07:00:07 to 07:00:19`."""
-    if outage.ended is None:
-        return f"{'from' if outage.is_removed else 'since'} {_describe_begin(outage)}"
-    begin, end = _describe_begin(outage), clock(outage.ended)
-    span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
-    if not outage.is_end_seen:
-        return f"{span} at the latest"
-    if outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S:
-        length = _format(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
-        return f"for {length} at {clock(outage.began)}" if outage.seconds < MOMENT_S else f"for {length}, {span}"
-    return _describe_range(outage, span)
-
-
-def _describe_range(outage: Row, span: str) -> str:
-    """Return the length of an outage whose begin is known only within bounds."""
-    shortest, end = _format_whole(outage.ended - outage.latest), clock(outage.ended)
-    is_brief = outage.ended - outage.latest < 1
-    if outage.earliest is None:
-        return f"for an unknown time, until {end}" if is_brief else f"for at least {shortest}, {span}"
-    longest = _format_whole(outage.ended - outage.earliest)
-    if outage.sign == "no response":
-        return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
-    lower = shortest.removesuffix(" s") if "min" not in longest else shortest
-    length = f"up to {longest}" if is_brief else f"{lower} to {longest}"
-    return f"for {length}, until {end} (it went down between {clock(outage.earliest)} and {clock(outage.latest)})"
-
-
-def _describe_begin(outage: Row) -> str:
-    if outage.earliest is None:
-        return f"{clock(outage.latest)} or earlier"
-    if outage.sign != "no response" and outage.latest - outage.earliest > MOMENT_S:
-        return f"some time between {clock(outage.earliest)} and {clock(outage.latest)}"
-    occasion = f", when {outage.source} {OCCASIONS[outage.sign]}" if outage.sign in OCCASIONS else ""
-    return f"{'' if outage.basis == 'seen' else 'about '}{clock(outage.began)}{occasion}"
-
-
-def describe_parts(outage: Row) -> str:
-    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
-    parts = [part for part in split_into_parts(outage) if part.seconds >= SHORTEST_S]
-    if len(parts) < 2 or sum(part.seconds for part in parts) < MOMENT_S or outage.earliest is None:
-        return ""
-    words = [
-        f"{part.name} {_format_whole(part.seconds) if outage.is_coarse else duration(part.seconds)}" for part in parts
-    ]
-    if outage.basis != "seen":
-        words[0] = f"{parts[0].name} about {_format_whole(max(parts[0].seconds, 1))}"
-    return f"{', '.join(words).capitalize()}."
-
-
-def _format(seconds: float, *, is_rough: bool) -> str:
-    if is_rough:
-        return "about a second or less" if round(seconds) <= 1 else f"about {_format_whole(seconds)}"
-    return duration(seconds) if seconds >= SHORTEST_S else f"less than {duration(SHORTEST_S)}"
-
-
-def _format_whole(seconds: float) -> str:
-    return f"{round(seconds)} s" if seconds < 10 else duration(seconds)
-
-
-def describe_returns(absences: Iterable[Absence]) -> Iterator[str]:
-    """Yield when nodes booted and rejoined; those of which the same is said share a sentence."""
-    alike: dict[str, list[str]] = {}
-    for absence in sorted(absences, key=lambda absence: (absence.left, natural(absence.node))):
-        if words := describe_return(absence):
-            alike.setdefault(words, []).append(absence.node)
-    for words, nodes in alike.items():
-        yield f"{listing(nodes)} {words if len(nodes) == 1 else words.replace(' has ', ' have ')}."

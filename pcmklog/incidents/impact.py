@@ -19,12 +19,15 @@ def happened(finding: Finding) -> float | None:
     return finding.until if impact_of(finding.code).at_end and finding.until is not None else finding.at
 
 
-def phrase(group: Sequence[Finding]) -> str:
-    """Return one phrase for findings of one code; a rule without an impact is called by its name."""
+def phrase(group: Sequence[Finding], names: str = "") -> str:
+    """Return one phrase for findings of one code, with `names` in place of their nodes.
+
+    A rule without an impact is called by its name.
+    """
     first, impact = group[0], impact_of(group[0].code)
     own = list(dict.fromkeys(finding.node for finding in group if finding.node))
     nodes = own or list(first.nodes)
-    names = listing(nodes) or "the cluster"
+    names = names or listing(nodes) or "the cluster"
     template = impact.text if own else impact.without_node or impact.text
     if not template:
         return f"{first.name.replace('-', ' ') or first.code} on {names}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pcmklog.model import Finding, Line, Link
+from pcmklog.model import AdviceStep, Finding, Line, Link
 from pcmklog.store import Row, Store
 
 OURS = """
@@ -46,5 +46,10 @@ def _of(row: Row) -> Finding:
         other_pids=tuple(getattr(row, "other_pids", ())),
         variant=getattr(row, "variant", ""),
         quote=getattr(row, "quote", ""),
+        lead=getattr(row, "lead", ""),
+        steps=tuple(
+            AdviceStep(text, tuple(commands), *flags)
+            for text, commands, *flags in json.loads(getattr(row, "steps", "[]"))
+        ),
         link=Link(row.link_basis, row.link_by) if getattr(row, "link_basis", None) else None,
     )

@@ -25,7 +25,9 @@ create table finding (
   file varchar, line bigint, text varchar,  -- the strongest proof
   resources varchar[], operation varchar, daemon varchar, pid bigint, other_pids bigint[], variant varchar,
   link_basis varchar, link_by varchar,      -- how it is tied to what caused it
-  quote varchar           -- the part of the title that a log or an agent said
+  quote varchar,          -- the part of the title that a log or an agent said
+  lead varchar,           -- the title without that or other detail; empty where it has none
+  steps varchar           -- JSON: the advice as [text, names of its commands, is safe, is numbered]
 );
 create table incident (
   id varchar, severity varchar, began double, ended double, title varchar, headline varchar, root varchar,
@@ -101,6 +103,8 @@ def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidenc
         "other_pids": list(finding.other_pids),
         "variant": finding.variant,
         "quote": finding.quote,
+        "lead": finding.lead,
+        "steps": json.dumps(finding.steps),
         "link_basis": finding.link and finding.link.basis,
         "link_by": finding.link and finding.link.by,
     }

@@ -2,29 +2,26 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from pcmklog.incidents.downtime import describe_outages, describe_returns
-from pcmklog.incidents.grouping import Incident, incidents
+from pcmklog.incidents.claims import AnyClaim, Found
 from pcmklog.incidents.impact import happened, impact_of, phrase
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import OpenLine
+from pcmklog.incidents.sentences import describe_claim, describe_outages, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
-from pcmklog.rules.advice.next_step import first_safe_step
+from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes
-from pcmklog.words import NOBODY, clock, day, full_stop, listing
+from pcmklog.words import clock, day, full_stop, listing
 
 Section = Mapping[str, Any]
-EFFECTS = 4  # consequences that are named; the rest is counted
-OTHERS = 2  # further incidents that are named
-UNKNOWNS = 4
-REMARKS = 2
-CASES = 2  # of one open question that are named
-NODES = 3  # that are named in a title
-LOCAL = re.compile(r"`(?:journalctl|dmesg|last|ps|free|ip|fuser|coredumpctl|systemctl|corosync-cfgtool|multipath) ")
-"""A command that shows what is so on the node where it runs."""
+MAX_EFFECTS = 4  # consequences that are named; the rest is counted
+MAX_OTHER_INCIDENTS = 2
+MAX_UNKNOWNS = 4
+MAX_REMARKS = 2
+MAX_CASES = 2  # of one open question that are named
 OPEN = {
     "When did the node last log anything?": "when the node last logged anything",
     "Did the other nodes notice the loss?": "whether the other nodes noticed the loss",
@@ -49,71 +46,38 @@ class Verdict:
     sentences: tuple[str, ...] = ()  # of the summary: what happened, without the next step and what is not known
 
 
-def verdict(  # noqa: PLR0913 - all that it is about
+def write_verdict(
     findings: Sequence[Finding],
-    told: Section | None = None,
-    known: Sequence[Incident] | None = None,
+    reports: Sequence[IncidentReport],
+    sections: Section,
     unexplained: Sequence[OpenLine] = (),
     *,
-    seen: bool = True,
-    logs: bool = True,
-    diagnosed: Sequence[str] = (),
+    has_nodes: bool = True,
+    has_logs: bool = True,
 ) -> Verdict:
-    """The ranked roots and the words; `told` is what `sections` gives, `known` the incidents if they were made.
+    """Return the verdict on a cluster; `sections` are the keys `invariants`, `questions` and `unread` of its report.
 
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
-    `seen` tells whether there is any node, `logs` whether there are log lines beside status output and configuration.
-    `diagnosed` are sentences on the cause of the first incident.
+    `has_logs` is whether there are log lines beside status output and configuration.
     """
-    found = incidents(findings) if known is None else known
-    by_id = {finding.id: finding for finding in findings}
     roots = causes.roots(findings)
-    unknown = tuple(_unknown(findings, told or {}))
+    unknown = tuple(_list_unknown(findings, sections))
     if not roots:
-        nothing = "No faults found." if seen or not logs else "There are no cluster logs in it."
-        remarks = [] if logs else [finding.title for finding in findings[:REMARKS]]  # what a command answered
-        words = [*_unexplained(unexplained)] or remarks or [nothing, *_invariants(told or {})]
-        return Verdict(" ".join([*words, *_not_known(unknown)]), (), "", unknown, tuple(words))
-    if found:
-        first = by_id[found[0].root]
-        words = [*account(found[0], by_id, diagnosed), *_others(found, by_id)]
+        nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
+        remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered
+        words = [*_describe_open_lines(unexplained)] or remarks or [nothing, *_describe_invariants(sections)]
+        return Verdict(" ".join([*words, *_describe_unknown(unknown)]), (), "", unknown, tuple(words))
+    if reports:
+        words, step = [*narrate_incident(reports[0]), *_name_other_incidents(reports[1:])], reports[0].next_step
     else:
-        first = roots[0]
-        words = [f"{_when(first)}{full_stop(first.title)}"]
-    step = next_step(urgent(by_id[found[0].headline], first) if found else first)
-    return Verdict(summarize(words, step, unknown), tuple(root.id for root in roots), step, unknown, tuple(words))
+        words = [f"{_format_date(roots[0])}{full_stop(roots[0].title)}"]
+        step = find_first_safe_step(step for root in roots for step in root.steps)
+    advice = [f"Next: {' '.join(step.text.split())}"] if step else []
+    summary = " ".join([*words, *advice, *_describe_unknown(unknown)])
+    return Verdict(summary, tuple(root.id for root in roots), step.text if step else "", unknown, tuple(words))
 
 
-def summarize(sentences: Sequence[str], step: str, unknown: Sequence[str]) -> str:
-    """Return what happened, the next step and what is not known as one paragraph."""
-    return " ".join([*sentences, *([f"Next: {' '.join(step.split())}"] if step else []), *_not_known(unknown)])
-
-
-def urgent(headline: Finding, root: Finding) -> Finding:
-    """What to deal with first: the root, unless all recovery waits for a fencing that failed.
-
-    Where a wrong setting led to that fencing, a device that works would only reset the node again and again.
-    """
-    blocked = impact_of(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
-    return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
-
-
-def next_step(finding: Finding) -> str:
-    """What to do first about a finding, and on which node where the command is for one."""
-    step, node = first_safe_step(finding.advice), finding.node
-    if (
-        not node
-        or node == NOBODY
-        or not LOCAL.search(step)
-        or node in step
-        or re.search(r"\sOn [^:`]+:", step)  # the table of commands has named the place
-        or re.search(r"\b(?:nodes?|ends|host)\b", step)
-    ):
-        return step
-    return f"On {node}, {step[:1].lower() if step[1:2].islower() else step[:1]}{step[1:]}"
-
-
-def _unexplained(lines: Sequence[OpenLine]) -> Iterator[str]:
+def _describe_open_lines(lines: Sequence[OpenLine]) -> Iterator[str]:
     """Errors without a finding, the gravest in its own words."""
     if lines:
         count, first = sum(line.often for line in lines), lines[0]
@@ -123,103 +87,95 @@ def _unexplained(lines: Sequence[OpenLine]) -> Iterator[str]:
         yield f"{first.daemon}{where} at {clock(first.at)}: {full_stop(first.text)}"
 
 
-def account(
-    incident: Incident, by_id: Mapping[str, Finding], diagnosed: Sequence[str] = (), *, followed: bool = True
-) -> Iterator[str]:
-    """What happened, what was down and for how long, what began it, what else `followed`, and who came back.
-
-    `diagnosed` are sentences on its cause, beyond the finding that began it.
-    """
-    headline, root = by_id[incident.headline], by_id[incident.root]
-    alike = _alike(headline, [by_id[name] for name in incident.findings])
-    where = listing(each.node or "" for each in alike) if len(alike) <= NODES else f"{len(alike)} nodes"
-    title = headline.title.replace(headline.node or "", where, 1) if len(alike) > 1 else headline.title
-    yield f"{_when(headline)}{full_stop(title)}"
-    yield from describe_outages(incident.outages)
-    led = root is not headline and root in causes.ancestors(headline, by_id)
-    if led or diagnosed:
-        yield " ".join(["Cause:", *([full_stop(root.title)] if led else []), *diagnosed])
-    if root is not headline and not led:
-        yield f"Around the same time: {full_stop(root.title)}"
-    if followed:
-        yield from _followed([each for each in map(by_id.__getitem__, incident.findings) if each not in (root, *alike)])
-    yield from describe_returns(incident.absences)
+def narrate_incident(report: IncidentReport, *, with_effects: bool = True) -> Iterator[str]:
+    """Yield the headline with its date, what was down, the cause, what else happened, and who came back."""
+    headline = report.headline
+    yield f"{_format_date(headline.finding)}{describe_claim(headline)}"
+    yield from describe_outages(report.outages)
+    causes_, nearby = ([claim for claim in part if claim.role == "cause"] for part in (report.cause, report.nearby))
+    nearby += (claim for claim in causes_ if _is_unlinked(claim))
+    if linked := [claim for claim in causes_ if not _is_unlinked(claim)]:
+        yield " ".join(["Cause:", *map(state_claim, linked)])
+    if nearby:
+        yield " ".join(["Around the same time:", *map(state_claim, nearby)])
+    named = {finding.id for finding in (report.root, headline.finding, *headline.also_on)}
+    if with_effects:
+        yield from _describe_effects([finding for finding in report.findings if finding.id not in named])
+    yield from describe_returns(report.returns)
 
 
-def _alike(finding: Finding, others: Sequence[Finding]) -> list[Finding]:
-    """The finding, and those that tell the same of other nodes at the same time, if one sentence can name them all."""
-    happened = finding.title.removeprefix(finding.node or "")
-    if happened == finding.title or happened.startswith((" is ", " was ", " has ", "'s ")):
-        return [finding]
-    return [each for each in others if each.node and each.title == each.node + happened]
+def _is_unlinked(claim: AnyClaim) -> bool:
+    return isinstance(claim, Found) and claim.basis == "same time"
 
 
-def _when(finding: Finding) -> str:
+def _format_date(finding: Finding) -> str:
     """The date, for titles have the time of day only."""
     return f"{day(finding.at)}: " if finding.at is not None else ""
 
 
-def _invariants(told: Section) -> Iterator[str]:
-    found = [row["status"] for row in told.get("invariants") or ()]
+def _describe_invariants(sections: Section) -> Iterator[str]:
+    found = [row["status"] for row in sections.get("invariants") or ()]
     if found.count("holds"):
         checks = f"{found.count('holds')} of {len(found)} consistency checks"
         yield f"{checks} across all nodes (membership, DC, fencing, quorum, resources) were possible, and all passed."
 
 
-def _followed(below: Sequence[Finding]) -> Iterator[str]:
+def _describe_effects(below: Sequence[Finding]) -> Iterator[str]:
     """The other consequences, the gravest for the service first."""
-    if said := _phrases(below):
+    if said := _list_phrases(below):
         yield f"This also happened: {said}."
 
 
-def _phrases(below: Sequence[Finding]) -> str:
+def _list_phrases(below: Sequence[Finding]) -> str:
     """One phrase for each code: those that matter most for the service, in order of time; the rest is counted."""
     by_code: dict[str, list[Finding]] = {}
     for finding in below:
         if finding.severity != "info":
             by_code.setdefault(finding.code, []).append(finding)
     ranked = sorted(by_code, key=lambda code: impact_of(code).rank)
-    named = sorted(ranked[:EFFECTS], key=lambda code: (happened(by_code[code][0]) is None, happened(by_code[code][0])))
+    named = sorted(
+        ranked[:MAX_EFFECTS], key=lambda code: (happened(by_code[code][0]) is None, happened(by_code[code][0]))
+    )
     said = [phrase(by_code[code]) for code in named]
-    left = sum(len(by_code[code]) for code in ranked[EFFECTS:])
+    left = sum(len(by_code[code]) for code in ranked[MAX_EFFECTS:])
     return listing([*said, *([f"{left} more {'finding' if left == 1 else 'findings'}"] if left else [])])
 
 
-def _others(found: Sequence[Incident], by_id: Mapping[str, Finding]) -> Iterator[str]:
+def _name_other_incidents(reports: Sequence[IncidentReport]) -> Iterator[str]:
     """The other incidents that were grave, in a phrase each."""
-    others = [by_id[incident.headline] for incident in found[1:] if incident.severity in ("critical", "error")]
+    others = [report.headline.finding for report in reports if report.incident.severity in ("critical", "error")]
     if others:
-        named = "; ".join(_short(finding) for finding in others[:OTHERS])
-        more = f"; and {len(others) - OTHERS} more" if len(others) > OTHERS else ""
+        named = "; ".join(_get_lead(finding) for finding in others[:MAX_OTHER_INCIDENTS])
+        more = f"; and {len(others) - MAX_OTHER_INCIDENTS} more" if len(others) > MAX_OTHER_INCIDENTS else ""
         yield f"Separately: {named}{more}."
 
 
-def _short(finding: Finding) -> str:
-    """The title without what comes after its first colon, which is detail."""
-    return re.split(r": |; ", finding.title.rstrip("."), maxsplit=1)[0]
+def _get_lead(finding: Finding) -> str:
+    """The title without its detail and its full stop."""
+    return (finding.lead or finding.title).removesuffix(".")
 
 
-def _unknown(findings: Sequence[Finding], told: Section) -> Iterator[str]:
+def _list_unknown(findings: Sequence[Finding], sections: Section) -> Iterator[str]:
     """What the bundle lacks for a whole account."""
     for finding in findings:
         if causes.is_about_bundle(finding):
-            yield _short(finding)
-    for note in told.get("unread") or ():
+            yield _get_lead(finding)
+    for note in sections.get("unread") or ():
         if note["code"] == UNREAD_CIB:
             yield f"what the CIB in {note['path']} says, because it could not be read"
     cases: dict[str, list[str]] = {}
-    for case in told.get("questions") or ():
+    for case in sections.get("questions") or ():
         # An answer with lines is known as far as the logs go: that they end before the recovery is no open question.
         open_ = (row for row in case["answers"] if row["verdict"] == "unknown" and not row.get("evidence"))
         lacking = [OPEN.get(row["question"], row["question"]) for row in open_]
         if lacking:
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():
-        more = f"; and {len(titles) - CASES} more" if len(titles) > CASES else ""
-        yield f"{asked} ({'; '.join(titles[:CASES])}{more})"
+        more = f"; and {len(titles) - MAX_CASES} more" if len(titles) > MAX_CASES else ""
+        yield f"{asked} ({'; '.join(titles[:MAX_CASES])}{more})"
 
 
-def _not_known(unknown: Sequence[str]) -> Iterator[str]:
+def _describe_unknown(unknown: Sequence[str]) -> Iterator[str]:
     if unknown:
-        more = f"; and {len(unknown) - UNKNOWNS} more" if len(unknown) > UNKNOWNS else ""
-        yield f"Not known: {'; '.join(unknown[:UNKNOWNS])}{more}."
+        more = f"; and {len(unknown) - MAX_UNKNOWNS} more" if len(unknown) > MAX_UNKNOWNS else ""
+        yield f"Not known: {'; '.join(unknown[:MAX_UNKNOWNS])}{more}."

@@ -12,8 +12,8 @@ from pcmklog.query.examined import Examined
 from pcmklog.report import wording
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.next_step import first_safe_step
-from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
 from pcmklog.rules.checks.setup import Setup, Trap
@@ -109,7 +109,9 @@ def _describe_result(store: Store, result: Result) -> Section:
 
 def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any]) -> Section:
     template = entry.get("advice_for", {}).get(trap.cause) or entry.get("advice", "")
-    advice = trap.advice or render_advice(f"1. {template}", detect_environment(store), trap.values.get)
+    step = find_first_safe_step(
+        trap.steps or render_steps(f"1. {template}", detect_environment(store), trap.values.get)
+    )
     proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
     change = find_origin(store, trap.ids) if trap.is_change else None
     return {
@@ -123,7 +125,7 @@ def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any]) -> Sectio
             "user": change.user,
             "command": change.command or change.tool,
         },
-        "advice": first_safe_step(advice),
+        "advice": step.text if step else "",
     }
 
 

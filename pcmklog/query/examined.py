@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents import baseline, tables
 from pcmklog.incidents.clusters import Cluster
-from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
-from pcmklog.incidents.diagnosis.table import has_diagnoses, write_diagnoses
+from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
+from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.saved_findings import kept
 from pcmklog.incidents.window import Window, narrowed
 from pcmklog.model import Bundle, Finding
@@ -26,7 +27,8 @@ if TYPE_CHECKING:
 class Examined(NamedTuple):
     """An analysed bundle: its tables, the rules that were applied (`checks`), and what they found.
 
-    `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.
+    `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.  `reports` are
+    those of the incidents, once `pipeline.explain` has run.
     """
 
     store: Store
@@ -37,6 +39,7 @@ class Examined(NamedTuple):
     incidents: Sequence[Incident] = ()
     window: Window | None = None
     accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
+    reports: Sequence[IncidentReport] | None = None
 
     def write_tables(self) -> None:
         """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases."""
@@ -44,7 +47,7 @@ class Examined(NamedTuple):
             is_saved = has_diagnoses(self.store) and kept(self.store) == self.findings
             tables.note(self.store, self.findings, self.incidents, [part.name for part in self.parts])
             if not is_saved:
-                write_diagnoses(self.store, diagnose_incidents(self.store, self.incidents, self.findings, self.parts))
+                write_diagnoses(self.store, explain_incidents(self.store, self.incidents, self.findings, self.parts))
 
     def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
         """Move the findings that a baseline accepts to `accepted`."""
@@ -63,4 +66,4 @@ class Examined(NamedTuple):
 def _keep_findings(done: Examined, findings: list[Finding]) -> Examined:
     ids = {finding.id for finding in findings}
     parts = (replace(part, findings=tuple(f for f in part.findings if f.id in ids)) for part in done.parts)
-    return done._replace(findings=findings, parts=tuple(parts))
+    return done._replace(findings=findings, parts=tuple(parts), reports=None)

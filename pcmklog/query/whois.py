@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
 
-from pcmklog.incidents.downtime import describe_length
+from pcmklog.incidents.sentences import describe_length
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.state.nodes.presence import describe_return, find_absence

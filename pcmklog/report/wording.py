@@ -19,7 +19,6 @@ HARMFUL = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 """Unicode categories that move a cursor, turn the direction of writing or cannot be seen."""
 
 FORMULA = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")  # full-width signs count too
-TIME_OF_DAY = re.compile(r"(?<![\d:])([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?!\d|:\d)")
 LOG_LINE = 500  # characters of a quoted log line
 MINUTE, HOUR, DAY = 60, 3600, 86400
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -46,19 +45,6 @@ def zone() -> str:
     return display_zone().name
 
 
-def add_local_time(sentence: str, iso: str | None, local: str | None) -> str:
-    """Put the nodes' local time behind the first time of a sentence, if they are in another zone than the one shown.
-
-    `iso` and `local` are one time near that of the sentence; they only give the two zones.
-    """
-    at, there, named = shown(iso), _read(local), TIME_OF_DAY.search(sentence)
-    if at is None or there is None or named is None or at.utcoffset() == there.utcoffset():
-        return sentence
-    hour, minute, second = map(int, named.groups())
-    converted = at.replace(hour=hour, minute=minute, second=second).astimezone(there.tzinfo)
-    return f"{sentence[: named.end()]} ({converted:%H:%M:%S} local time){sentence[named.end() :]}"
-
-
 def other_zones(report: Mapping[str, Any]) -> str:
     """Name the zones of the nodes, `UTC+08:00`, where they are not the one that is shown."""
     begin = shown(next(iter((report.get("bundle") or {}).get("span") or ()), None))
@@ -73,19 +59,6 @@ def only_day(report: Mapping[str, Any]) -> str:
     """Give the date of a report whose logs are of one day; nothing for others."""
     first, last = map(shown, (report.get("bundle") or {}).get("span") or (None, None))
     return f"{first:%Y-%m-%d}" if first and last and first.date() == last.date() else ""
-
-
-def dated(report: Mapping[str, Any], title: object) -> str:
-    """Give the title of an incident; without the date in a report whose logs are of one day."""
-    return one_line(str(title or "")).removeprefix(f"{only_day(report)}: ")
-
-
-def _read(iso: str | None) -> datetime | None:
-    try:
-        at = datetime.fromisoformat(iso or "")
-    except ValueError:
-        return None
-    return at if at.tzinfo else None
 
 
 def stamp(iso: str | None, after: str | None = None) -> str:

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.grouping import incidents, renumbered
 from pcmklog.rules.engine import causes
-from pcmklog.words import first_step, laid_out, listing
+from pcmklog.words import laid_out, listing
 from tests.support.findings import NOON, finding
 
 
@@ -62,7 +62,6 @@ def test_advice_keeps_its_steps_and_commands():
         "   They must be equal.",
         "2. Copy the right one.",
     ]
-    assert first_step(laid_out(page)).startswith("Compare the keys of all nodes:\n`sha256sum")
     assert laid_out("Stop Pacemaker,\nthen `corosync`.") == "Stop Pacemaker, then `corosync`."
 
 

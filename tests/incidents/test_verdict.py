@@ -1,13 +1,20 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
-from pcmklog.incidents.verdict import verdict
+from pcmklog.incidents.grouping import incidents
+from pcmklog.incidents.incident_report import arrange_claims
+from pcmklog.incidents.next_step import add_actions
+from pcmklog.incidents.verdict import write_verdict
+from pcmklog.model import AdviceStep
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.findings import NOON, SEVERITY, finding
 
 
 def judged(*findings, told=None):
-    return verdict(causes.link(causes.number(findings)), told)
+    linked = causes.link(causes.number(findings))
+    by_id = {one.id: one for one in linked}
+    claims = (arrange_claims(one, by_id, None, {}.get, are_services_logged=False) for one in incidents(linked))
+    return write_verdict(linked, [add_actions(None, report) for report in claims], told or {})
 
 
 def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
@@ -22,7 +29,7 @@ def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
 
 def test_what_a_command_answered_is_told_where_there_are_no_logs():
     remark = finding("MEM414", severity="info", title="node1 was offline, according to pcs.")
-    assert verdict(causes.link(causes.number((remark,))), logs=False).summary == remark.title
+    assert write_verdict(causes.number((remark,)), (), {}, has_logs=False).summary == remark.title
 
 
 def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():
@@ -69,20 +76,9 @@ def test_the_same_consequence_on_several_nodes_is_told_once():
 
 
 def test_another_incident_is_told_separately():
-    found = judged(finding("ORD101"), finding("SYS953", at=9000.0, node="node3", title="The disk is full: 0 bytes."))
+    full = finding("SYS953", at=9000.0, node="node3", title="The disk is full: 0 bytes.", lead="The disk is full.")
+    found = judged(finding("ORD101"), full)
     assert "Separately: The disk is full." in found.summary
-
-
-def test_the_next_step_is_the_advice_until_it_says_enough():
-    short = judged(
-        finding(
-            "ORD101",
-            advice="Find the limit. Raise it in the unit file of the daemon that could not fork. Then restart.",
-        )
-    )
-    assert short.next_step == "Find the limit. Raise it in the unit file of the daemon that could not fork."
-    long = "Stop Pacemaker first, then Corosync, in this order on all nodes of the cluster"
-    assert judged(finding("ORD101", advice=f"{long}. Then start it.")).next_step == f"{long}."
 
 
 def test_it_says_what_it_does_not_know():
@@ -102,8 +98,8 @@ def test_every_fault_that_is_worded_exists():
 
 
 def test_the_first_numbered_step_is_the_next_one_with_its_command():
-    advice = "1. Compare the keys:\n   `sha256sum /etc/corosync/authkey`\n2. Copy the right one."
-    found = judged(finding("CFG705", advice=advice))
+    steps = AdviceStep("Compare the keys:\n   `sha256sum /etc/corosync/authkey`"), AdviceStep("Copy the right one.")
+    found = judged(finding("CFG705", steps=steps))
     assert found.next_step == "Compare the keys:\n`sha256sum /etc/corosync/authkey`"
 
 

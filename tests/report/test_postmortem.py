@@ -1,24 +1,31 @@
 """The post-mortem: what each part says, that every view says it once and whole, and its picture."""
 
 import re
+from dataclasses import replace
 from html import unescape
 
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.report import facts, wording
+from pcmklog.analyze import build_report, examine
+from pcmklog.incidents.claims import NoPlace, ProgramLogged, RuleStates, cite
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.lessons import load_lessons
+from pcmklog.model import Evidence
+from pcmklog.report import facts
 from pcmklog.report.html.layout import lay_out
-from pcmklog.report.postmortem.build import build_postmortem
-from pcmklog.report.postmortem.lessons import load_lessons
 from pcmklog.report.postmortem.types import LABELS
 from pcmklog.report.text import summary as text
+from pcmklog.state.placement.reasons import Reason
 from tests.support.paths import ROOT
 from tests.support.report_samples import at, finding, healthy, rich
+from tests.support.report_shape import finish
 from tests.support.reports import sample_report
 
 BUNDLES = ROOT / "sample_logs/bundles"
 DEMO = BUNDLES / "corosync3-missing-certificate.tar.xz"
 FENCED = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
+AT = 1795329997.0  # 06:46:37 in the reports made by hand
 
 
 def first_screen(report, fmt):
@@ -28,6 +35,11 @@ def first_screen(report, fmt):
         said = said.partition('<section id="verdict"')[2].partition("</section>")[0]
         said = unescape(re.sub(r"(?s)<svg.*?</svg>|<[^>]*>", "", said))
     return " ".join(said.partition("# Details")[0].replace("\\", "").split())
+
+
+def build_postmortem(report, **claims):
+    """Return the post-mortem of a report made by hand, with the claims of diagnoses by incident."""
+    return finish(report, {name: Diagnosis(own) for name, own in claims.items()})["postmortem"]
 
 
 def texts(entries):
@@ -77,6 +89,7 @@ def with_failed_fencing():
     report = rich()
     title = "Fencing of pcmk-2 failed at 06:46:40 (7 times): Unable to connect; it succeeded at 06:46:44."
     failed = finding(9, "FEN602", "critical", "pcmk-2", "06:46:40.000", title, advice="1. Check the device.")
+    failed["quote"] = "Unable to connect"
     report["findings"].append(failed)
     report["incidents"][0]["findings"].append("f9")
     return report, failed
@@ -88,14 +101,15 @@ def test_failed_fencing_makes_it_worse_and_has_its_own_action():
     assert texts(incident["worse"]) == [failed["title"]]
     assert re.fullmatch(r"While fencing fails, .* Check the device\.", incident["actions"][1])
     assert any("second fencing method" in step for step in incident["prevention"])
-    assert "Also: While fencing fails" in text.render(report)
+    assert "Also: While fencing fails" in text.render(finish(report))
 
 
 def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
     report, failed = with_failed_fencing()
-    statement = {"role": "worse", "at": failed["at"], "node": None, "text": "7 attempts failed"}
-    report["incidents"][0]["diagnosis"] = {"statements": [statement | {"evidence": failed["evidence"]}]}
-    incident = build_postmortem(report)["incidents"][0]
+    claim = RuleStates(
+        role="worse", text="7 attempts failed", **cite("logged", Evidence(**failed["evidence"][0]), AT + 3)
+    )
+    incident = build_postmortem(report, i1=(claim,))["incidents"][0]
     assert texts(incident["worse"]) == ["7 attempts failed: Unable to connect (06:46:40)."]
     assert "f9" not in [entry["finding"] for entry in incident["related"]]
 
@@ -111,19 +125,22 @@ def test_a_root_that_did_not_lead_to_the_headline_is_not_called_its_cause():
 @pytest.mark.parametrize("width", [40, 80])
 def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(width):
     report = rich()
-    report["incidents"][0]["title"] = title = f"pcmk-2 was fenced, {'and more was said, ' * 20}at last."
+    title = f"pcmk-2 was fenced, {'and more was said, ' * 20}at last."
+    next(row for row in report["findings"] if row["id"] == "f4")["title"] = title
     report["bundle"]["name"] = "a-very-long-name-of-a-bundle-" * 3
-    said = text.render(report, width=width)
+    said = text.render(finish(report), width=width)
     assert title in " ".join(said.split())
     assert "UTC" in said.partition("Corosync")[0]
     assert "…" not in said
     assert said.endswith(f"{text.LEFT_OUT}\n")
 
 
-def test_local_time_converts_the_time_beside_it():
+def test_the_local_time_is_that_of_the_end_of_a_fencing():
     """A fencing is dated by its request, and its title names the end."""
-    said = wording.add_local_time("a was fenced at 19:07:56.", at("19:07:54.000"), "2026-11-22T20:07:54.000+01:00")
-    assert said == "a was fenced at 19:07:56 (20:07:56 local time)."
+    report = rich()
+    fenced = next(row for row in report["findings"] if row["id"] == "f4")
+    fenced |= {"at": at("06:46:42.000"), "until": at("06:46:44.000"), "local": "2026-11-22T07:46:42.000+01:00"}
+    assert build_postmortem(report)["incidents"][0]["title"]["text"].endswith("at 06:46:44. Local time: 07:46:44.")
 
 
 @pytest.mark.parametrize("fmt", ["html", "postmortem", "text"])
@@ -147,8 +164,8 @@ def test_a_bundle_in_which_nothing_could_be_checked_gets_no_all_clear():
 def test_an_assumed_year_is_named():
     report = healthy()
     assert build_postmortem(report)["assumed"] == ""
-    report["nodes"][0]["clock"] = {"year_proof": "assumed from the date of the file"}
-    assert "2026 is assumed" in first_screen(report, "text")
+    report["nodes"][0]["clock"] = {"year_assumed": True}
+    assert "2026 is assumed" in first_screen(finish(report), "text")
 
 
 def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
@@ -197,28 +214,33 @@ def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
 def test_what_kept_a_service_down_follows_what_took_it_down_and_is_said_once():
     report = rich()
     report["findings"].append(finding(9, "RSC810", "error", None, "06:46:45.000", "vip could run on no node."))
-    ban = {"role": "cause", "at": None, "node": None, "text": "the constraint c bans vip", "evidence": []}
-    report["incidents"][0] |= {"findings": ["f1", "f3", "f4", "f9"], "diagnosis": {"statements": [ban]}}
-    assert texts(build_postmortem(report)["incidents"][0]["cause"]) == [
+    reason = Reason("ban", "vip", None, ("c",), "the constraint c bans vip")
+    ban = NoPlace(role="cause", reason=reason, **cite("inferred", None))
+    report["incidents"][0]["findings"] = ["f1", "f3", "f4", "f9"]
+    incidents = build_postmortem(report, i1=(ban,))["incidents"]
+    assert texts(incidents[0]["cause"]) == [
         "Corosync was stopped while Pacemaker still ran.",
         "The constraint c bans vip.",
     ]
-    assert "no node" not in str(build_postmortem(report)["incidents"])
+    assert "no node" not in str(incidents)
 
 
 def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():
     report = rich()
-    line = {"node": "pcmk-2", "file": "app.log", "line": 1, "text": "06:46:37 password: Winter25 was refused"}
-    cause = {"role": "cause", "at": at("06:46:37.000"), "node": "pcmk-2", "text": line["text"][9:], "evidence": [line]}
-    report["incidents"][1]["diagnosis"] = {"statements": [cause]}
-    (entry,) = build_postmortem(report)["incidents"][1]["cause"]
+    line = Evidence("pcmk-2", "app.log", 1, "06:46:37 password: Winter25 was refused")
+    support = cite("inferred", line, AT, "pcmk-2")
+    cause = ProgramLogged(role="cause", program="password", quote="Winter25 was refused", **support)
+    (entry,) = build_postmortem(report, i2=(cause,))["incidents"][1]["cause"]
     assert (entry["text"], entry["quote"]) == ("pcmk-2 logged at 06:46:37:", "password: Winter25 was refused")
 
 
 def test_an_outage_that_was_over_before_the_fault_is_not_told_as_its_impact():
-    report = sample_report(FENCED)
-    report["impact"][0]["up"] = "2026-11-22T06:59:50.000Z"
-    (incident,) = build_postmortem(report)["incidents"]
+    done = examine([FENCED])
+    (whole,) = done.incidents
+    first, *others = whole.outages
+    earlier = first._replace(**{key: getattr(first, key) - 60 for key in ("began", "earliest", "latest", "ended")})
+    report = build_report(done._replace(incidents=[replace(whole, outages=(earlier, *others))]), page=False)
+    (incident,) = report["postmortem"]["incidents"]
     assert [text.startswith("Before this fault, ") for text in texts(incident["impact"])] == [False, True]
 
 

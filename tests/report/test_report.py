@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-MAKERS: list[Callable[[], Report]] = [rich, healthy, minimal, evil, vast, dict]
+MAKERS: list[Callable[[], Report]] = [rich, healthy, minimal, evil, vast]
 every_report = pytest.mark.parametrize("make", MAKERS, ids=lambda maker: maker.__name__)
 
 

@@ -110,7 +110,7 @@ def told(findings: Iterable[Finding]) -> Counter[tuple[str, str | None]]:
 
 def _unknown(done: Examined) -> set[str]:
     """The nodes of whose clock the report says that it is not known."""
-    report = assemble.report(done.store, done.bundle, done.checks, done.findings)
+    report = assemble.build_report_data(done.store, done.bundle, done.checks, done.findings)
     return {node["name"] for node in report["nodes"] if node["clock"]["offset_s"] is None}
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tests.support.report_samples import NODES, Report, at, finding, healthy, incident, node, rich, sequence
+from tests.support.report_shape import finish
 
 
 def vast() -> Report:
@@ -21,7 +22,7 @@ def vast() -> Report:
         for number in range(1, 3001)
     ]
     report["verdict"]["root_causes"] = [f"f{number}" for number in range(7, 700, 7)]
-    del report["incidents"]  # as in reports of before there were any
+    report["incidents"] = []
     report["context"] = {
         f"f{number}": [
             {"file": "a.log", "node": "pcmk-1", "first_line": 1, "lines": ["<>&\"'" * 60] * 40, "marked": [3]}
@@ -62,7 +63,7 @@ def vast() -> Report:
     report["sources"] = report["sources"] * 5000
     report["unread"] = report["unread"] * 5000
     report["not_checked"] = report["not_checked"] * 5000
-    return report
+    return finish(report)
 
 
 def many(nodes: int = 16) -> Report:
@@ -87,4 +88,4 @@ def many(nodes: int = 16) -> Report:
         ]
         report["incidents"].append(incident(number, own, own[0], f"{name} was fenced at 06:{number:02}:08.", name))
     report["verdict"] = {"summary": "Nodes were fenced.", "root_causes": ["f1"], "next": "Look:\n`uptime`"}
-    return report
+    return finish(report)

@@ -8,6 +8,7 @@ from functools import cache
 from typing import Any
 
 from pcmklog.report.html import page
+from tests.support.report_shape import finish
 
 Report = dict[str, Any]
 
@@ -129,64 +130,66 @@ def sequence(
 
 
 def healthy() -> Report:
-    return {
-        "schema": "pcmklog.report/1",
-        "generator": {"name": "pcmklog", "version": "0.1.0"},
-        "bundle": {
-            "name": "web-sun-22",
-            "kind": "crm_report",
-            "files": 6,
-            "bytes": 4_813_022,
-            "lines": 48_120,
-            "parsed": 48_120,
-            "classified": 9_400,
-            "span": [at("06:00:00.000"), at("06:59:00.000")],
-        },
-        "cluster": {"name": "web", "stack": "plugin-v1", "option": 2, "members": list(NODES)},
-        "nodes": [node(name, number) for number, name in enumerate(NODES, 1)],
-        "sequences": [
-            sequence(number, name, ("startup", number), "complete", []) for number, name in enumerate(NODES, 1)
-        ],
-        "findings": [],
-        "verdict": {"summary": "All three nodes started in order and stayed members.", "root_causes": []},
-        "rules": {
-            "ORD101": {
-                "name": "messaging-stopped-under-pacemaker",
-                "what": "It fires.",
-                "why": "It matters.",
-                "remedy": "Mend it.",
+    return finish(
+        {
+            "schema": "pcmklog.report/1",
+            "generator": {"name": "pcmklog", "version": "0.1.0"},
+            "bundle": {
+                "name": "web-sun-22",
+                "kind": "crm_report",
+                "files": 6,
+                "bytes": 4_813_022,
+                "lines": 48_120,
+                "parsed": 48_120,
+                "classified": 9_400,
+                "span": [at("06:00:00.000"), at("06:59:00.000")],
             },
-            "FRK201": {"name": "fork-failed", "what": "It fires.", "why": "It matters.", "remedy": "Mend it."},
-        },
-        "timeline": [
-            {
-                "node": name,
-                "lane": lane,
-                "began": at(f"06:0{number}:0{place}.000"),
-                "ended": None,
-                "how": "running",
-                "title": f"pid {2140 + place}",
-            }
-            for number, name in enumerate(NODES, 1)
-            for place, lane in enumerate(("corosync", "pacemakerd", "cib", "crmd"))
-        ],
-        "memberships": [
-            {"ring": "12", "at": at("06:02:00.000"), "members": list(NODES[:2]), "joined": ["pcmk-2"], "left": []}
-        ],
-        "sources": [
-            {
-                "path": f"{name}/corosync.log",
-                "node": name,
-                "role": "log",
-                "format": "corosync1",
-                "lines": 16_040,
-                "parsed": 16_040,
-                "classified": 3_100,
-                "note": "",
-            }
-            for name in NODES
-        ],
-    }
+            "cluster": {"name": "web", "stack": "plugin-v1", "option": 2, "members": list(NODES)},
+            "nodes": [node(name, number) for number, name in enumerate(NODES, 1)],
+            "sequences": [
+                sequence(number, name, ("startup", number), "complete", []) for number, name in enumerate(NODES, 1)
+            ],
+            "findings": [],
+            "verdict": {"summary": "All three nodes started in order and stayed members.", "root_causes": []},
+            "rules": {
+                "ORD101": {
+                    "name": "messaging-stopped-under-pacemaker",
+                    "what": "It fires.",
+                    "why": "It matters.",
+                    "remedy": "Mend it.",
+                },
+                "FRK201": {"name": "fork-failed", "what": "It fires.", "why": "It matters.", "remedy": "Mend it."},
+            },
+            "timeline": [
+                {
+                    "node": name,
+                    "lane": lane,
+                    "began": at(f"06:0{number}:0{place}.000"),
+                    "ended": None,
+                    "how": "running",
+                    "title": f"pid {2140 + place}",
+                }
+                for number, name in enumerate(NODES, 1)
+                for place, lane in enumerate(("corosync", "pacemakerd", "cib", "crmd"))
+            ],
+            "memberships": [
+                {"ring": "12", "at": at("06:02:00.000"), "members": list(NODES[:2]), "joined": ["pcmk-2"], "left": []}
+            ],
+            "sources": [
+                {
+                    "path": f"{name}/corosync.log",
+                    "node": name,
+                    "role": "log",
+                    "format": "corosync1",
+                    "lines": 16_040,
+                    "parsed": 16_040,
+                    "classified": 3_100,
+                    "note": "",
+                }
+                for name in NODES
+            ],
+        }
+    )
 
 
 COLLECT = 'crm_report --nodes "pcmk-4"'
@@ -200,6 +203,7 @@ def incident(number: int, findings: list[str], headline: str, title: str, name: 
         "ended": at("06:46:52.000"),
         "nodes": [name],
         "title": title,
+        "sentence": title,
         "sentences": [f"It began on {name}.", f"This also happened: much on {name}."],
         "brief": [f"It began on {name}."],
         "headline": headline,
@@ -262,7 +266,7 @@ def rich() -> Report:
             "critical",
             "pcmk-3",
             "06:40:20.900",
-            "fork failed three times: Resource temporarily unavailable",
+            "fork failed three times on pcmk-3: Resource temporarily unavailable",
             until=at("06:40:31.000"),
         ),
         finding(7, "ORD107", "error", "pcmk-3", "06:40:41.000", "The start never reached S_NOT_DC", caused_by=["f6"]),
@@ -283,7 +287,7 @@ def rich() -> Report:
             "critical",
             "pcmk-2",
             "06:46:44.250",
-            "pcmk-2 was fenced by pcmk-1 with fence_ipmilan",
+            "pcmk-2 was fenced by pcmk-1 at 06:46:44.",
             caused_by=["f3"],
         ),
         finding(
@@ -302,7 +306,7 @@ def rich() -> Report:
     ]
     report["services"] = [service("vip", "pcmk-1", "pcmk-2"), service("db", "pcmk-3")]
     report["lacks"] = [{"what": "the logs of pcmk-4", "why": "it was a member", "collect": COLLECT}]
-    report["collect"] = COLLECT
+    report["collect_steps"] = [{"on": "the nodes", "commands": [COLLECT]}]
     report["changes"] = [
         {
             "at": at("06:45:00.000"),
@@ -356,20 +360,22 @@ def rich() -> Report:
     }
     report["not_checked"] = [{"code": "FRK201", "node": "pcmk-1", "reason": "no pacemakerd log of pcmk-1"}]
     report["unread"] = [{"path": "pcmk-3/core.2147", "code": "LOG004", "text": "no log: a core dump"}]
-    return report
+    return finish(report)
 
 
 def minimal() -> Report:
-    return {
-        "schema": "pcmklog.report/1",
-        "generator": {},
-        "bundle": {},
-        "cluster": {},
-        "nodes": [],
-        "sequences": [],
-        "findings": [],
-        "verdict": {},
-    }
+    return finish(
+        {
+            "schema": "pcmklog.report/1",
+            "generator": {},
+            "bundle": {},
+            "cluster": {},
+            "nodes": [],
+            "sequences": [],
+            "findings": [],
+            "verdict": {},
+        }
+    )
 
 
 def evil() -> Report:

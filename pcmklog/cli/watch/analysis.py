@@ -9,6 +9,7 @@ from __future__ import annotations
 import io
 import multiprocessing
 import os
+import re
 import signal
 import tarfile
 import tempfile
@@ -24,16 +25,13 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import configuration, hostname
 from pcmklog.database.rows import coalesce, record
-from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
 from pcmklog.incidents.evidence import shown
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.verdict import next_step, urgent
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
-from pcmklog.report.data.incidents import incidents
-from pcmklog.report.data.types import IncidentRow
+from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.state.nodes.node_losses import list_unplanned_departures
-from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 
 Details = dict[str, Any]
@@ -41,6 +39,7 @@ NICE = 10  # the daemons of the cluster come first
 NEAR_S = 30.0  # seconds around an incident in which nodes go that belong to it
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
+TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
 GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 
 
@@ -57,13 +56,14 @@ class Mark(NamedTuple):
 class DetectedIncident(NamedTuple):
     """An incident: its details, its findings, and whether a node is still away or a service down.
 
-    Until `due` it may still turn out to be a false alarm.
+    Until `due` it may still turn out to be a false alarm.  `kind` is the same for an incident that happens again.
     """
 
     details: Details
     marks: tuple[Mark, ...]
     lasts: bool
     due: float
+    kind: str = ""
 
 
 class LogExcerpt(NamedTuple):
@@ -154,32 +154,28 @@ def _add_member(archive: tarfile.TarFile, name: str, content: bytes | str, mtime
 
 def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedIncident]:
     clean = analyze.make_redactor(done, secrets=secrets, redact=None)
-    by_id = {finding.id: finding for finding in done.findings}
     fenced = (row for row in done.store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     left = [*list_unplanned_departures(done.store)]
     left += [record(node=row.target, ts=coalesce(row.ended, row.wanted), back=row.returned) for row in fenced]
-    diagnoses = {one.id: diagnose_incident(done.store, one, by_id) for one in done.incidents}
-    rows = incidents(done.store, done.incidents, done.findings, diagnoses)
     found = []
-    for incident, row in zip(done.incidents, rows, strict=True):
-        findings = [by_id[name] for name in incident.findings]
+    for report in pipeline.explain(done, len(done.incidents)).reports or ():
+        incident, findings = report.incident, report.findings
         away = _find_absent_nodes(incident, left)
-        details = _describe_incident(done.store, incident, row, by_id) | {"away": sorted(away, key=natural)}
+        details = _describe_incident(report) | {"away": sorted(away, key=natural)}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
         marks = tuple(_mark_finding(finding) for finding in findings if finding.severity != "info")
         due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
-        found.append(
-            DetectedIncident(clean(details) if clean else details, clean(marks) if clean else marks, lasts, due)
-        )
+        detected = DetectedIncident(details, marks, lasts, due, _identify_kind(report))
+        found.append(clean(detected) if clean else detected)
     return found
 
 
-def _describe_incident(store: Store, incident: Incident, row: IncidentRow, by_id: dict[str, Finding]) -> Details:
-    headline, root = by_id[incident.headline], by_id[incident.root]
-    proofs = list(dict.fromkeys([*headline.evidence[:1], *root.evidence[:1], *headline.evidence[1:]]))[:MAX_EVIDENCE]
-    lines = [shown(lines[0]) for lines in store.evidences(proofs, most=1) if lines]
+def _describe_incident(report: IncidentReport) -> Details:
+    row, headline = build_incident_row(report), report.headline.finding
+    proofs = dict.fromkeys([*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]])
+    lines = [shown(line) for line in map(report.read_line, [*proofs][:MAX_EVIDENCE]) if line]
     return {
         "severity": row["severity"],
         "began": row["began"],
@@ -189,11 +185,17 @@ def _describe_incident(store: Store, incident: Incident, row: IncidentRow, by_id
         "sentences": row["sentences"],
         "brief": row["brief"],
         "diagnosis": row["diagnosis"],
-        "next": (row["diagnosis"] or {}).get("fix") or next_step(urgent(headline, root)),
+        "next": report.next_step.text if report.next_step else "",
         "services": row["services"],
-        "codes": list(dict.fromkeys(by_id[name].code for name in incident.findings)),
+        "codes": list(dict.fromkeys(finding.code for finding in report.findings)),
         "log": [{key: line[key] for key in ("node", "file", "text")} for line in lines],
     }
+
+
+def _identify_kind(report: IncidentReport) -> str:
+    finding = report.headline.finding
+    subject = (finding.code, finding.variant, finding.node or "", *finding.resources, finding.operation, finding.daemon)
+    return " ".join(filter(None, (report.incident.severity, *subject, TIME_OR_COUNT.sub("", finding.quote))))
 
 
 def _mark_finding(finding: Finding) -> Mark:

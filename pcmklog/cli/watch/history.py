@@ -10,7 +10,6 @@ consequences last.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
@@ -31,7 +30,7 @@ ERROR = SEVERITIES.index("error")
 MAX_MARKS = 60  # of one incident
 MAX_INCIDENTS = 500  # incidents that are remembered
 QUIET_S = 3600.0  # seconds after which a failure that returns is news
-WHEN = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
+
 """What differs between the titles of two incidents of one kind."""
 NEW, REPEATED, UPDATE, RESOLVED = "new", "repeated", "update", "resolved"
 
@@ -57,7 +56,7 @@ class KnownIncident:
     grave: int
     lasts: bool
     marks: list[Mark] = field(default_factory=list)
-    kinds: list[str] = field(default_factory=list)  # its titles so far, without times
+    kinds: list[str] = field(default_factory=list)  # of the detected incidents so far
     times: int = 1  # how often an incident of its kind was seen
     said: int = 0  # how often when one was reported last
     first: str | None = None  # when the first of them began
@@ -77,7 +76,7 @@ class KnownIncident:
         self.marks += [mark for mark in seen.marks if (mark.code, mark.nodes, mark.at) not in known]
         self.marks = sorted(self.marks, key=lambda mark: mark.at or 0.0)[-MAX_MARKS:]
         self.grave = max(self.grave, SEVERITIES.index(seen.details["severity"]))
-        self.kinds += [_kind(seen)] * (_kind(seen) not in self.kinds)
+        self.kinds += [seen.kind] * (seen.kind not in self.kinds)
 
 
 class History:
@@ -112,9 +111,7 @@ class History:
             elif wanted and known.silent and _is_ongoing(seen):
                 events.append(known.event(UPDATE, seen.details))
                 known.silent = False
-            elif (
-                wanted and (event := _detect_update(known, seen)) and not (known.silent and _kind(seen) in known.kinds)
-            ):
+            elif wanted and (event := _detect_update(known, seen)) and not (known.silent and seen.kind in known.kinds):
                 events.append(event)
                 known.silent = False
             known.take(seen)
@@ -180,7 +177,7 @@ class History:
 
     def _create_known(self, seen: DetectedIncident) -> KnownIncident:
         """Create the record of a new incident, counting it as a repetition if a similar one was recent."""
-        kind, marks = _kind(seen), [mark.at for mark in seen.marks if mark.at is not None]
+        kind, marks = seen.kind, [mark.at for mark in seen.marks if mark.at is not None]
         began = min(marks, default=0.0)
         for one in reversed(self._known):
             if kind in one.kinds and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < QUIET_S:
@@ -188,10 +185,6 @@ class History:
                 known.times, known.said = one.times + 1, one.said
                 return known
         return KnownIncident(_make_key(seen), -1, lasts=False, first=seen.details["began"])
-
-
-def _kind(seen: DetectedIncident) -> str:
-    return f"{seen.details['severity']}: {WHEN.sub('', seen.details['title'])}"
 
 
 def _is_ongoing(seen: DetectedIncident) -> bool:

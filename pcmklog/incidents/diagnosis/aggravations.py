@@ -4,28 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.claims import AnyClaim, FencingDelayed, StopTimedOut, cite
 from pcmklog.incidents.diagnosis.stated import list_stated
-from pcmklog.incidents.diagnosis.statement import Statement
 from pcmklog.incidents.diagnosis.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Row, Store
-from pcmklog.words import duration
 
-MAX_STATEMENTS = 3
+MAX_CLAIMS = 3
 SLACK_S = 2.0
 SHORTEST_S = 2.0  # a delay below this is not worth a sentence
 
 
-def find_aggravations(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[Statement]:
+def find_aggravations(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[AnyClaim]:
     """Return the first few things that made an incident worse; `findings` are its own."""
     found = [*_find_failed_fencing(store, incident), *_find_stop_timeouts(store, findings)]
-    found += (statement for finding in findings for statement in list_stated(store, finding, "worse"))
-    return sorted(found, key=lambda statement: statement.at or 0.0)[:MAX_STATEMENTS]
+    found += (claim for finding in findings for claim in list_stated(store, finding, "worse"))
+    return sorted(found, key=lambda claim: claim.at or 0.0)[:MAX_CLAIMS]
 
 
-def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[Statement]:
+def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[AnyClaim]:
     """Yield the attempts that failed before a node was fenced: nothing that ran there is recovered meanwhile."""
     if incident.began is None or incident.ended is None:
         return
@@ -41,12 +40,11 @@ def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[Statement
             # A confirmation by hand is no attempt: the wait lasted until it.
             lost = (row.ended if row.outcome == "confirmed" else row.tried or before[-1].ended) - began
             if lost >= SHORTEST_S:
-                count = "1 attempt" if len(before) == 1 else f"{len(before)} attempts"
-                text = f"{count} to fence {row.target} failed, which delayed the recovery by {duration(lost)}"
-                yield Statement("worse", "logged", began, None, text, next(iter(first.events), None))
+                support = cite("logged", next(iter(first.events), None), began)
+                yield FencingDelayed(role="worse", target=row.target, attempts=len(before), seconds=lost, **support)
 
 
-def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[Statement]:
+def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[AnyClaim]:
     """Yield the stops that ran into their timeout, for which everything else had to wait."""
     evidence = {proof for finding in findings if finding.resources for proof in finding.evidence}
     told: set[tuple[str, str]] = set()
@@ -57,5 +55,5 @@ def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[S
         told.add((failure.node, failure.rsc))
         began = find_beginning(store, failure.rsc, "stop", failure.node, failure.ts)
         if began is not None and failure.ts - began >= SHORTEST_S:
-            text = f"the cluster waited {duration(failure.ts - began)} for the stop of {failure.rsc} to time out"
-            yield Statement("worse", "logged", began, failure.node, text, failure.events[0])
+            support = cite("logged", failure.events[0], began, failure.node)
+            yield StopTimedOut(role="worse", resource=failure.rsc, seconds=failure.ts - began, **support)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.claims import AnyClaim, Basis, CommandRun, HostRecorded, Role, cite
 from pcmklog.incidents.diagnosis.ranking import Telling
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.diagnosis.statement import Statement
 from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.measurements import read_measurements
@@ -21,7 +21,7 @@ MAX_ACTIVITIES = 2
 QUOTED_NAME = re.compile(r"""['"]([A-Za-z][\w.-]{5,})['"](?<!localhost.)""")  # an account, a module, a host
 
 
-def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[Statement]:
+def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) -> Iterator[AnyClaim]:
     """Yield what was done to the paths or programs of a failure, or else what happened on its node just before."""
     node, at = subject.finding.node, subject.finding.at or 0.0
     activities = read_activities(store, at - EARLIER_S, subject.until)
@@ -34,20 +34,29 @@ def find_activities(store: Store, subject: Subject, lines: Sequence[Telling]) ->
     if not related and reason and reason.brought_about_by:
         related = [one for one in earlier if one.node == node and reason.brought_about_by.search(one.subject)]
     for one in related[-MAX_ACTIVITIES:]:
-        yield Statement("before", "inferred", one.ts, one.node, one.text, one.proof)
+        yield cite_activity(one, "before", "inferred")
     if not related and not lines:
         near = [one for one in earlier if one.ts >= at - JUST_BEFORE_S and one.kind not in MACHINE_EVENTS]
         near += (one for one in activities if one.ts >= subject.since and one.kind in MACHINE_EVENTS)
         for one in [one for one in near if one.node in (node, *subject.finding.nodes)][-MAX_ACTIVITIES:]:
-            yield Statement("clue", "same time", one.ts, one.node, one.text, one.proof)
+            yield cite_activity(one, "clue", "same time")
 
 
-def find_abnormal_values(store: Store, subject: Subject) -> Iterator[Statement]:
+def find_abnormal_values(store: Store, subject: Subject) -> Iterator[AnyClaim]:
     """Yield what the node measured around the failure that is clearly abnormal, such as CPU steal."""
     node = subject.finding.node
     for one in read_measurements(store, node, subject.since, subject.until):
         if one.is_abnormal:  # a counter without times says nothing about when it rose
-            yield Statement("clue", "inferred" if one.at is None else "same time", one.at, node, one.text, one.proof)
+            basis: Basis = "inferred" if one.at is None else "same time"
+            yield HostRecorded(role="clue", text=one.text, **cite(basis, one.proof, one.at, node))
+
+
+def cite_activity(activity: Activity, role: Role, basis: Basis) -> AnyClaim:
+    """Return the claim that an activity took place."""
+    support = cite(basis, activity.proof, activity.ts, activity.node)
+    if activity.kind == "command":
+        return CommandRun(role=role, user=activity.user, quote=activity.subject, **support)
+    return HostRecorded(role=role, text=activity.text, **support)
 
 
 def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[str]) -> bool:

@@ -5,28 +5,24 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.claims import AnyClaim, Basis, NothingStandsOut, ProgramLogged, Role, cite
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.circumstances import find_abnormal_values, find_activities
-from pcmklog.incidents.diagnosis.fix import BLOCKING, advise_on_cause, advise_without_cause
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
 from pcmklog.incidents.diagnosis.placement import explain_placement, find_blockage
 from pcmklog.incidents.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
 from pcmklog.incidents.diagnosis.reasons import classify_reason
-from pcmklog.incidents.diagnosis.ruled_out import has_system_log, rule_out
+from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, rule_out
 from pcmklog.incidents.diagnosis.stated import list_stated
-from pcmklog.incidents.diagnosis.statement import Basis, Role, Statement
-from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.diagnosis.subjects import BLOCKING, LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.diagnosis.triggers import find_commands_on_unit, find_fencing_request, find_trigger
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.verdict import urgent
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes
+from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.store import Store
 
-MAX_INCIDENTS = 10
-"""So many incidents, the gravest first, are diagnosed: each one unpacks some megabytes of a large log."""
 LOST_WITHIN_S = 120.0  # after a node's last line, within which its peers notice the loss
 FENCED = "FEN601"
 ORDER = ("trigger", "cause", "before", "clue", "worse")
@@ -36,25 +32,26 @@ ORDER = ("trigger", "cause", "before", "clue", "worse")
 class Diagnosis:
     """Why an incident happened, as far as the bundle tells.
 
-    `reason` is the class of the cause.  `searched` is the node whose whole log had no line that stands out.
-    `not_covered` are sentences on logs of the failed service that could not be used, or only on an assumption.
+    `claims` are in the order of their roles, and `reason` is the class of the cause.  `not_covered` are sentences on
+    logs of the failed service that could not be used, or only on an assumption.
+
+    The next step follows from the rest: the `subject` whose cause was sought, the line that is its `cause`, the finding
+    that is the `root` after all, and the finding of a service that is `still_blocked` when the logs end.
     """
 
-    statements: tuple[Statement, ...] = ()
+    claims: tuple[AnyClaim, ...] = ()
     reason: str | None = None
-    searched: str | None = None
-    ruled_out: tuple[str, ...] = ()
-    fix: str = ""
+    nothing_found: NothingStandsOut | None = None
+    ruled_out: tuple[AnyClaim, ...] = ()
     not_covered: tuple[str, ...] = ()
+    subject: Subject | None = None
+    cause: LogLine | None = None
+    root: Finding | None = None
+    still_blocked: Finding | None = None
 
-
-def diagnose_incidents(
-    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], clusters: Sequence[Cluster] = ()
-) -> dict[str, Diagnosis]:
-    """Return the diagnoses of the gravest incidents by their ids; `clusters` are those of a bundle that has several."""
-    stores = {finding.id: cluster.store for cluster in clusters for finding in cluster.findings}
-    by_id = {finding.id: finding for finding in findings}
-    return {one.id: diagnose_incident(stores.get(one.root, store), one, by_id) for one in incidents[:MAX_INCIDENTS]}
+    def select(self, *roles: Role) -> list[AnyClaim]:
+        """Return the claims that have one of these roles."""
+        return [claim for claim in self.claims if claim.role in roles]
 
 
 def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:
@@ -69,48 +66,52 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     subject, lines = (None, []) if is_known else _find_subject(store, incident, by_id)
     lines = lines or (find_systemd_stop(store, subject) if subject else [])
     cause = lines[0].line if lines and lines[0].is_cause else None
-    about = _name_operation(subject) if subject and subject.finding not in (root, headline) else ""
+    about = subject.finding if subject and subject.finding not in (root, headline) else None
     # What a fence agent says of a fencing that succeeded in the end does not tell why the node was fenced.
     is_fenced = subject is not None and subject.finding.code == FENCED
-    statements = [*stated, *(_quote(line, about, is_fenced=is_fenced) for line in lines)]
+    claims = [*stated, *(_quote(line, about, is_fenced=is_fenced) for line in lines)]
     symptom = subject if subject and _is_symptom(store, subject) else None
     unexplained = None if cause else symptom
     if subject and (symptom or incident.severity == "critical"):
-        statements += find_activities(store, subject, lines)
-    statements += find_abnormal_values(store, unexplained) if unexplained else ()
-    statements = _add_chain(store, incident, by_id, statements)
+        claims += find_activities(store, subject, lines)
+    claims += find_abnormal_values(store, unexplained) if unexplained else ()
+    claims = _add_chain(store, incident, by_id, claims)
     placed, still_down = explain_placement(store, own)
-    statements += (one for one in placed if all(one[2:5] != known[2:5] for known in statements))
-    first = urgent(headline, root)
-    if still_down and first is root:  # why a node was lost can wait until the service is back
-        first = still_down
-    fix = ""
-    if subject and cause and first in (root, subject.finding):
-        fix = advise_on_cause(store, subject, cause, own)
+    claims += (one for one in placed if not any(map(one.says_the_same, claims)))
     reason = classify_reason(cause.message) if cause else None
-    has_clue = bool(lines) or any(one.role in ("cause", "clue") for one in statements)
+    has_clue = bool(lines) or any(one.role in ("cause", "clue") for one in claims)
     return Diagnosis(
-        tuple(sorted(statements, key=lambda statement: ORDER.index(statement.role))),
-        reason.name if reason else None,
-        unexplained.finding.node if unexplained and not has_clue and has_system_log(store, unexplained) else None,
-        tuple(rule_out(store, unexplained)) if unexplained else (),
-        fix or advise_without_cause(store, first, describe_subject(store, first)),
-        tuple(describe_log_limits(store, subject, has_cause=cause is not None)) if subject else (),
+        claims=tuple(sorted(claims, key=lambda claim: ORDER.index(claim.role))),
+        reason=reason.name if reason else None,
+        nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
+        ruled_out=tuple(rule_out(store, unexplained)) if unexplained else (),
+        not_covered=tuple(describe_log_limits(store, subject, has_cause=cause is not None)) if subject else (),
+        subject=subject,
+        cause=cause,
+        root=root,
+        still_blocked=still_down,
     )
 
 
+def _record_search(store: Store, subject: Subject) -> NothingStandsOut | None:
+    """Return that no line stands out, if the bundle has the whole log of the node."""
+    if not has_system_log(store, subject):
+        return None
+    return NothingStandsOut(basis="not in the logs", searched=get_log_span(subject), node=subject.finding.node)
+
+
 def _add_chain(
-    store: Store, incident: Incident, by_id: Mapping[str, Finding], statements: Sequence[Statement]
-) -> list[Statement]:
-    """Return the statements with the trigger and what made it worse; the line of the trigger is quoted only once."""
+    store: Store, incident: Incident, by_id: Mapping[str, Finding], claims: Sequence[AnyClaim]
+) -> list[AnyClaim]:
+    """Return the claims with the trigger and what made it worse; the line of the trigger is quoted only once."""
     root = by_id[incident.root]
     subject = describe_subject(store, root)
     stated = list_stated(store, root, "cause")
     if commands := [one for cause in stated for one in find_commands_on_unit(store, root, cause)]:
-        statements = [*commands, *statements]
+        claims = [*commands, *claims]
     elif trigger := find_trigger(store, subject) if subject else None:
-        statements = [trigger, *(one for one in statements if one.proof != trigger.proof)]
-    return [*statements, *find_aggravations(store, incident, [by_id[name] for name in incident.findings])]
+        claims = [trigger, *(one for one in claims if one.evidence != trigger.evidence)]
+    return [*claims, *find_aggravations(store, incident, [by_id[name] for name in incident.findings])]
 
 
 def _find_subject(
@@ -150,13 +151,16 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
 
 
-def _name_operation(subject: Subject) -> str:
-    return f"the {subject.finding.operation} of {subject.finding.resources[0]} failed: "
-
-
-def _quote(telling: Telling, about: str, *, is_fenced: bool) -> Statement:
+def _quote(telling: Telling, about: Finding | None, *, is_fenced: bool) -> AnyClaim:
+    """Return the claim for a line; `about` is the failure that it explains, if the headline does not name that."""
     line = telling.line
-    text = about + (f"{line.program}: {line.message}" if line.program else line.message)
     basis: Basis = "inferred" if telling.is_cause or telling.is_tied else "same time"
-    role: Role = "cause" if telling.is_cause else "worse" if is_fenced and "fence_" in text else "clue"
-    return Statement(role, basis, line.ts, line.node, text, line.proof)
+    is_from_fencing = is_fenced and ("fence_" in line.program or "fence_" in line.message)
+    return ProgramLogged(
+        role="cause" if telling.is_cause else "worse" if is_from_fencing else "clue",
+        program=line.program,
+        quote=line.message,
+        operation=about.operation if about else "",
+        resource=about.resources[0] if about else "",
+        **cite(basis, line.proof, line.ts, line.node),
+    )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.incidents.claims import AnyClaim, HostRecorded, KernelFaultsAbsent, LogSpan, cite
 from pcmklog.incidents.diagnosis.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements import read_measurements
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import listing
 
 KERNEL_TROUBLE = {
     "OOM kill": ("kernel.oom_invoked", "kernel.oom_killed"),
@@ -42,11 +42,12 @@ def has_kernel_log(store: Store, subject: Subject) -> bool:
     return any(row.node == subject.finding.node and _covers(row, subject) for row in sources)
 
 
-def rule_out(store: Store, subject: Subject) -> Iterator[str]:
-    """Yield a clause for what the node measured as normal, and for what its kernel would have logged and did not."""
+def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
+    """Yield what the node measured as normal, and what its kernel would have logged and did not."""
     node = subject.finding.node
     measured = read_measurements(store, node, subject.since, subject.until)
-    yield from (one.text for one in measured if not one.is_abnormal)
+    normal = (one for one in measured if not one.is_abnormal)
+    yield from (HostRecorded(text=one.text, **cite("logged", one.proof, one.at, node)) for one in normal)
     if not has_kernel_log(store, subject):
         return
     absent = [
@@ -55,7 +56,15 @@ def rule_out(store: Store, subject: Subject) -> Iterator[str]:
         if not any(subject.since <= (event.ts or 0.0) <= subject.until for event in store.events(*kinds, node=node))
     ]
     if absent:
-        yield f"no {listing(absent).replace(' and ', ' or ')} in the kernel log of {node}"
+        yield KernelFaultsAbsent(
+            faults=tuple(absent), basis="not in the logs", searched=get_log_span(subject), node=node
+        )
+
+
+def get_log_span(subject: Subject) -> LogSpan:
+    """Return the logs in which the cause of a failure is sought."""
+    node = subject.finding.node
+    return LogSpan((node,) if node else (), subject.since, subject.until)
 
 
 def _covers(source: Row, subject: Subject) -> bool:

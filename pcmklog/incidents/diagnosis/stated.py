@@ -1,17 +1,17 @@
-"""Turn the `[[statement]]` entries of a rule's table into statements: some findings know their cause themselves."""
+"""Turn the `[[statement]]` entries of a rule's table into claims: some findings know their cause themselves."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.diagnosis.statement import Role, Statement
+from pcmklog.incidents.claims import AnyClaim, Role, RuleStates, cite
 from pcmklog.model import Finding
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.store import Store
 
 
-def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[Statement]:
+def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim]:
     """Yield what a finding's rule says of it in a role, with the time and node of the line that proves it."""
     entries = [one for one in find_table(finding.code).statements if (one.variant, one.role) == (finding.variant, role)]
     numbers = [proof for proof in finding.evidence if isinstance(proof, int)]
@@ -20,4 +20,4 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[Statemen
     for entry in entries:
         if event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
             text = PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), entry.text)
-            yield Statement(role, "inferred", event.ts, event.node, text, event.id)
+            yield RuleStates(role=role, text=text, **cite("inferred", event.id, event.ts, event.node))

@@ -11,6 +11,8 @@ from pcmklog.model import Finding
 from pcmklog.state.resources.operations import Results
 from pcmklog.store import Query, Store, once
 
+BLOCKING = ("start", "promote")
+"""Operations whose failure keeps the resource off the node until it is cleaned up."""
 LOOK_BACK_S = 120.0  # how long before a failure lines are ranked, unless a line says when its operation began
 JUST_BEFORE_S = 30.0  # what counts as its run where no line says when it began
 AFTER_S = 3.0  # the result may be logged before the last output

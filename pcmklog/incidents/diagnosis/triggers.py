@@ -13,7 +13,20 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.statement import Basis, Statement
+from pcmklog.incidents.claims import (
+    AnyClaim,
+    Basis,
+    CleanedUp,
+    CommandRun,
+    ConfigurationChanged,
+    FencingRequested,
+    MovedOffFencedNode,
+    PacemakerStarted,
+    Recovering,
+    ShutdownRequested,
+    cite,
+)
+from pcmklog.incidents.diagnosis.circumstances import cite_activity
 from pcmklog.incidents.diagnosis.subjects import Subject, find_beginning, find_stems
 from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change, changes
@@ -22,7 +35,6 @@ from pcmklog.state.host.commands import changes_cluster
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import listing
 
 LONGEST_CHAIN_S = 3600.0  # from the first plan to the failure
 REACTION_S = 30.0  # from a command to the scheduler's plan, or to the end of a process
@@ -30,7 +42,7 @@ JOIN_S = 120.0  # from the start of a controller to the first plan for its node
 UPGRADE_S = 600.0  # from the change of a package to the failure of its program
 DAY_S = 86400.0
 SLACK_S = 1.0  # timestamps of whole seconds
-MAX_EDITS = 2
+MAX_EDITS = 2  # of a change, whose names are looked for in commands
 LEAVING = ("stop", "demote", "migrate_to")  # operations on the node that a resource leaves
 STEPS = Query(
     requires="transition.aborted | transition.ended",
@@ -78,7 +90,7 @@ class Plan(NamedTuple):
         return {node for move in moves for node in (move.source, move.target) if node}
 
 
-def find_trigger(store: Store, subject: Subject) -> Statement | None:
+def find_trigger(store: Store, subject: Subject) -> AnyClaim | None:
     """Return what set off the fault of a subject; None if nothing links anything to it."""
     finding = subject.finding
     if subject.is_operation and (plan := _find_plan(store, subject)):
@@ -91,10 +103,10 @@ def find_trigger(store: Store, subject: Subject) -> Statement | None:
         return request
     activities = read_activities(store, finding.at - UPGRADE_S, finding.at + SLACK_S)
     found_activity = next((one for one in reversed(activities) if _brings_about(one, subject)), None)
-    return _quote(found_activity, "inferred") if found_activity else None
+    return cite_activity(found_activity, "trigger", "inferred") if found_activity else None
 
 
-def find_commands_on_unit(store: Store, finding: Finding, cause: Statement) -> Iterator[Statement]:
+def find_commands_on_unit(store: Store, finding: Finding, cause: AnyClaim) -> Iterator[AnyClaim]:
     """Yield what made systemd start or stop the unit of a finding outside the cluster; `cause` has the time."""
     unit, at = finding.extra.get("unit"), cause.at
     if not unit or at is None:
@@ -107,17 +119,16 @@ def find_commands_on_unit(store: Store, finding: Finding, cause: Statement) -> I
     boots = store.events("system.booted", "kernel.booted", node=cause.node)
     has_booted = any(abs((event.ts or 0.0) - at) <= REACTION_S for event in boots)
     if trigger := next(chain(direct, upgrades, reboots if has_booted else ()), None):
-        yield _quote(trigger, "inferred")
+        yield cite_activity(trigger, "trigger", "inferred")
     if enabled := next((one for one in naming if one is not trigger and ENABLES.search(one.subject)), None):
-        yield _quote(enabled, "inferred")._replace(role="before")
+        yield cite_activity(enabled, "before", "inferred")
 
 
-def find_fencing_request(store: Store, finding: Finding) -> Statement | None:
+def find_fencing_request(store: Store, finding: Finding) -> AnyClaim | None:
     """Return that the fencing of a finding was asked for, if the scheduler gave that as its reason."""
     for row in store.table("fencing"):
         if row.reason in ON_REQUEST and row.target == finding.node and set(row.events) & set(finding.evidence):
-            text = f"somebody asked for the fencing of {row.target} (node attribute terminate)"
-            return Statement("trigger", "logged", row.wanted, None, text, row.wanted_event)
+            return FencingRequested(role="trigger", target=row.target, **cite("logged", row.wanted_event, row.wanted))
     return None
 
 
@@ -175,7 +186,7 @@ def _was_carried_out(transition: Transition, steps: Iterable[Row], until: float)
     return is_complete and not any(row.reason == "Event failed" for row in own)
 
 
-def _find_change(store: Store, plan: Plan) -> Iterator[Statement]:
+def _find_change(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the change of the configuration that the controller names, or else one made since the previous plan."""
     aborts = [row for row in plan.aborts if row.reason in CONFIGURATION]
     if plan.aborts and not aborts:
@@ -185,66 +196,64 @@ def _find_change(store: Store, plan: Plan) -> Iterator[Statement]:
     recent = [one for one in changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
     for change in reversed(recent):
         if change.version.rpartition(".")[0] in versions:
-            yield describe_change(store, change, "logged")
+            yield cite_change(store, change, "logged")
         elif not versions and change.ts > plan.since and _names_plan(" ".join(change.edits), plan):
-            yield describe_change(store, change, "inferred")
+            yield cite_change(store, change, "inferred")
 
 
-def describe_change(store: Store, change: Change, basis: Basis) -> Statement:
+def cite_change(store: Store, change: Change, basis: Basis) -> AnyClaim:
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
-    edits = "; ".join(change.edits[:MAX_EDITS]) + (" ..." if len(change.edits) > MAX_EDITS else "")
+    edits = " ".join(change.edits[:MAX_EDITS])
     commands = _read_commands(store, change.ts - REACTION_S, change.ts + SLACK_S, {change.node})
     for one in commands:
         names = set(WORD.findall(one.subject)[1:]) & set(WORD.findall(edits)) - {"node", "resource", "group"}
         if changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
-            return _quote(one, basis)
-    who = change.user or "somebody"
+            return cite_activity(one, "trigger", basis)
+    support, user = cite(basis, change.proof, change.ts, change.node), change.user or "somebody"
     if change.command:
-        return Statement("trigger", basis, change.ts, change.node, f"{who} ran: {change.command}", change.proof)
-    text = f"{who} changed the configuration with {change.tool}: {edits}"
-    return Statement("trigger", basis, change.ts, change.node, text, change.proof)
+        return CommandRun(role="trigger", user=user, quote=change.command, **support)
+    return ConfigurationChanged(role="trigger", user=user, tool=change.tool, edits=change.edits, **support)
 
 
-def _find_shutdown(store: Store, plan: Plan) -> Iterator[Statement]:
+def _find_shutdown(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the shutdown of a node that the resource had to leave, as the command for it where there is one."""
     transition = plan.transition
     for node in sorted(transition.stops & plan.nodes):
         commands = _read_commands(store, transition.ts - JOIN_S, transition.ts + SLACK_S, {node})
-        yield from (_quote(one, "inferred") for one in commands if STOPS_CLUSTER.search(one.subject))
-        text = f"Pacemaker was asked to shut down on {node}"
-        yield Statement("trigger", "logged", transition.ts, node, text, transition.event)
+        yield from (cite_activity(one, "trigger", "inferred") for one in commands if STOPS_CLUSTER.search(one.subject))
+        yield ShutdownRequested(role="trigger", **cite("logged", transition.event, transition.ts, node))
 
 
-def _find_failure(store: Store, plan: Plan) -> Iterator[Statement]:
+def _find_failure(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the failed operation or the lost node from which the cluster was recovering."""
     transition = plan.transition
     for node in sorted(transition.fences & plan.nodes):
-        text = f"{plan.resource} had to leave {node}, which was to be fenced"
-        yield Statement("trigger", "logged", transition.ts, None, text, transition.event)
+        support = cite("logged", transition.event, transition.ts)
+        yield MovedOffFencedNode(role="trigger", resource=plan.resource, target=node, **support)
     for failure in find_failures(store):
         is_recent = failure.ts is not None and plan.since <= failure.ts <= transition.ts
         if is_recent and failure.events[0] not in plan.finding.evidence:
             key = re.compile(rf"[\s=]{re.escape(failure.rsc)}(?::\d+)?_(?:{failure.task}_\d|last_failure)")
             if any(key.search(row.text) for row in plan.aborts):
-                text = f"the cluster was recovering from a failed {failure.task} of {failure.rsc}"
-                yield Statement("trigger", "logged", failure.ts, failure.node, text, failure.events[0])
+                support = cite("logged", failure.events[0], failure.ts, failure.node)
+                yield Recovering(role="trigger", resource=failure.rsc, operation=failure.task, **support)
 
 
-def _find_cluster_command(store: Store, plan: Plan) -> Iterator[Statement]:
+def _find_cluster_command(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield a command since the previous plan that names a resource or node of this one: a log may lack the change."""
     cleanups = [row for row in plan.aborts if row.reason in CLEANUP and plan.resource in WORD.findall(row.text)]
     if not plan.aborts or any(row.reason in (*CONFIGURATION, *CLEANUP) for row in plan.aborts):
         for one in _read_commands(store, plan.since, plan.transition.ts + _slack(plan.transition.ts), None):
             if changes_cluster(one.subject) and _names_plan(one.subject, plan):
-                yield _quote(one, "inferred")
+                yield cite_activity(one, "trigger", "inferred")
     for row in cleanups:
-        yield Statement("trigger", "logged", row.ts, None, f"the history of {plan.resource} was cleaned up", row.id)
+        yield CleanedUp(role="trigger", resource=plan.resource, **cite("logged", row.id, row.ts))
     for row in plan.aborts:
         if row.reason in CONFIGURATION and _names_plan(row.text, plan):
-            yield Statement("trigger", "logged", row.ts, None, "the configuration was changed", row.id)
+            yield ConfigurationChanged(role="trigger", **cite("logged", row.id, row.ts))
 
 
-def _find_join(store: Store, plan: Plan) -> Iterator[Statement]:
+def _find_join(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     """Yield the start of Pacemaker on a node of the plan, if this was the first plan since."""
     began = plan.transition.ts - JOIN_S
     before = (one.ts for one in list_transitions(store, began, plan.since) if one.ts < plan.transition.ts)
@@ -255,8 +264,8 @@ def _find_join(store: Store, plan: Plan) -> Iterator[Statement]:
         if life.role == "controller" and life.node in plan.nodes and earlier < (life.began or 0.0) <= plan.transition.ts
     ]
     if lives:
-        text = f"Pacemaker started on {listing(life.node for life in lives)}"
-        yield Statement("trigger", "inferred", lives[-1].began, lives[-1].node, text, lives[-1].began_event)
+        support = cite("inferred", lives[-1].began_event, lives[-1].began, lives[-1].node)
+        yield PacemakerStarted(role="trigger", nodes=tuple(life.node for life in lives), **support)
 
 
 def _brings_about(activity: Activity, subject: Subject) -> bool:
@@ -288,7 +297,3 @@ def _read_commands(store: Store, since: float, until: float, nodes: set[str | No
     """Return the commands that were run on these nodes, or on any, the latest first."""
     activities = reversed(read_activities(store, since, until))
     return [one for one in activities if one.kind == "command" and (nodes is None or one.node in nodes)]
-
-
-def _quote(activity: Activity, basis: Basis) -> Statement:
-    return Statement("trigger", basis, activity.ts, activity.node, activity.text, activity.proof)

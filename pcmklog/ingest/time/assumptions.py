@@ -15,6 +15,12 @@ def is_year_assumed(store: Store, ts: float) -> bool:
     return bool(spans) and all(spans)
 
 
+def is_year_of_node_assumed(store: Store, node: str) -> bool | None:
+    """Return whether nothing proves the year of a node's timestamps; None if they all name one."""
+    proofs = [row.proof for row in store.table("year_proof") if row.node == node]
+    return all(proof in ASSUMED_YEAR_PROOFS for proof in proofs) if proofs else None
+
+
 def are_zones_known(store: Store) -> bool:
     """Return whether the zone of every node with logs was read or given, so that times in UTC are true."""
     known = {row.node for row in store.table("node_zone") if row.proof not in ASSUMED_ZONE_PROOFS}

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from functools import partial
+from collections.abc import Sequence
 from pathlib import PurePosixPath
 from typing import cast
 
@@ -12,29 +11,30 @@ from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.incidents import evidence
 from pcmklog.incidents.clusters import Cluster
-from pcmklog.incidents.diagnosis.diagnose import diagnose_incidents
 from pcmklog.incidents.evidence import shown
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
-from pcmklog.incidents.verdict import verdict
+from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import origins
 from pcmklog.ingest.time import dates
+from pcmklog.ingest.time.assumed import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import in_report_zone
 from pcmklog.report.data.application_lines import list_application_logs, list_evidence
 from pcmklog.report.data.changes import told_changes
 from pcmklog.report.data.chart import chart
 from pcmklog.report.data.checks import summarize_checks
-from pcmklog.report.data.clusters import side_by_side, verdict_rows, with_fix
+from pcmklog.report.data.clusters import side_by_side, verdict_rows
 from pcmklog.report.data.collecting import spell_requests
 from pcmklog.report.data.coverage import coverage, releases
 from pcmklog.report.data.event_log import events
 from pcmklog.report.data.file_list import sources
 from pcmklog.report.data.impact import describe_impact
-from pcmklog.report.data.incidents import describe_causes, incidents
-from pcmklog.report.data.missing_files import lacks
+from pcmklog.report.data.incidents import build_incident_row
+from pcmklog.report.data.missing_files import list_lacks
 from pcmklog.report.data.processes import processes
 from pcmklog.report.data.raw_lines import collect_raw_lines
 from pcmklog.report.data.sections import sections
@@ -45,9 +45,6 @@ from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rule import Rule
-from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.next_step import first_safe_step
-from pcmklog.rules.advice.render import render_advice
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
@@ -55,55 +52,42 @@ from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, nat
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
 FILES = "select node, list(path order by path) as paths from source where role in ('log', 'config') group by node"
-START_CLUSTER = "Start the cluster on <node>, unless it has rejoined since:\n@start-cluster"
-START_PACEMAKER = "Once the cause is removed, start Pacemaker on <node>:\n@start-pacemaker"
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
-def report(  # noqa: PLR0913 - all that was found
+def build_report_data(  # noqa: PLR0913 - all that was found
     store: Store,
     bundle: Bundle,
     rules: Sequence[Rule],
     findings: Sequence[Finding],
     parts: Sequence[Cluster] = (),
-    told_as: Sequence[Incident] = (),
+    incidents: Sequence[IncidentReport] = (),
     *,
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
-    page: bool = True,
 ) -> Section:
-    """The report in the shape of the contract, with more keys for the views at its end.
+    """Return the report, without the keys that only the page browses.
 
-    `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to;
-    without `page` it lacks what only the page browses.
+    `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
     """
     missed = _not_checked(store, rules)
     unexplained = open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.told(store, findings, missed)
-    diagnoses = diagnose_incidents(store, told_as, findings, parts)
     covered = coverage(store)
     if parts:
-        doings, several, judged = side_by_side(parts, told_as, diagnoses)
+        doings, several, judged = side_by_side(parts, incidents)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
         doings["settings"] = [row for part in parts for row in settings(part.store)]
         doings["services"] = [row for part in parts for row in services(part.store)]
     else:
         nodes, several = _nodes(store), []
         doings = sections(store, findings)
-        diagnosed = describe_causes(diagnoses.get(told_as[0].id) if told_as else None)
-        judged = verdict(
-            findings,
-            doings | covered,
-            told_as,
-            unexplained,
-            seen=bool(nodes),
-            logs=_has_logs(store),
-            diagnosed=diagnosed,
+        judged = write_verdict(
+            findings, incidents, doings | covered, unexplained, has_nodes=bool(nodes), has_logs=_has_logs(store)
         )
-        judged = with_fix(judged, told_as, diagnoses)
         doings["settings"] = settings(store)
         doings["services"] = services(store)
-    lacking = lacks(store, findings, doings["questions"])
+    lacking = list_lacks(store, findings, doings["questions"])
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
     result: Section = {
@@ -116,8 +100,8 @@ def report(  # noqa: PLR0913 - all that was found
         "clusters": several,
         "nodes": nodes,
         "sequences": _sequences(store),
-        "incidents": incidents(store, told_as, findings, diagnoses),
-        **describe_impact(store, told_as, findings, parts),
+        "incidents": [*map(build_incident_row, incidents)],
+        **describe_impact(store, incidents),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
@@ -137,11 +121,9 @@ def report(  # noqa: PLR0913 - all that was found
         "processes": processes(store),
         "snapshots": snapshots(store),
     }
-    if page:
-        result |= collect_page_data(store, result, findings, parts, told_as)
     readable = cast("Report", result)
     with in_report_zone(readable):
-        return result | {"postmortem": build_postmortem(readable, partial(_spell_start, store))}
+        return result | {"postmortem": build_postmortem(readable, incidents)}
 
 
 def collect_page_data(
@@ -149,28 +131,21 @@ def collect_page_data(
     result: Section,
     findings: Sequence[Finding],
     parts: Sequence[Cluster],
-    told_as: Sequence[Incident],
+    incidents: Sequence[Incident],
     *,
     application_lines: bool = True,
 ) -> Section:
     """Return the keys that only the page browses, for a report whose texts are not yet cleaned."""
     told = result["findings"]
     cited = [(line["file"], line["line"]) for line in list_evidence(result)]
-    raw = collect_raw_lines(store, told_as, findings, cited, application_lines=application_lines)
+    raw = collect_raw_lines(store, incidents, findings, cited, application_lines=application_lines)
     return {
         "applications": {"only_evidence": not application_lines, "logs": list_application_logs(store, result, raw)},
         "events": events(store, findings, application_lines=application_lines),
         "origins": _origins(store, told),
         "raw_lines": raw,
-        "transitions": collect_transitions(store, told_as, findings, parts),
+        "transitions": collect_transitions(store, incidents, findings, parts),
     }
-
-
-def _spell_start(store: Store, present: Mapping[str, str]) -> str:
-    """Return the step that brings a node back, with the command for its stack."""
-    step = START_PACEMAKER if present["state"] == "no pacemaker" else START_CLUSTER
-    environment = detect_environment(store, Finding(present["node"], ""))
-    return first_safe_step(render_advice(f"1. {step}", environment, {"node": present["node"]}.get))
 
 
 def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
@@ -283,6 +258,7 @@ def _nodes(store: Store) -> list[Section]:
                     "error_s": clock.error_s if clock else None,
                     "timezone_proof": _zone_proof(store, node.name, clock),
                     "year_proof": dates.describe_year_proof(store, node.name),
+                    "year_assumed": is_year_of_node_assumed(store, node.name),
                 },
                 "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
                 "files": files[node.name].paths if node.name in files else [],

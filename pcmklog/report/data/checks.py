@@ -21,7 +21,9 @@ def summarize_checks(stores: Iterable[Store]) -> Section:
             from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
 
             for result in (result for result in run_checks(Setup(store)) if result.traps):
-                failed += ({"name": result.name, "text": trap.text} for trap in result.traps[:MAX_TRAPS])
+                failed += (
+                    {"name": result.name, "text": trap.text, "ids": [*trap.ids]} for trap in result.traps[:MAX_TRAPS]
+                )
                 labels.append(result.entry["label"])
     return {
         "summary": listing(labels),

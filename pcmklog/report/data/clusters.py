@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Sequence
 
 from pcmklog.incidents.clusters import Cluster
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
-from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.verdict import Verdict, summarize, verdict
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.chart import memberships
-from pcmklog.report.data.incidents import describe_causes
 from pcmklog.report.data.sections import sections
 from pcmklog.words import listing
 
@@ -29,30 +26,21 @@ def verdict_rows(judged: Verdict) -> Section:
     }
 
 
-def with_fix(judged: Verdict, incidents: Sequence[Incident], diagnoses: Mapping[str, Diagnosis]) -> Verdict:
-    """Return the verdict with the next step that follows from the diagnosis of its first incident."""
-    diagnosis = diagnoses.get(incidents[0].id) if incidents else None
-    if diagnosis is None or not diagnosis.fix:
-        return judged
-    return replace(judged, next_step=diagnosis.fix, summary=summarize(judged.sentences, diagnosis.fix, judged.unknown))
-
-
 def side_by_side(
-    clusters: Sequence[Cluster], known: Sequence[Incident], diagnoses: Mapping[str, Diagnosis]
+    clusters: Sequence[Cluster], reports: Sequence[IncidentReport]
 ) -> tuple[Section, list[Section], Verdict]:
     """The sections of all clusters in one, the key `clusters`, and the verdict on all, in the order of incidents."""
     whole: Section = {"memberships": []}
     rows: list[tuple[tuple[int, int], Section, Verdict]] = []
     for cluster in clusters:
         doings = sections(cluster.store, cluster.findings)
-        own = {one.id for one in cluster.findings}
-        incidents = [incident for incident in known if incident.root in own]
-        diagnosed = describe_causes(diagnoses.get(incidents[0].id) if incidents else None)
-        judged = with_fix(verdict(cluster.findings, doings, incidents, diagnosed=diagnosed), incidents, diagnoses)
+        ids = {one.id for one in cluster.findings}
+        own = [report for report in reports if report.root.id in ids]
+        judged = write_verdict(cluster.findings, own, doings)
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += memberships(cluster.store)
-        first = next((at for at, incident in enumerate(known) if incident.root in own), len(known))
+        first = next((at for at, report in enumerate(reports) if report.root.id in ids), len(reports))
         severities = [SEVERITIES.index(one.severity or "info") for one in cluster.findings]
         row = {
             "name": cluster.name,

@@ -2,32 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.evidence import shown
-from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.verdict import account
-from pcmklog.model import Finding, Section
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.verdict import narrate_incident
+from pcmklog.model import Section
 from pcmklog.report.data.services import list_outages
 from pcmklog.report.data.types import IncidentRow
-from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, format_iso, full_stop, natural
+from pcmklog.words import format_iso, natural
 
 
-def incidents(
-    store: Store, found: Sequence[Incident], findings: Sequence[Finding], diagnoses: Mapping[str, Diagnosis]
-) -> list[IncidentRow]:
-    """The key `incidents`, in the order of telling."""
-    by_id = {finding.id: finding for finding in findings}
-    return [_incident(store, incident, by_id, diagnoses.get(incident.id)) for incident in found]
-
-
-def _incident(
-    store: Store, incident: Incident, by_id: Mapping[str, Finding], diagnosis: Diagnosis | None
-) -> IncidentRow:
-    title, *sentences = account(incident, by_id, describe_causes(diagnosis))
-    _, *brief = account(incident, by_id, describe_causes(diagnosis), followed=False)
+def build_incident_row(report: IncidentReport) -> IncidentRow:
+    """Return an element of the key `incidents`."""
+    incident = report.incident
+    title, *sentences = narrate_incident(report)
+    _, *brief = narrate_incident(report, with_effects=False)
     return {
         "id": incident.id,
         "severity": incident.severity,
@@ -35,6 +24,7 @@ def _incident(
         "ended": format_iso(incident.ended),
         "nodes": sorted(incident.nodes, key=natural),
         "title": title,
+        "sentence": describe_claim(report.headline),
         "sentences": sentences,
         "brief": brief,
         "headline": incident.headline,
@@ -42,38 +32,28 @@ def _incident(
         "findings": list(incident.findings),
         "services": list_outages(incident.outages),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
-        "diagnosis": _describe_diagnosis(store, diagnosis) if diagnosis else None,
+        "diagnosis": _describe_diagnosis(report),
     }
 
 
-def describe_causes(diagnosis: Diagnosis | None) -> list[str]:
-    """Return a sentence for each cause in a diagnosis, with its node and time."""
-    sentences = []
-    for one in (one for one in diagnosis.statements if one.role == "cause") if diagnosis else ():
-        when = "" if one.at is None else f"at {clock(one.at)}"
-        place = f"On {one.node} {when}".strip() if one.node and one.node != NOBODY else when.replace("at", "At", 1)
-        sentences.append(full_stop(f"{place}, {one.text}" if place else one.text))
-    return sentences
-
-
-def _describe_diagnosis(store: Store, diagnosis: Diagnosis) -> Section:
-    proofs = [one.proof for one in diagnosis.statements if one.proof is not None]
-    lines = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
+def _describe_diagnosis(report: IncidentReport) -> Section | None:
+    if (diagnosis := report.diagnosis) is None:
+        return None
     return {
         "statements": [
             {
-                "role": one.role,
-                "basis": one.basis,
-                "at": format_iso(one.at),
-                "node": one.node,
-                "text": one.text,
-                "evidence": [shown(line) for line in lines[one.proof]] if one.proof is not None else [],
+                "role": claim.role,
+                "basis": claim.basis,
+                "at": format_iso(claim.at),
+                "node": claim.node,
+                "text": describe_claim(claim),
+                "evidence": [shown(line)] if (line := report.find_line(claim)) else [],
             }
-            for one in diagnosis.statements
+            for claim in diagnosis.claims
         ],
         "reason": diagnosis.reason,
-        "searched": diagnosis.searched,
-        "ruled_out": [*diagnosis.ruled_out],
+        "searched": diagnosis.nothing_found.node if diagnosis.nothing_found else None,
+        "ruled_out": [*map(describe_claim, diagnosis.ruled_out)],
         "not_covered": [*diagnosis.not_covered],
-        "fix": diagnosis.fix or None,
+        "fix": report.next_step.text if report.next_step else None,
     }

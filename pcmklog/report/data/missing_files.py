@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import Literal, NamedTuple
 
 from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import Finding, Section
@@ -18,7 +19,8 @@ WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
 SAME_RANGE_S = 60.0
 GRAVE = ("critical", "error")
 
-ALL = "the logs of all nodes from "
+Scope = tuple[tuple[str, ...], tuple[int, int] | None]
+"""The nodes of a request for logs, none for all, and its time range in whole seconds."""
 ADRIFT = """
 select c.node from clock c join node n on n.name = c.node
 where n.has_logs and c.anchors = 0 and not c.given and c.node <> c.reference
@@ -26,25 +28,41 @@ order by c.node
 """
 
 
-def lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
-    """The key `lacks`: `what` is missing, `why` it matters, and the request to `collect` it."""
-    found: dict[str, Section] = {}
-    for row in (
-        *_nodes(store, findings), *_holes(store), *_spans(findings), *_clocks(store), *_answers(store, questions)
-    ):  # fmt: skip
-        found.setdefault(row["what"], row)
-    covered = {what.removeprefix(ALL) for what in found if what.startswith(ALL)}
-    needed = (row for what, row in found.items() if what.startswith(ALL) or what.partition(" from ")[2] not in covered)
-    return [row for row in needed if " from " not in row["what"] or row["what"].partition(" from ")[0] not in found][
-        :MOST
-    ]
+class Lack(NamedTuple):
+    """`what` is missing, `why` it matters, and the request to `collect` it."""
+
+    kind: Literal["logs", "cluster logs", "rotated logs", "common time", "clock", "answer"]
+    what: str
+    why: str
+    collect: Request
 
 
-def _lack(what: str, why: str, collect: Request) -> Section:
-    return {"what": what, "why": why, "collect": collect}
+def list_lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
+    """Return the key `lacks`, without the requests for logs that another one includes."""
+    whole = [*_nodes(store, findings)]
+    answers = [*_answers(store, questions)]
+    wider = [_get_scope(one.collect) for one in answers if one.kind == "logs"]
+    wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
+    needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
+    found: dict[str, Lack] = {}
+    for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store), *needed):
+        found.setdefault(lack.what, lack)
+    return [lack._asdict() for lack in found.values()][:MOST]
 
 
-def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
+def _get_scope(request: Request) -> Scope:
+    assert isinstance(request, LogRequest)
+    seconds = None if request.since is None else (int(request.since), int(request.until or 0))
+    return request.nodes if request.names_all_nodes else (), seconds
+
+
+def _is_included(scope: Scope, others: Sequence[Scope]) -> bool:
+    """Return whether another request is for all nodes in the same time range, or for the same nodes at any time."""
+    nodes, seconds = scope
+    return seconds is not None and ((nodes, None) in others or (bool(nodes) and ((), seconds) in others))
+
+
+def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Lack]:
     """Members without logs: one command for all of them.
 
     A node whose log has no line of the cluster software was quiet; more of it is needed only if there was a fault.
@@ -65,10 +83,10 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Section]:
     if missing := [name for name in mute if name not in quiet and name not in find_other_names(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
         why = "what happened on these nodes is known only from the logs of others"
-        yield _lack(f"the logs of {names}", why, LogRequest(tuple(missing), *span))
+        yield Lack("logs", f"the logs of {names}", why, LogRequest(tuple(missing), *span))
     if quiet and told:
         why = "the logs of these nodes in the bundle have no known line of the cluster software"
-        yield _lack(f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
+        yield Lack("cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
 
 
 @once
@@ -87,7 +105,7 @@ def _format_day(store: Store, ts: float) -> str:
     return f"{local(ts):%b} {local(ts).day}" if is_year_assumed(store, ts) else day(ts)
 
 
-def _holes(store: Store) -> Iterator[Section]:
+def _holes(store: Store) -> Iterator[Lack]:
     for row in store.rows(
         Query(
             "select h.*, o.path as older_path, n.path as newer_path from log_hole h "
@@ -97,36 +115,39 @@ def _holes(store: Store) -> Iterator[Section]:
     ):
         files = "the rotated file" if row.missing == 1 else f"{row.missing} rotated files"
         since = f"{_format_day(store, row.began)} {clock(row.began)}"
-        yield _lack(
+        yield Lack(
+            "rotated logs",
             f"{files} between {row.older_path} and {row.newer_path}",
             f"nothing shows what happened on {row.node} from {since} to {clock(row.until)}",
             LogRequest((row.node,), row.began, row.until),
         )
 
 
-def _spans(findings: Sequence[Finding]) -> Iterator[Section]:
+def _spans(findings: Sequence[Finding]) -> Iterator[Lack]:
     for finding in findings:
         if finding.code == "LOG005" and len(finding.nodes) > 1 and finding.until is not None:
-            yield _lack(
+            yield Lack(
+                "common time",
                 f"logs of {listing(finding.nodes)} that cover the same time",
                 "no event can be compared on both nodes",
                 LogRequest(finding.nodes, (finding.at or finding.until) - LEAD_S, finding.until + TRAIL_S),
             )
 
 
-def _clocks(store: Store) -> Iterator[Section]:
+def _clocks(store: Store) -> Iterator[Lack]:
     """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
     adrift = [row.node for row in store.rows(ADRIFT)]
     if adrift:
         whose = "its clock was" if len(adrift) == 1 else "their clocks were"
-        yield _lack(
+        yield Lack(
+            "clock",
             f"the clock offset of {listing(adrift)}",
             f"how far {whose} off is unknown, and so is the order of lines from different nodes (set it with --offset)",
             CommandRequest("show-time-sync", on=listing(adrift)),
         )
 
 
-def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Section]:
+def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Lack]:
     """What would answer the open questions: one entry for all of a case that the same logs answer."""
     ranges: list[LogRequest] = []
     for case in questions:
@@ -136,9 +157,12 @@ def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Section]:
                 same = {**answer, "collect": _reuse_range(answer["collect"], ranges)}
                 asked.setdefault(_source(store, same), []).append(same)
         for source, answers in asked.items():
-            what = source if source.startswith("the logs") else f"{source} ({case['title']})"
-            open_ = " ".join(str(answer["question"]) for answer in answers)
-            yield _lack(what, f"{case['title']}, and this is open: {open_}", answers[0]["collect"])
+            request, open_ = answers[0]["collect"], " ".join(str(answer["question"]) for answer in answers)
+            why = f"{case['title']}, and this is open: {open_}"
+            if isinstance(request, LogRequest):
+                yield Lack("logs", source, why, request)
+            else:
+                yield Lack("answer", f"{source} ({case['title']})", why, request)
 
 
 def _reuse_range(request: Request, earlier: list[LogRequest]) -> Request:
@@ -156,7 +180,7 @@ def _source(store: Store, answer: Section) -> str:
     """Name what answers a question: the logs that its command collects, else what the answer misses."""
     asked = answer["collect"]
     if not isinstance(asked, LogRequest):
-        missing = str(answer["text"]).partition("there is no ")[2].partition(";")[0].rstrip(".")
+        missing = answer["missing"]
         return f"the {missing}" if missing else f"an answer to the question: {answer['question']}"
     whose = " ".join(asked.nodes) if asked.names_all_nodes else "all nodes"
     if asked.since is None:

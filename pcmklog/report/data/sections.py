@@ -192,6 +192,7 @@ def _case(case: Case, prove: Prove) -> Section:
                 "question": answer.question,
                 "verdict": answer.verdict,
                 "text": answer.text,
+                "missing": answer.missing or None,
                 "evidence": prove(answer.proofs, 3),
                 "collect": answer.collect,  # a request, until collecting.py spells it out
             }

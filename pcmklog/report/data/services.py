@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import grouped
-from pcmklog.incidents.downtime import describe_length, merge_outages, split_into_parts
+from pcmklog.incidents.downtime import merge_outages, split_into_parts
 from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.sentences import describe_length
 from pcmklog.model import Section
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Row, Store

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TypedDict
 
 from pcmklog.model import Section
+from pcmklog.report.postmortem.types import Postmortem
 
 """A part or row of the report that has no type of its own."""
 
@@ -51,6 +52,7 @@ class IncidentRow(TypedDict):
     ended: str | None
     nodes: list[str]
     title: str
+    sentence: str  # the title without its date
     sentences: list[str]
     brief: list[str]
     headline: str
@@ -77,7 +79,7 @@ class NodeRow(TypedDict):
 
 
 class Report(TypedDict, total=False):
-    """The report.  What only the page shows is missing with `page=False`, and later keys in older reports."""
+    """The report.  What only the page shows is missing with `page=False`."""
 
     schema: str
     generator: dict[str, str]
@@ -88,7 +90,7 @@ class Report(TypedDict, total=False):
     clusters: list[Section]
     nodes: list[NodeRow]
     # What went wrong
-    postmortem: Section
+    postmortem: Postmortem
     verdict: Section
     incidents: list[IncidentRow]
     findings: list[FindingRow]

@@ -54,11 +54,16 @@ def _part(known: tuple[int, Row] | None, stories: Sequence[Story], *, many: bool
     return Part(incident, number, anchor, tuple(repeats.chapters(stories, anywhere=many)), rows)
 
 
-def title(part: Part) -> str:
+def title(report: Report, part: Part) -> str:
     """Name a part of the page."""
     if part.incident:
-        return wording.one_line(str(part.incident.get("title") or ""))
+        return name_incident(report, part.incident)
     return "Other findings" if part.findings else ""
+
+
+def name_incident(report: Report, incident: Row) -> str:
+    """Return the headline of an incident, behind its date if the logs are of several days."""
+    return wording.one_line(incident["sentence"] if wording.only_day(report) else incident["title"])
 
 
 def again(fold: Fold) -> str:

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 from jinja2 import Environment, PackageLoader, StrictUndefined
 from markupsafe import Markup
 
-from pcmklog.report import actions, config_changes, facts, order, schema, services, status_output, upstream, wording
+from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, excerpts, weight
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
@@ -25,7 +25,6 @@ from pcmklog.report.html.prose import coded, command, file, path, prose
 from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import Story
 from pcmklog.report.picture import drawing, svg, timeline
-from pcmklog.report.postmortem.build import find_postmortem
 from pcmklog.report.postmortem.types import LABELS
 from pcmklog.report.steps import Walk, walks
 from pcmklog.report.text import commands
@@ -86,7 +85,7 @@ class Limits(NamedTuple):
 
 def render(report: Report) -> str:
     """Give the page, with as much of the report as five megabytes hold; raw lines have a budget of their own."""
-    report, page, by = schema.complete(report), "", 1
+    page, by = "", 1
     packed = embedded_lines.pack(report)
     while by <= LEAST:
         page = _page(report, Limits().divided(by), packed)
@@ -108,7 +107,7 @@ def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) 
         .get_template("report.html.j2")
         .render(
             report=report,
-            postmortem=find_postmortem(report),
+            postmortem=report["postmortem"],
             policy=policy(scripts),
             style=Markup("".join(map(asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files

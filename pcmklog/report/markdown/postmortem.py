@@ -8,7 +8,6 @@ from textwrap import indent
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.markup import block, code, plain, prose
-from pcmklog.report.postmortem.build import find_postmortem
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem
 
 LONGEST = 30_000
@@ -22,7 +21,7 @@ def render(report: Report) -> str:
 
 def write_blocks(report: Report, room: int) -> list[str]:
     """Return the paragraphs; incidents for which `room` characters do not suffice have only their heading."""
-    postmortem = find_postmortem(report)
+    postmortem = report["postmortem"]
     blocks, closing = [*_write_opening(report, postmortem)], [*_write_closing(postmortem)]
     room -= sum(len(part) + 2 for part in (*blocks, *closing))
     is_alone = len(postmortem["incidents"]) == 1 and not postmortem["further_incidents"]

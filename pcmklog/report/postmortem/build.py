@@ -1,21 +1,22 @@
-"""Build the post-mortem from the other keys of a report."""
+"""Build the post-mortem from the claims of the incidents, and from what the report says about the bundle."""
 
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
-from typing import cast
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
+from pcmklog.incidents.claims import NoPlace
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.incident import IncidentWriter, SpellStart, list_outages, split_date
+from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.report.postmortem.picture import Painter
 from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_not_covered
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem, make_entry
-from pcmklog.report.text.commands import collect_steps
-from pcmklog.rules.advice.next_step import first_safe_step
 from pcmklog.rules.engine.causes import restates_cause
-from pcmklog.words import full_stop, listing
+from pcmklog.words import day, full_stop, listing
 
 MAX_INCIDENTS = 10
 """So many incidents are told in full, if they are grave; each of the others is one sentence."""
@@ -24,19 +25,13 @@ MAX_TRAPS = 4
 GRAVE = ("critical", "error")
 
 
-def find_postmortem(report: Report) -> Postmortem:
-    """Return the post-mortem of a report; that of an earlier release has none, and gets one here."""
-    return cast("Postmortem", report.get("postmortem")) or build_postmortem(report)
-
-
-def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> Postmortem:
-    """Return the post-mortem.  Without `spell_start` no action starts the cluster on a node that has not rejoined."""
-    by_id = {str(finding.get("id")): finding for finding in facts.rows(report, "findings")}
-    rows = facts.rows(report, "incidents")
-    in_full = [row for at, row in enumerate(rows[:MAX_INCIDENTS]) if at == 0 or facts.severity(row) in GRAVE]
-    incidents = [*_write_incidents(report, in_full, by_id, spell_start)]
+def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postmortem:
+    """Return the post-mortem; `reports` are those of the report's incidents."""
+    in_full = [one for at, one in enumerate(reports[:MAX_INCIDENTS]) if at == 0 or one.incident.severity in GRAVE]
+    incidents = [*_write_incidents(report, in_full)]
     entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
-    said = " ".join(entry["text"] for entry in entries)
+    claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
+    named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
     checks = facts.inner(report, "checks")
     result = facts.headline(report)
     return {
@@ -44,33 +39,39 @@ def build_postmortem(report: Report, spell_start: SpellStart | None = None) -> P
         "result": result.removesuffix(f": {facts.tally(report)}") if facts.mood(report) == "healthy" else result,
         "mood": facts.mood(report),
         "assumed": describe_assumed_year(report),
-        "summary": [] if rows else _summarize(report),
-        "actions": [] if rows else [step for step in (choose_next_step(report),) if step],
+        "summary": [] if reports else _summarize(report),
+        "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
         "incidents": incidents,
-        "further_incidents": _list_further(report, rows, len(incidents), by_id),
+        "further_incidents": _list_further(report, reports, len(incidents)),
         "notes": _list_notes(report),
         "configuration": str(checks.get("summary") or ""),
-        "traps": _list_traps([row for row in facts.rows(checks, "failed") if row["text"].rstrip(".") not in said]),
+        "traps": _list_traps([row for row in facts.rows(checks, "failed") if named.isdisjoint(row["ids"])]),
         "checked": list_checked(report),
         "not_covered": list_not_covered(report, {facts.place(line) for entry in entries for line in entry["lines"]}),
         "needed": [str(row.get("what")) for row in facts.rows(report, "lacks")],
-        "requests": [{"text": text, "commands": commands} for text, commands in collect_steps(report)],
+        "requests": [
+            {"text": f"Run this on {step['on']} and send the result:", "commands": [*step["commands"]]}
+            for step in facts.rows(report, "collect_steps")
+        ],
     }
 
 
-def _write_incidents(
-    report: Report, rows: Sequence[Row], by_id: Mapping[str, Row], spell_start: SpellStart | None
-) -> Iterator[Incident]:
+def _write_incidents(report: Report, reports: Sequence[IncidentReport]) -> Iterator[Incident]:
     """Yield the incidents; a state or an action that an earlier one has named is not repeated."""
-    painter = Painter(report) if rows else None
-    said: set[str] = set()
-    for number, row in enumerate(rows, 1):
-        incident = IncidentWriter(report, row, by_id).write(number, spell_start)
+    painter = Painter(report) if reports else None
+    local_times = {finding["id"]: finding["local"] for finding in report["findings"]}
+    is_alone = len(report["incidents"]) == 1
+    said: set[object] = set()
+    for number, (whole, row) in enumerate(zip(reports, report["incidents"], strict=False), 1):
+        new = replace(
+            whole,
+            state=tuple(claim for claim in whole.state if claim not in said),
+            actions=tuple(step for step in whole.actions if step not in said),
+            prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
+        )
+        said.update(new.state, new.actions, new.prevention)
+        incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
         incident["picture"] = painter.draw(row, incident) if painter else None
-        incident["state"] = [entry for entry in incident["state"] if entry["text"] not in said]
-        incident["actions"] = [step for step in incident["actions"] if step not in said]
-        incident["prevention"] = [step for step in incident["prevention"] if step not in said]
-        said |= {*(entry["text"] for entry in incident["state"]), *incident["actions"], *incident["prevention"]}
         yield incident
 
 
@@ -89,14 +90,10 @@ def _summarize(report: Report) -> list[Entry]:
     return [make_entry("The bundle has no cluster logs.")]
 
 
-def choose_next_step(report: Report) -> str:
-    """Return the verdict's step, else how to read on; that nothing was found does not show that nothing is wrong."""
-    named = facts.inner(report, "verdict").get("next")
-    if named or not facts.rows(report, "nodes"):
-        return str(named or "")
-    for row in facts.rows(report, "findings"):
-        if facts.severity(row) != "info" and row.get("advice"):
-            return first_safe_step(str(row["advice"]))
+def suggest_reading(report: Report) -> str:
+    """Return how to read on where no finding has advice: that nothing was found does not show that nothing is wrong."""
+    if not report["nodes"]:
+        return ""
     bundle = str(facts.inner(report, "bundle").get("name") or "")
     bundle = shlex.quote(bundle) if bundle.isprintable() and bundle and "`" not in bundle else "<bundle>"
     errors = facts.rows(report, "open_lines")
@@ -112,20 +109,19 @@ def choose_next_step(report: Report) -> str:
     return f"If a service failed all the same, read what was logged at that time:\n{command}"
 
 
-def _list_further(report: Report, rows: Sequence[Row], told: int, by_id: Mapping[str, Row]) -> list[Note]:
-    """Return the incidents that are not told in full; where they are many, those of one kind as one."""
-    groups: dict[object, list[tuple[int, Row]]] = {}
-    for number, row in enumerate(rows[told:], told + 1):
-        kind = facts.severity(row), by_id.get(str(row.get("headline")), {}).get("code")
-        groups.setdefault(kind if len(rows) - told > MAX_FURTHER else number, []).append((number, row))
+def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: int) -> list[Note]:
+    """Return the incidents after those that are written in full; where they are many, those of one kind as one."""
+    groups: dict[object, list[tuple[int, IncidentReport]]] = {}
+    for number, one in enumerate(reports[in_full:], in_full + 1):
+        kind = one.incident.severity, one.headline.finding.code
+        groups.setdefault(kind if len(reports) - in_full > MAX_FURTHER else number, []).append((number, one))
     notes: list[Note] = []
-    for (number, row), *alike in groups.values():
-        outages = (one["text"] for one in list_outages(report, row)[:1])
-        title = split_date(row)[1] if wording.only_day(report) else str(row.get("title"))
-        text = " ".join((_count_alike(title, len(alike)), *outages))
-        notes.append(
-            {"severity": facts.severity(row), "text": text, "finding": row.get("headline"), "incident": number}
-        )
+    for (number, one), *alike in groups.values():
+        headline = one.headline.finding
+        date = "" if headline.at is None or wording.only_day(report) else f"{day(headline.at)}: "
+        title = _count_alike(f"{date}{describe_claim(one.headline)}", len(alike))
+        text = " ".join((title, *map(describe_claim, one.outages[:1])))
+        notes.append({"severity": one.incident.severity, "text": text, "finding": headline.id, "incident": number})
     return _limit(notes, MAX_FURTHER, "incident")
 
 
@@ -159,8 +155,7 @@ def _list_notes(report: Report) -> list[Note]:
 
 def _is_requested(report: Report, finding: Row) -> bool:
     """Return whether a finding only says that logs are missing, which the post-mortem asks for."""
-    asked = (str(row.get("what")) for row in facts.rows(report, "lacks"))
-    return finding.get("code") == "LOG001" and any(what.startswith("the logs of ") for what in asked)
+    return finding["code"] == "LOG001" and any(row["kind"] == "logs" for row in facts.rows(report, "lacks"))
 
 
 def _locate(finding: Row) -> str:

@@ -8,7 +8,6 @@ from itertools import pairwise
 
 from pcmklog.report import facts, node_states, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.incident import list_outages
 from pcmklog.report.postmortem.types import Bar, Entry, Incident, Lane, Mark, Picture
 from pcmklog.words import natural
 
@@ -34,7 +33,7 @@ class Painter:
 
     def draw(self, row: Row, incident: Incident) -> Picture | None:
         """Return the picture and number the entries in it; None where it would show nothing out of order."""
-        outages = [one for one in list_outages(self.report, row) if one.get("down")]
+        outages = [one for one in self.report["impact"] if one["incident"] == row["id"]]
         headline = next(
             (one for one in facts.rows(self.report, "findings") if one.get("id") == row.get("headline")), {}
         )

@@ -19,10 +19,11 @@ MAX_ERROR_LINES_ALONE = 8  # where no incident is told
 
 def describe_assumed_year(report: Report) -> str:
     """Return a sentence if the year of all dates is a guess."""
-    proofs = [facts.inner(node, "clock").get("year_proof") for node in facts.rows(report, "nodes")]
+    assumed = {facts.inner(node, "clock").get("year_assumed") for node in facts.rows(report, "nodes")} - {None}
     first = wording.shown(next(iter(facts.inner(report, "bundle").get("span") or ()), None))
-    is_guess = any(proofs) and all(proof.startswith("assumed") for proof in proofs if proof)
-    return f"The logs name no year; {first.year} is assumed (set it with --year)." if is_guess and first else ""
+    return (
+        f"The logs name no year; {first.year} is assumed (set it with --year)." if assumed == {True} and first else ""
+    )
 
 
 def list_checked(report: Report) -> list[str]:

@@ -28,6 +28,7 @@ class Entry(TypedDict):
     lines: list[dict[str, Any]]
     at: str | None
     finding: str | None
+    basis: str | None  # of the claim: logged, inferred, same time, or not in the logs
     mark: int | None  # its number in the picture
 
 
@@ -131,7 +132,8 @@ def make_entry(
     quote: str = "",
     at: str | None = None,
     finding: str | None = None,
+    basis: str | None = None,
 ) -> Entry:
     """Return an entry that has no number yet."""
     kept = [{key: line.get(key) for key in ("node", "file", "line", "text")} for line in lines]
-    return {"text": text, "quote": quote, "lines": kept, "at": at, "finding": finding, "mark": None}
+    return {"text": text, "quote": quote, "lines": kept, "at": at, "finding": finding, "basis": basis, "mark": None}

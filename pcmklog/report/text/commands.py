@@ -3,18 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from typing import Any
 
 WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
-
-
-def collect_steps(report: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
-    """Return what the customer is asked to run: for each place a sentence and the commands."""
-    steps = report.get("collect_steps") or ()
-    if not steps and report.get("collect"):  # a report of an earlier release names no place
-        steps = [{"on": "the nodes", "commands": [report["collect"]]}]
-    return [(f"Run this on {step['on']} and send the result:", [*step["commands"]]) for step in steps]
 
 
 def pasted(command: str, width: int, indent: str = "    ") -> list[str]:

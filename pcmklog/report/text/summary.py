@@ -12,7 +12,6 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.build import find_postmortem
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.types import Entry, Incident, Note, Part, Postmortem
 from pcmklog.report.text.cells import padded, taken, wrap
@@ -110,7 +109,7 @@ class _Screen:
 
     def __init__(self, report: Report, width: int) -> None:
         self.report, self.width = report, width
-        self.postmortem: Postmortem = find_postmortem(report)
+        self.postmortem: Postmortem = report["postmortem"]
         self.by_id = {finding.get("id"): finding for finding in facts.rows(report, "findings")}
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 

@@ -3,15 +3,31 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
-from pcmklog.words import STEP, first_step
+from pcmklog.model import AdviceStep
 
-DANGER = "Danger:"
-"""Begins the warning above a command that forces an operation, resets a node or discards data."""
+SENTENCE_END = re.compile(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
+MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
 
 
-def first_safe_step(advice: str) -> str:
-    """Return the first step without such a command; an empty string if every step has one."""
-    steps = re.split(rf"(?m)^(?={STEP.pattern})", advice) if STEP.match(advice) else [advice]
-    safe = (step for step in steps if step and not re.search(rf"(?m)^\s*{DANGER} ", step))
-    return first_step(next(safe, ""))
+def list_safe_steps(steps: Iterable[AdviceStep]) -> list[AdviceStep]:
+    """Return the steps that force no operation, reset no node and discard no data, each as it reads alone."""
+    return [_make_standalone(step) for step in steps if step.is_safe and step.text.strip()]
+
+
+def find_first_safe_step(steps: Iterable[AdviceStep]) -> AdviceStep | None:
+    """Return the first of the safe steps, if there is one."""
+    return next(iter(list_safe_steps(steps)), None)
+
+
+def _make_standalone(step: AdviceStep) -> AdviceStep:
+    """Remove the indentation of a step; of unnumbered advice, keep the first sentences."""
+    if step.is_numbered:
+        return step._replace(text="\n".join(line.strip() for line in step.text.strip().splitlines()))
+    text, *others = SENTENCE_END.split(" ".join(step.text.split()))
+    for sentence in others:
+        if len(text) >= MIN_STEP_CHARS:
+            break
+        text = f"{text.rstrip('.:')}. {sentence}"
+    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True)

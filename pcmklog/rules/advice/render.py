@@ -20,12 +20,12 @@ import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import count
 from typing import NamedTuple
 
-from pcmklog.model import PcmklogError
+from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.rules.advice.arguments import Arguments, is_valid
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.next_step import DANGER
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out
@@ -40,6 +40,8 @@ ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibad
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
+DANGER = "Danger:"
+"""Begins the warning above a command that forces an operation, resets a node or discards data."""
 
 
 class Reference(NamedTuple):
@@ -58,22 +60,35 @@ class _Step:
     place: str | None = None  # of the command in the last line; None below a sentence
     references: int = 0
     available: int = 0
+    commands: list[str] = field(default_factory=list)
+    is_safe: bool = True
 
 
 def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
-    """Return the advice for a node.  Without `lookup` all placeholders stay, as on the page of a rule."""
+    """Return the advice for a node as text.  Without `lookup` all placeholders stay, as on the page of a rule."""
+    return print_steps(render_steps(template, environment, lookup))
+
+
+def print_steps(steps: Sequence[AdviceStep]) -> str:
+    """Return steps as numbered text."""
+    numbers = count(1)
+    return "\n".join(f"{next(numbers)}. {step.text}" if step.is_numbered else step.text for step in steps)
+
+
+def render_steps(template: str, environment: Environment, lookup: Lookup | None = None) -> tuple[AdviceStep, ...]:
+    """Return the steps of an advice for a node; text before the first number is an unnumbered step."""
     text = lay_out_template(template) if REFERENCE.search(template) else template
     renderer = _Renderer(environment, lookup)
     preamble, *steps = re.split(rf"(?m)^{STEP.pattern}", text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
         steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@.*", "", step))] or steps
-    rendered = [lines for step in steps if (lines := renderer.render_step(step))]
-    numbered = (f"{number}. " + "\n".join(lines) for number, lines in enumerate(rendered, 1))
-    return "\n".join([*(renderer.render_step(preamble) if preamble else ()), *numbered])
+    numbered = [step for text in steps if (step := renderer.render_step(text))]
+    opening = renderer.render_step(preamble) if preamble else None
+    return (*([opening._replace(is_numbered=False)] if opening else ()), *numbered)
 
 
-def render_for_finding(template: str, arguments: Arguments) -> str:
-    """Return the advice for the nodes of a finding, with the names and times that are known."""
+def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep, ...]:
+    """Return the steps for the nodes of a finding, with the names and times that are known."""
     finding = arguments.finding
     guest = arguments.get("guest")
     agent = arguments.get("fence agent") if "@query-fence-agent" in template else None  # costs a query
@@ -82,7 +97,7 @@ def render_for_finding(template: str, arguments: Arguments) -> str:
         guest=guest and ("container" if guest.startswith("ct:") else "vm"),
         fence_agent=agent and ("fence-agents" if agent.startswith("fence_") else "glue"),
     )
-    return render_advice(template, environment, arguments.get)
+    return render_steps(template, environment, arguments.get)
 
 
 def lay_out_template(template: str) -> str:
@@ -156,19 +171,22 @@ class _Renderer:
         self.unnamed_node = "the node" if lookup else "<node>"
         self.notes: set[str] = set()
 
-    def render_step(self, text: str) -> list[str]:
-        """Return the lines of a step; none if all its commands are missing on the node."""
+    def render_step(self, text: str) -> AdviceStep | None:
+        """Return a step; None if all its commands are missing on the node."""
         step = _Step()
         for line in self._choose_by_stack(text.removesuffix("\n").split("\n")):
             code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
             if code.startswith("@"):
                 self._add_reference(step, parse_reference(code))
             elif code:
-                step.lines += self._render_literal(code, line[: line.index("`")])
+                self._add_literal(step, code, line[: line.index("`")])
             else:
                 step.place = None
+                step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
                 step.lines.append(self._fill_text(line, self.lookup))
-        return [*step.lines, *step.notes] if step.available or not step.references else []
+        if not step.lines or (step.references and not step.available):
+            return None
+        return AdviceStep("\n".join((*step.lines, *step.notes)), tuple(step.commands), step.is_safe)
 
     def _add_reference(self, step: _Step, reference: Reference) -> None:
         step.references += 1
@@ -184,6 +202,8 @@ class _Renderer:
         warning = self._render_warning(spelling, lookup)
         _introduce(step, warning, place, self.environment.describe_undecided(spelling.when))
         step.lines += commands
+        step.commands.append(reference.name)
+        step.is_safe &= not spelling.is_drastic
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
         if spelling.note and spelling.note not in self.notes:
             self.notes.add(spelling.note)
@@ -195,14 +215,18 @@ class _Renderer:
         word = DANGER if spelling.is_drastic else "Caution:"
         return self._fill_text(f"{word} this {spelling.consequence}. Only if {spelling.precondition}.", lookup)
 
-    def _render_literal(self, code: str, indent: str) -> list[str]:
+    def _add_literal(self, step: _Step, code: str, indent: str) -> None:
         command = find_by_spelling(code)
         choice = command.choose(self.environment) if command else None
+        step.commands.append(command.name if command else "")
         if command is None or choice is None:
-            return [f"{indent}`{fill_command(code, self.lookup)}`"]
+            step.lines.append(f"{indent}`{fill_command(code, self.lookup)}`")
+            return
+        step.is_safe &= not choice.spelling.is_drastic
         run = (code,) if choice.spelling is command.default else choice.spelling.run
         warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []
-        return [f"{indent}{line}" for line in (*warning, *(f"`{fill_command(one, self._bind({}))}`" for one in run))]
+        commands = (f"`{fill_command(one, self._bind({}))}`" for one in run)
+        step.lines += (f"{indent}{line}" for line in (*warning, *commands))
 
     def _bind(self, arguments: Mapping[str, str]) -> Lookup:
         """Return a lookup in which the arguments of a reference come first; `key=<name>` passes another one on."""

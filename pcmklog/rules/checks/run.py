@@ -75,6 +75,6 @@ def _ask_rules(store: Store, entry: Mapping[str, Any], findings: Sequence[Findin
                 f"{name} is in the bundle for one node only" if owners else f"{name} is not in the bundle"
             )
     return [
-        Trap(one.title, tuple(proof for proof in one.evidence if isinstance(proof, Line)), advice=one.advice)
+        Trap(one.title, tuple(proof for proof in one.evidence if isinstance(proof, Line)), steps=one.steps)
         for one in own
     ]

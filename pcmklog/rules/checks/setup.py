@@ -9,7 +9,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import NamedTuple
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import AdviceStep, Finding, Line
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.checks.faults import Fault, find_faults
@@ -37,7 +37,7 @@ class Trap(NamedTuple):
     proofs: tuple[int | Line, ...] = ()
     ids: tuple[str, ...] = ()
     values: Mapping[str, str] = MappingProxyType({})
-    advice: str = ""  # of a finding, in place of that of the table
+    steps: tuple[AdviceStep, ...] = ()  # of a finding, in place of the advice of the table
     is_change: bool = False  # whoever last set one of `ids` made the trap
     cause: str = ""  # chooses the advice among `advice_for` of the table
     is_remark: bool = False  # it is shown, and does not fail the check

@@ -66,6 +66,8 @@ def _summarize(findings: Sequence[Finding]) -> Finding:
         severity=max((one.severity or "info" for one in findings), key=SEVERITIES.index),
         confidence=min(one.confidence for one in findings),
         resources=resources,
+        quote="",
+        lead="",
         pid=None,
         other_pids=(),
         variant=SUMMARY,

@@ -103,6 +103,7 @@ class Impact(NamedTuple):
     without_node: str = ""
     at_end: bool = False
     blocks_recovery: bool = False
+    merges_nodes: bool = False
 
 
 class Declaration(NamedTuple):
@@ -243,6 +244,7 @@ def _read_impact(table: Section) -> Impact:
             without_node=impact.template("without_node", IMPACT_FIELDS),
             at_end=impact.flag("at_end"),
             blocks_recovery=impact.flag("blocks_recovery"),
+            merges_nodes=impact.flag("merges_nodes"),
         )
 
 

@@ -72,10 +72,12 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
             or next(filter(None, results), "")
         )
         no_device = any(words in why for words in ("No fence device", "No such device")) and not said
+        lead = f"Fencing of {episode.target} failed at {clock(first)}{_count(episode)}"
         yield Finding(
             episode.target,
-            f"Fencing of {episode.target} failed at {clock(first)}{_count(episode)}{f': {why}' if why else ''}"
-            f"{_then(episode)}.",
+            f"{lead}{f': {why}' if why else ''}{_then(episode)}.",
+            quote=why,
+            lead=f"{lead}.",
             at=first,
             until=last if first is not None and last is not None and last > first else None,
             evidence=tuple(_proofs(episode, said)[:PROOFS]),

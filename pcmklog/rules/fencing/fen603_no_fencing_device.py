@@ -178,14 +178,17 @@ def no_fencing_device(store: Store) -> Iterator[Finding]:
     together = [need for need in distinct if need.why == first.why and need.ts - first.ts <= TOGETHER_S]
     who = listing(need.node for need in together)
     more = "; ".join(f"{need.node} {need.why} at {clock(need.ts)}" for need in distinct if need not in together)
+    lead = f"{who} {first.why} at {clock(first.ts)} and could not be fenced"
     yield Finding(
         None,
-        f"{who} {first.why} at {clock(first.ts)} and could not be fenced: {why}.",
+        f"{lead}: {why}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=(*(event for need in distinct[:MOST] for event in need.events[:3]), *without),
         nodes=tuple(dict.fromkeys(need.node for need in needs)),
         explanation=f"{RISK} The same was true later: {more}." if more else "",
+        extra={"reason": why},
+        lead=f"{lead}.",
     )
 
 

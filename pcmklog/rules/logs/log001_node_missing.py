@@ -67,4 +67,5 @@ def node_missing(store: Store) -> Iterator[Finding]:
         if not named and not seen:
             continue
         by = "the configuration names it as a node" if named else "other nodes logged it as a member"
-        yield Finding(row.name, f"The bundle has no logs of {row.name}; {by}.", evidence=(*named, *seen))
+        lead = f"The bundle has no logs of {row.name}"
+        yield Finding(row.name, f"{lead}; {by}.", evidence=(*named, *seen), lead=f"{lead}.")

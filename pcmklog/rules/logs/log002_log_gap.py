@@ -115,10 +115,11 @@ def log_gap(store: Store) -> Iterator[Finding]:
         if any(node == row.node and row.began < last + 60 and row.until > first - 60 for node, first, last in dropped):
             continue
         beside = range(row.before_line, min(row.after_line, row.before_line + PROOFS) + 1)
+        lead = f"Lines of {row.node} are missing in {row.path} from {clock(row.began)} to {clock(row.until)}"
         yield Finding(
             row.node,
-            f"Lines of {row.node} are missing in {row.path} from {clock(row.began)} to {clock(row.until)}: "
-            f"another log has {row.n} of them.",
+            f"{lead}: another log has {row.n} of them.",
+            lead=f"{lead}.",
             at=row.began,
             until=row.until,
             evidence=tuple(Line(row.source, line) for line in dict.fromkeys((*beside, row.after_line))),

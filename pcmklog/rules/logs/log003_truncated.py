@@ -42,5 +42,6 @@ def truncated(store: Store) -> Iterator[Finding]:
         yield Finding(
             own.node if own is not None else None,
             f"{note.path} ends early: {note.text}",
+            lead=f"{note.path} ends early.",
             evidence=(Line(last.id, last.lines),) if last is not None else (),
         )

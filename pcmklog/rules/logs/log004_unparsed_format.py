@@ -58,7 +58,7 @@ def unparsed_format(store: Store) -> Iterator[Finding]:
         )
     for note in store.rows("select distinct path, text from note where code = 'LOG004' order by path"):
         if note.path not in told and not NOT_LOGS.search(note.path):
-            yield Finding(None, f"{note.path} was not read: {note.text}")
+            yield Finding(None, f"{note.path} was not read: {note.text}", lead=f"{note.path} was not read.")
 
 
 def _find_logs_of_services(store: Store) -> set[str]:

@@ -142,6 +142,7 @@ class Episode(NamedTuple):
             resources=tuple(dict.fromkeys(failure.rsc for failure in self.failures)),
             operation=self.failures[0].task,
             quote=self._quote,
+            lead=f"{self._lead}." if self._quote else "",
         )
 
     @property
@@ -161,10 +162,14 @@ class Episode(NamedTuple):
 
     def sentence(self) -> str:
         """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
-        count, quote = often(f.rsc for f in self.failures), self._quote
+        quote = self._quote
         has_two = quote != _short(self._reason)
         why = f" ({quote})" if has_two else f": {quote}" if quote else ""
-        return f"{self._what()} {self.failures[0].when}{count}{why}{'' if why.endswith('…') else '.'}"
+        return f"{self._lead}{why}{'' if why.endswith('…') else '.'}"
+
+    @property
+    def _lead(self) -> str:
+        return f"{self._what()} {self.failures[0].when}{often(f.rsc for f in self.failures)}"
 
     @property
     def _reason(self) -> str:
@@ -202,7 +207,9 @@ def mark_declared(finding: Finding, when: str) -> Finding:
     names, where = finding.resources, f" on {finding.node}" if finding.node else ""
     verb = "was" if len(names) == 1 else "were"
     title = f"{listing(names)} {verb} declared failed{where} from outside the cluster{when}."
-    return replace(finding, title=title, quote="", explanation="", advice="", operation="monitor", variant="declared")
+    return replace(
+        finding, title=title, quote="", lead="", explanation="", advice="", operation="monitor", variant="declared"
+    )
 
 
 def often(names: Iterable[str]) -> str:

@@ -95,9 +95,10 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
     fences = all(is_fence_device(store, fact.name) for fact in episode)
     busy = all(fact.action == "stop" and can_be_busy(store, fact.name, _reason(fact)) for fact in episode)
     results = [fact.said.lower() for fact in episode]  # Pacemaker 3 capitalises them
+    lead = f"{capitalize(what)}{where}{when}{count}"
     finding = Finding(
         node or None,
-        f"{capitalize(what)}{where}{when}{count}{f': {reason}' if reason else ''}.",
+        f"{lead}: {reason}." if reason else f"{lead}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
@@ -109,6 +110,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         resources=resources,
         operation=first.action,
         quote=reason,
+        lead=f"{lead}." if reason else "",
     )
     return mark_declared(finding, f"{when}{count}") if is_declared(first) else finding
 

@@ -44,7 +44,7 @@ def _describe_command(command: Command) -> Activity:
     text = FOLDER.sub("", command.text).replace(CONFIGURE, "crm configure ")
     user = f"user {command.user}" if command.user.isdigit() else command.user
     who = user or ("pcsd" if command.logged_by == "pcsd" else "somebody")
-    return Activity(command.ts, command.node, "command", f"{who} ran: {text}", text, command.proof)
+    return Activity(command.ts, command.node, "command", f"{who} ran: {text}", text, command.proof, who)
 
 
 def _drop_copies(activities: Iterable[Activity]) -> Iterator[Activity]:

@@ -20,3 +20,4 @@ class Activity(NamedTuple):
     text: str
     subject: str
     proof: Line
+    user: str = ""  # who ran a command

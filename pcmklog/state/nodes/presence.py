@@ -196,9 +196,9 @@ def _describe_absent(store: Store, absence: Absence, corosync: DaemonRunRow | No
     return NodeState(node, "down" if max(others, default=-inf) >= absence.left else "unknown", absence)
 
 
-def describe_return(absence: Absence) -> str:
+def describe_return(absence: Absence, *, is_plural: bool = False) -> str:
     """Return `booted at 07:00:21 and rejoined at 07:00:40`; nothing if the logs show neither."""
     booted = "" if absence.booted is None else f"booted at {clock(absence.booted)}"
     if absence.rejoined is None:
-        return booted and f"{booted} and has not rejoined the cluster in these logs"
+        return booted and f"{booted} and {'have' if is_plural else 'has'} not rejoined the cluster in these logs"
     return f"{booted and f'{booted} and '}rejoined the cluster at {clock(absence.rejoined)}"

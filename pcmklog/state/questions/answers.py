@@ -48,6 +48,7 @@ class Answer:
     text: str
     proofs: tuple[int | Line, ...] = ()
     collect: Request | None = None
+    missing: str = ""  # what the bundle would need to have
 
 
 @dataclass(frozen=True)
@@ -62,9 +63,11 @@ class Case:
     answers: tuple[Answer, ...]
 
 
-def answer_missing(question: str, missing: str, collect: Request) -> Answer:
+def answer_missing(question: str, missing: str, collect: Request, hint: str = "") -> Answer:
     """Return the answer that something is missing in the bundle, with how to collect it."""
-    return Answer(question, UNKNOWN, f"Not in this log: there is no {missing}.", (), collect)
+    return Answer(
+        question, UNKNOWN, f"Not in this log: there is no {missing}{hint and f'; {hint}'}.", (), collect, missing
+    )
 
 
 def answer_log_ends(question: str, seconds: float | None, collect: Request) -> Answer:

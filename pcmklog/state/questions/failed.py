@@ -162,13 +162,14 @@ def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> An
     if _has_detail_log(facts.store, failure):
         return Answer(question, NO, f"pacemaker.log of {failure.node} has no output of this operation.")
     missing, stack = "output of the agent", find_stack(facts.store)
+    hint = ""
     if stack == "proxmox":
         missing = "task log of the guest"
     elif stack not in ("rgmanager", "heartbeat", "plugin-v0"):
-        missing += f"; pacemaker.log of {failure.node} has it, at the level info"
+        hint = f"pacemaker.log of {failure.node} has it, at the level info"
     resource = strip_instance(failure.rsc)  # only the scheduler numbers them
     arguments = {"node": failure.node, "resource": resource, "task": task}
-    return answer_missing(question, missing, CommandRequest("read-agent-output", arguments))
+    return answer_missing(question, missing, CommandRequest("read-agent-output", arguments), hint)
 
 
 def _has_detail_log(store: Store, failure: Failure) -> bool:

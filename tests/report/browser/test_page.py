@@ -15,7 +15,7 @@ from pcmklog.report.html import page as html
 from pcmklog.report.html import process_tree, repeats, settings, startup_comparison
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.picture import timeline
-from pcmklog.report.postmortem.build import choose_next_step
+from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.steps import walks
 from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
@@ -332,12 +332,11 @@ def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
 
 def test_next_step_names_the_bundle_where_no_finding_has_one():
     report = {"nodes": [{"name": "node1"}], "bundle": {"name": "my logs.tar"}}
-    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '<time>'`")
+    assert suggest_reading(report).endswith("`pcmklog timeline 'my logs.tar' --around '<time>'`")
     report["open_lines"] = [{"at": "2026-11-22T07:00:04.248Z"}]
-    assert choose_next_step(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
+    assert suggest_reading(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
     report["bundle"] = {"name": "`reboot`"}
-    assert "reboot" not in choose_next_step(report)
-    assert choose_next_step(report | {"verdict": {"next": "Mend it."}}) == "Mend it."
+    assert "reboot" not in suggest_reading(report)
 
 
 def test_page_lists_configuration_changes_and_marks_them_on_the_timeline():

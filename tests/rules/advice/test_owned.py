@@ -5,7 +5,6 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze, check, why
-from pcmklog.rules.advice.next_step import first_safe_step
 from tests.state.placement.cibs import DOWN, cib, history, node, pairs, primitive, wrap
 from tests.support.diagnosis import report_of, start
 
@@ -60,7 +59,7 @@ def test_the_fencing_constraint_of_drbd_asks_for_the_node_with_the_data(tmp_path
         assert deletion
         assert "Danger: this lets an outdated copy be promoted" in before
         assert "crm_attribute" not in text
-    assert "cibadmin" not in first_safe_step(advice)
+    assert "cibadmin" not in str(report["postmortem"]["incidents"])
 
 
 def test_with_that_node_online_the_replication_is_looked_at(tmp_path):

@@ -5,12 +5,17 @@ import re
 import pytest
 
 from pcmklog.rules.advice.environment import Environment, stack_environment
-from pcmklog.rules.advice.next_step import first_safe_step
-from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.render import render_advice, render_steps
 from pcmklog.words import version_key
 
 NAMES = {"node": "node1", "resource": "vip"}
 VARIANTS = "1. Look:\n   `my-quorum -s`\n   With CMAN:\n   `my-cman status`\n2. Wait."
+
+
+def first_safe_step(advice):
+    step = find_first_safe_step(render_steps(advice, stack_environment("corosync"), NAMES.get))
+    return step and step.text
 
 
 def on(stack, advice, **names):
@@ -90,10 +95,11 @@ def test_each_command_has_its_node_once():
 
 
 def test_a_drastic_step_has_its_precondition_and_effect_and_is_no_next_step():
-    advice = on("corosync", "1. Start it:\n   @force-start\n2. Look:\n   @show-load")
+    template = "1. Start it:\n   @force-start\n2. Look:\n   @show-load"
+    advice = on("corosync", template)
     assert re.search(r"Danger: this starts vip .* Only if vip is disabled and runs on no node\. On node1", advice)
-    assert first_safe_step(advice) == "Look. On node1:\n`uptime`"
-    assert first_safe_step(on("corosync", "1. Start it:\n   @force-start")) == ""
+    assert first_safe_step(template) == "Look. On node1:\n`uptime`"
+    assert first_safe_step("1. Start it:\n   @force-start") is None
 
 
 def test_a_restart_says_what_it_does_on_that_stack():
@@ -113,7 +119,7 @@ def test_a_written_out_command_of_the_table_is_spelled_for_the_stack():
 
 
 def test_a_written_out_command_that_is_drastic_is_no_next_step():
-    advice = on("corosync", "1. Try:\n   `crm_resource --force-start -r <resource> -V`\n2. Wait.")
+    advice = "1. Try:\n   `crm_resource --force-start -r <resource> -V`\n2. Wait."
     assert first_safe_step(advice) == "Wait."
 
 
@@ -129,3 +135,14 @@ def test_names_are_filled_in_unless_a_shell_could_take_them_for_more():
     assert on(None, "`crm_resource -r <resource>`", resource="--force") == "`crm_resource -r <resource>`"
     assert on(None, "Start <resource>.", resource="the <node>") == "Start the <node>."
     assert on(None, "On <node>: `ssh <node>`", node=None) == "On the node: `ssh <node>`"
+
+
+def test_a_step_that_its_author_calls_dangerous_is_no_next_step():
+    assert first_safe_step("1. Wipe it.\n   Danger: this deletes the data.\n   `wipe`\n2. Wait.") == "Wait."
+
+
+def test_of_unnumbered_advice_the_next_step_is_as_many_sentences_as_say_enough():
+    short = "Find the limit. Raise it in the unit file of the daemon that could not fork."
+    assert first_safe_step(f"{short} Then restart.") == short
+    long = "Stop Pacemaker first, then Corosync, in this order on all nodes of the cluster."
+    assert first_safe_step(f"{long} Then start it.") == long

@@ -8,10 +8,8 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.environment import FACTS, PRODUCTS, Environment, stack_environment
-from pcmklog.rules.advice.next_step import first_safe_step
-from pcmklog.rules.advice.render import PLACEHOLDER, parse_reference, render_advice
+from pcmklog.rules.advice.render import PLACEHOLDER, parse_reference, print_steps, render_advice, render_steps
 from pcmklog.rules.advice.table import EFFECTS, load_commands
-from pcmklog.words import first_step
 from tests.support.advice import SOURCES, templates
 
 COMMANDS = load_commands()
@@ -94,9 +92,10 @@ def test_a_reference_gives_only_arguments_that_its_command_takes():
 
 def test_on_every_stack_advice_begins_with_a_step_that_a_summary_may_show():
     for template, environment in product(templates(), ENVIRONMENTS):
-        advice = render_advice(template, environment)
-        assert "`@" not in advice
-        assert first_safe_step(advice) == first_step(advice), (environment.facts, advice)
+        steps = render_steps(template, environment)
+        assert "`@" not in print_steps(steps)
+        assert all(step.is_safe for step in steps[:1]), (environment.facts, steps)
+        assert [step.is_safe for step in steps] == ["Danger: " not in step.text for step in steps]
 
 
 def test_old_systems_are_not_sent_to_systemd_nor_other_stacks_to_pacemaker():

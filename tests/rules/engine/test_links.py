@@ -1,7 +1,7 @@
 """Findings are linked by identity before time, and one cause makes one incident."""
 
 from pcmklog.incidents.grouping import incidents
-from pcmklog.incidents.verdict import urgent
+from pcmklog.incidents.next_step import choose_most_urgent
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 
@@ -60,4 +60,4 @@ def test_what_came_after_the_headline_is_not_the_root():
 
 def test_a_setting_that_led_to_failed_fencing_is_dealt_with_first():
     fencing, stack = linked(finding("VER304", None), finding("FEN602", 5.0, severity="critical"))
-    assert urgent(fencing, stack) is stack
+    assert choose_most_urgent(fencing, stack) is stack

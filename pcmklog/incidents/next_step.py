@@ -1,27 +1,33 @@
-"""Choose the next step from the cause and the last known state, and never ask for what the bundle has."""
+"""Choose what to do about an incident, from the cause and the last known state; never ask for what the bundle has."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from functools import cache
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pcmklog.incidents.claims import NodeEndState
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
-from pcmklog.incidents.diagnosis.subjects import Subject, load_results
-from pcmklog.model import Finding
+from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, describe_subject, load_results
+from pcmklog.incidents.impact import impact_of
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.lessons import find_lesson
+from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.arguments import Arguments, Proofs
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.next_step import first_safe_step
-from pcmklog.rules.advice.render import PLACEHOLDER, render_advice
+from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
+from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
-from pcmklog.words import COMMAND, STEP, listing
+from pcmklog.words import listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Location, Resource
@@ -46,13 +52,68 @@ CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
 FORCE_UNMOUNT = "Or let the agent kill them: <resource> has force_unmount=false, and force_unmount=safe would do so."
 CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
+START_IF_AWAY = "Start the cluster on <node>, unless it has rejoined since:\n@start-cluster"
+START_PACEMAKER = "Once the cause is removed, start Pacemaker on <node>:\n@start-pacemaker"
+STARTS = frozenset(
+    {
+        "start-cluster", "start-pacemaker", "start-all-nodes", "start-plugin-v1", "start-cman-stack",
+        "restart-cluster", "restart-pacemaker", "restart-plugin-v1", "restart-proxmox-cluster",
+    }
+)  # fmt: skip
+"""Entries of the table of commands that bring a node back."""
+MAX_STARTED_NODES = 8
 MOVE_S = 600.0  # from a move to the operation that fails
-BLOCKING = ("start", "promote")
-"""Operations whose failure keeps the resource off the node until it is cleaned up."""
 
 
-def advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Sequence[Finding]) -> str:
-    """Return how to correct the cause of a failed operation or process; empty if the rule's advice is better.
+def choose_next_step(store: Store, report: IncidentReport) -> tuple[AdviceStep | None, Finding]:
+    """Return what to do first about an incident, and the finding that the step is for."""
+    diagnosis = report.diagnosis or Diagnosis()
+    root = diagnosis.root or report.root
+    first = choose_most_urgent(report.headline.finding, root)
+    if diagnosis.still_blocked and first is root:  # why a node was lost can wait until the service is back
+        first = diagnosis.still_blocked
+    subject, cause = diagnosis.subject, diagnosis.cause
+    is_about_cause = subject is not None and first in (root, subject.finding)
+    if subject and cause and is_about_cause and (step := _advise_on_cause(store, subject, cause, report.findings)):
+        return step, subject.finding
+    if step := _advise_without_cause(store, first, describe_subject(store, first) if report.diagnosis else None):
+        return step, first
+    return find_first_safe_step(report.root.steps), report.root
+
+
+def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
+    """Return what to deal with first: the root, unless all recovery waits for a fencing that failed.
+
+    Where a wrong setting led to that fencing, a device that works would only reset the node again and again.
+    """
+    blocked = impact_of(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
+    return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
+
+
+def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
+    """Return the report with the next step, the repair of what made it worse, and the start of absent nodes."""
+    first, about = choose_next_step(store, report)
+    steps = [first] if first else []
+    for finding in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
+        repair, step = find_lesson(finding, "repair"), find_first_safe_step(finding.steps)
+        if repair and step not in steps:
+            steps.append(step._replace(text=f"{repair} {step.text}") if step else AdviceStep(repair))
+    started = (about.node, *about.nodes) if first and not STARTS.isdisjoint(first.commands) else ()
+    absent = (one for one in report.state if isinstance(one, NodeEndState) and not one.is_well)
+    away = [one for one in absent if one.state.state != "separated" and one.name not in started]
+    steps += filter(None, (_advise_start(store, node) for node in away[:MAX_STARTED_NODES]))
+    return replace(report, next_step=first, actions=tuple(dict.fromkeys(steps)))
+
+
+def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
+    """Return the step that brings a node back, with the command for its stack."""
+    step = START_PACEMAKER if node.state.state == "no pacemaker" else START_IF_AWAY
+    environment = detect_environment(store, Finding(node.name, ""))
+    return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))
+
+
+def _advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Sequence[Finding]) -> AdviceStep | None:
+    """Return how to correct the cause of a failed operation or process; None if the rule's advice is better.
 
     `findings` are those of the incident: the resource may have failed again, and on other nodes.
     """
@@ -60,8 +121,8 @@ def advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: Se
     found = extract_arguments(cause.message)
     fixes = reason.fixes if reason else {}
     fix = next((fixes[name] for name in (*found, "") if name in fixes), "")
-    if not fix and not _only_runs(first_safe_step(finding.advice), SYSTEM_LOG):
-        return ""
+    if not fix and not _only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
+        return None
     fix = fix or (WHO_STOPPED if TERMINATED.search(cause.message) else CORRECT)
     if reason and reason.name == "missing file" and found.get("path", "").startswith(MADE_AT_RUNTIME):
         fix += f"\n{NEWER_AGENT}" if subject.is_operation else ""
@@ -99,19 +160,18 @@ def _find_leftover(store: Store, cib: Cib, resource: Resource, subject: Subject)
     return None
 
 
-def advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> str:
+def _advise_without_cause(store: Store, finding: Finding, subject: Subject | None) -> AdviceStep | None:
     """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not."""
     answered = [*_list_answered(store, subject)] if subject else []
-    steps = [first_safe_step(step) for step in re.split(rf"(?m)^(?={STEP.pattern})", finding.advice)]
-    steps = [step for step in steps if step]
+    steps = list_safe_steps(finding.steps)
     if not subject or not steps or not _only_runs(steps[0], answered):
-        return next(iter(steps), "")
+        return next(iter(steps), None)
     if subject.is_operation:
         return _render(store, finding, OWN_LOG, {})
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
     reading = [name for name, entry in load_commands().items() if entry.default.effect == "reads"]
     unanswered = (step for step in steps if not _only_runs(step, answered) and _only_runs(step, reading))
-    return next(unanswered, "") or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
+    return next(unanswered, None) or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
 
 
 def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
@@ -156,17 +216,9 @@ def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
         yield from FENCING
 
 
-def _only_runs(step: str, names: Collection[str]) -> bool:
-    """Return whether a rendered step has commands, and all are spellings of these entries."""
-    commands = [line[1:-1] for line in step.split("\n") if COMMAND.fullmatch(line)]
-    return bool(commands) and all(any(_match_entry(name).fullmatch(line) for name in names) for line in commands)
-
-
-@cache
-def _match_entry(name: str) -> re.Pattern[str]:
-    entry = load_commands()[name]
-    lines = (line for spelling in (entry.default, *entry.variants) for line in spelling.run)
-    return re.compile("|".join("[^']+".join(map(re.escape, PLACEHOLDER.split(line)[::2])) for line in lines))
+def _only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
+    """Return whether a step has commands, and all are among these entries of the table."""
+    return step is not None and bool(step.commands) and all(name in names for name in step.commands)
 
 
 def _name_program(cause: LogLine, finding: Finding) -> str:
@@ -179,9 +231,9 @@ def _name_program(cause: LogLine, finding: Finding) -> str:
     return cause.program or "the service"
 
 
-def _render(store: Store, finding: Finding, step: str, values: Mapping[str, str]) -> str:
+def _render(store: Store, finding: Finding, step: str, values: Mapping[str, str]) -> AdviceStep | None:
     arguments = Arguments(Proofs(store, [finding]), finding)
     environment = detect_environment(store, finding)
-    return first_safe_step(
-        render_advice(f"1. {step}", environment, lambda name: values.get(name) or arguments.get(name))
+    return find_first_safe_step(
+        render_steps(f"1. {step}", environment, lambda name: values.get(name) or arguments.get(name))
     )

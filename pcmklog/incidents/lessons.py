@@ -6,7 +6,7 @@ from functools import cache
 from typing import Any
 
 from pcmklog import packaged
-from pcmklog.report.facts import Row
+from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import find_table
 
 
@@ -16,10 +16,10 @@ def load_lessons() -> dict[str, Any]:
     return packaged.table(__package__, "lessons.toml")
 
 
-def find_lesson(finding: Row, key: str) -> str:
+def find_lesson(finding: Finding, key: str) -> str:
     """Return an entry for a finding: that of its variant, else of its operation, else of its code."""
-    lessons = find_table(str(finding.get("code"))).lessons
-    variants = (finding.get("variant"), finding.get("operation"), "")
+    lessons = find_table(finding.code).lessons
+    variants = (*filter(None, (finding.variant, finding.operation)), "")
     values = (getattr(lesson, key) for variant in variants for lesson in lessons if lesson.variant == variant)
     return str(next(filter(None, values), ""))
 

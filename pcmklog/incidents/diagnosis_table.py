@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sentences import describe_claim
 from pcmklog.store import Store
 
 CREATE = """
@@ -25,21 +26,24 @@ def has_diagnoses(store: Store) -> bool:
     return bool(store.rows(EXISTING))
 
 
-def write_diagnoses(store: Store, diagnoses: Mapping[str, Diagnosis]) -> None:
+def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
     """Replace the table `diagnosis`, which is a view if it came from a saved database."""
     for existing in store.rows(EXISTING):
         store.execute(f"drop {existing.kind} diagnosis")
     store.execute(CREATE)
-    rows = [(incident, *row) for incident, diagnosis in diagnoses.items() for row in _list_rows(store, diagnosis)]
+    rows = [(report.incident.id, *row) for report in reports for row in _list_rows(report)]
     for number, row in enumerate(rows):
         store.execute("insert into diagnosis values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", number, *row)
 
 
-def _list_rows(store: Store, diagnosis: Diagnosis) -> Iterator[tuple[object, ...]]:
-    for one in diagnosis.statements:
-        proof = next(iter(store.evidence(one.proof, one.node)), None) if one.proof is not None else None
-        place = (proof.file, proof.line) if proof else (None, None)
-        yield one.role, one.basis, one.at, one.node, one.text, diagnosis.reason if one.role == "cause" else None, *place
-    for role, text in (*(("ruled out", text) for text in diagnosis.ruled_out), ("fix", diagnosis.fix)):
-        if text:
-            yield role, None, None, None, text, None, None, None
+def _list_rows(report: IncidentReport) -> Iterator[tuple[object, ...]]:
+    if (diagnosis := report.diagnosis) is None:
+        return
+    for claim in diagnosis.claims:
+        line, reason = report.find_line(claim), diagnosis.reason if claim.role == "cause" else None
+        place = (line.file, line.line) if line else (None, None)
+        yield claim.role, claim.basis, claim.at, claim.node, describe_claim(claim), reason, *place
+    for claim in diagnosis.ruled_out:
+        yield "ruled out", None, None, None, describe_claim(claim), None, None, None
+    if report.next_step:
+        yield "fix", None, None, None, report.next_step.text, None, None, None

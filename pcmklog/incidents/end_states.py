@@ -1,0 +1,78 @@
+"""Find the state in which the services and nodes that incidents hit are when the logs end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from pcmklog.database.rows import grouped
+from pcmklog.incidents.claims import EndState, NodeEndState, ServiceEndState, cite
+from pcmklog.incidents.grouping import Incident
+from pcmklog.model import Finding
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.resources.places import Place, find_places, find_requested_stops
+from pcmklog.store import Store
+from pcmklog.words import natural
+
+WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
+
+
+def find_end_states(store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]) -> list[EndState]:
+    """Return the states for the incidents of one cluster."""
+    return sort_end_states([*_list_services(store, incidents, by_id), *_list_nodes(store, incidents)])
+
+
+def sort_end_states(states: Iterable[EndState]) -> list[EndState]:
+    """Return the services and then the nodes, the worst of each first."""
+
+    def rank(claim: EndState) -> int:
+        if isinstance(claim, ServiceEndState):
+            return WORST_FIRST.index(claim.place.state)
+        return len(WORST_FIRST) + claim.is_well
+
+    return sorted(states, key=lambda claim: (rank(claim), natural(claim.name)))
+
+
+def _list_services(
+    store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]
+) -> Iterator[ServiceEndState]:
+    """Yield the state of the resources that were down or failed; members of a group in one state share a claim."""
+    services = {row.resource: row for row in store.table("service")}
+    affected: dict[str, dict[str, None]] = {}
+    for incident in incidents:
+        failed = (name.partition(":")[0] for one in incident.findings for name in by_id[one].resources)
+        for name in (*(row.resource for row in incident.outages), *failed):
+            if name in services and services[name].form not in ("fencing", "connection"):
+                affected.setdefault(name, {})[incident.id] = None
+    faults = {(row.resource, row.began) for one in incidents for row in one.outages}
+    requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}
+    places = find_places(store) | {name: Place("stopped") for name in requested}
+    alike: dict[tuple[str, Place], list[str]] = {}
+    for name in affected:
+        alike.setdefault((services[name].parent or name, places[name]), []).append(name)
+    members = grouped(services.values(), "parent")
+    for (parent, place), names in alike.items():
+        is_whole = len(names) > 1 and all(
+            row.resource in names or row.nodes == [*place.nodes] for row in members[parent]
+        )
+        for name, resources in [(parent, names)] if is_whole else [(name, [name]) for name in names]:
+            last = services[resources[0]]
+            yield ServiceEndState(
+                name=name,
+                resources=tuple(resources),
+                place=place,
+                incidents=tuple(dict.fromkeys(one for resource in resources for one in affected[resource])),
+                **cite("not in the logs" if place.state == "unknown" else "logged", last.event, last.since),
+            )
+
+
+def _list_nodes(store: Store, incidents: Sequence[Incident]) -> Iterator[NodeEndState]:
+    """Yield the state of the nodes that were absent during an incident, or whose Pacemaker has been down since one."""
+    for node, state in find_node_states(store).items():
+        own = tuple(
+            incident.id
+            for incident in incidents
+            if any(absence.node == node for absence in incident.absences)
+            or (state.state == "no pacemaker" and node in incident.nodes and incident.covers(state.since))
+        )
+        if own and state.state != "unknown":
+            yield NodeEndState(name=node, state=state, incidents=own, **cite("inferred", None, state.since, node))

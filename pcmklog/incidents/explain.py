@@ -1,0 +1,62 @@
+"""Build the report of each incident: diagnose it, arrange its claims, add the last state, and choose the actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cache
+
+from pcmklog.incidents.claims import EndState
+from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
+from pcmklog.incidents.end_states import find_end_states
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
+from pcmklog.incidents.next_step import add_actions
+from pcmklog.model import Evidence, Finding, Line
+from pcmklog.store import Store
+
+MAX_DIAGNOSED = 10
+"""So many incidents, the gravest first, are diagnosed: each one unpacks some megabytes of a large log."""
+
+
+def explain_incidents(
+    store: Store,
+    incidents: Sequence[Incident],
+    findings: Sequence[Finding],
+    clusters: Sequence[Cluster] = (),
+    max_diagnosed: int = MAX_DIAGNOSED,
+) -> list[IncidentReport]:
+    """Return a report for each incident, in their order; `clusters` are those of a bundle that has several."""
+    diagnosed = {incident.id for incident in incidents[:max_diagnosed]}
+    groups: list[tuple[str | None, Store, Sequence[Finding]]]
+    groups = [(one.name, one.store, one.localize_findings()) for one in clusters] or [(None, store, findings)]
+    reports = {
+        report.incident.id: replace(report, cluster=name)
+        for name, own_store, own_findings in groups
+        for report in _explain_cluster(own_store, incidents, own_findings, diagnosed)
+    }
+    return [reports[incident.id] for incident in incidents]
+
+
+def _explain_cluster(
+    store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], diagnosed: set[str]
+) -> Iterator[IncidentReport]:
+    by_id = {finding.id: finding for finding in findings}
+    if not (own := [incident for incident in incidents if incident.root in by_id]):
+        return
+
+    @cache
+    def read_line(proof: int | Line) -> Evidence | None:
+        return next(iter(store.evidences([proof], most=1)[0]), None)
+
+    states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
+    for state in find_end_states(store, own, by_id):
+        for name in state.incidents:
+            states[name].append(state)
+    services = (row for row in store.table("service") if row.form not in ("fencing", "connection"))
+    are_services_logged = any(row.nodes is not None for row in services)
+    for incident in own:
+        diagnosis = diagnose_incident(store, incident, by_id) if incident.id in diagnosed else None
+        report = arrange_claims(incident, by_id, diagnosis, read_line, are_services_logged=are_services_logged)
+        yield add_actions(store, replace(report, state=tuple(states[incident.id])))

@@ -1,0 +1,244 @@
+"""An incident as a value: its claims, each in one part.  Every view of an incident is written from this."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from pcmklog.incidents.claims import (
+    AnyClaim,
+    Basis,
+    Claim,
+    EndState,
+    Found,
+    LogSpan,
+    NodeReturned,
+    NoOutage,
+    ProgramLogged,
+    RuleStates,
+    ServiceDown,
+    cite,
+)
+from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.downtime import merge_outages
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.impact import happened, impact_of
+from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
+from pcmklog.model import AdviceStep, Evidence, Finding, Line
+from pcmklog.rules.engine import causes
+from pcmklog.words import natural
+
+ReadLine = Callable[[int | Line], Evidence | None]
+"""Gives the best log line of an event or an address."""
+
+MAX_PREVENTION = 3
+MAX_COMPARED_LINES = 40  # of a finding, among which that of a claim is looked for
+EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
+
+
+@dataclass(frozen=True, kw_only=True)
+class IncidentReport:
+    """All that is said about an incident.
+
+    `findings` are its own, in the order of telling.  `nearby` is a first fault that is not shown to have led to the
+    headline, with its own cause.  `prolonging` is the finding that the cause is about where that is not the root: what
+    kept a service from being recovered.  `diagnosis` is None where no cause was sought.
+    """
+
+    incident: Incident
+    findings: tuple[Finding, ...]
+    root: Finding
+    prolonging: Finding | None
+    diagnosis: Diagnosis | None
+    headline: Found
+    impact: tuple[AnyClaim, ...]
+    trigger: tuple[AnyClaim, ...]
+    cause: tuple[AnyClaim, ...]
+    nearby: tuple[AnyClaim, ...]
+    worse: tuple[AnyClaim, ...]
+    related: tuple[Found, ...]
+    ruled_out: tuple[AnyClaim, ...]
+    returns: tuple[NodeReturned, ...]
+    prevention: tuple[str, ...]
+    read_line: ReadLine = field(compare=False, repr=False)
+    state: tuple[EndState, ...] = ()
+    cluster: str | None = None
+    next_step: AdviceStep | None = None
+    actions: tuple[AdviceStep, ...] = ()
+
+    @property
+    def outages(self) -> list[ServiceDown]:
+        """The services that were down."""
+        return [claim for claim in self.impact if isinstance(claim, ServiceDown)]
+
+    def find_line(self, claim: Claim) -> Evidence | None:
+        """Return the log line that proves a claim best."""
+        return self.read_line(claim.evidence[0]) if claim.evidence else None
+
+
+def arrange_claims(
+    incident: Incident,
+    by_id: Mapping[str, Finding],
+    diagnosis: Diagnosis | None,
+    read_line: ReadLine,
+    *,
+    are_services_logged: bool,
+) -> IncidentReport:
+    """Put each fact of an incident into one part.  The state at the end and the actions are added later."""
+    parts = _Parts(incident, by_id, diagnosis or Diagnosis(), read_line)
+    cause, nearby = parts.split_causes()
+    worse = (*parts.list_worse(),)
+    absences = sorted(incident.absences, key=lambda absence: (absence.left, natural(absence.node)))
+    return IncidentReport(
+        incident=incident,
+        findings=parts.findings,
+        root=parts.root,
+        prolonging=parts.prolonging,
+        diagnosis=diagnosis,
+        headline=replace(parts.cite_finding(parts.headline), also_on=parts.find_alike()),
+        impact=(*parts.list_impact(are_services_logged=are_services_logged),),
+        trigger=(*parts.diagnosis.select("trigger"),),
+        cause=(*cause,),
+        nearby=(*nearby,),
+        worse=worse,
+        related=(*parts.list_related(worse),),
+        ruled_out=parts.diagnosis.ruled_out,
+        returns=tuple(
+            NodeReturned(absence=one, **cite("logged", None, one.rejoined or one.booted, one.node))
+            for one in absences
+            if one.rejoined is not None or one.booted is not None
+        ),
+        prevention=parts.list_prevention(worse),
+        read_line=read_line,
+    )
+
+
+class _Parts:
+    """Sorts the findings and the diagnosis of one incident."""
+
+    def __init__(
+        self, incident: Incident, by_id: Mapping[str, Finding], diagnosis: Diagnosis, read_line: ReadLine
+    ) -> None:
+        self.incident, self.diagnosis, self.read_line = incident, diagnosis, read_line
+        self.findings = tuple(by_id[name] for name in incident.findings)
+        self.headline, self.root = by_id[incident.headline], by_id[incident.root]
+        self.is_linked = any(one is self.root for one in (self.headline, *causes.ancestors(self.headline, by_id)))
+        self.causes = diagnosis.select("cause")
+        is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)
+        prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "in_cause"))
+        self.prolonging = next(prolonging, None) if is_stated else None
+
+    def cite_finding(self, finding: Finding, basis: Basis = "logged") -> Found:
+        """Return the claim of a finding; of a node that fell silent, only the lines of others are evidence."""
+        evidence = finding.evidence
+        if find_lesson(finding, "silent"):
+            lines = ((proof, self.read_line(proof)) for proof in evidence[:MAX_COMPARED_LINES])
+            evidence = tuple(proof for proof, line in lines if line and line.node not in (None, finding.node))
+        has_better_line = any(isinstance(claim, ProgramLogged) for claim in self.causes)
+        return Found(
+            finding=finding,
+            omits_quote=finding is self.root and bool(finding.operation and finding.quote) and has_better_line,
+            basis=basis,
+            evidence=evidence,
+            searched=None if evidence else LogSpan(finding.nodes, finding.at, finding.until),
+            at=happened(finding),
+            node=finding.node,
+        )
+
+    def find_alike(self) -> tuple[Finding, ...]:
+        """Return the findings that say the same as the headline about other nodes, in the same second."""
+        headline = self.headline
+        if not (headline.node and impact_of(headline.code).merges_nodes):
+            return ()
+        others = (one for one in self.findings if one.node and one.node != headline.node)
+        return tuple(one for one in others if _identify(one) == _identify(headline))
+
+    def list_impact(self, *, are_services_logged: bool) -> Iterator[AnyClaim]:
+        """Yield the outages, those that were over before the fault last, and then the risks that rules name."""
+        outages = [
+            ServiceDown(
+                outage=row,
+                is_earlier=self._is_before_fault(row.ended),
+                **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
+            )
+            for row in merge_outages(self.incident.outages)
+        ]
+        yield from sorted(outages, key=lambda claim: claim.is_earlier)
+        if not outages:
+            yield NoOutage(
+                are_services_logged=are_services_logged,
+                effect=find_lesson(self.headline, "impact") or find_lesson(self.root, "impact"),
+                basis="not in the logs",
+                searched=LogSpan((), self.incident.began, self.incident.ended),
+            )
+        risks = {text: one for one in self.findings if (text := find_lesson(one, "risk"))}
+        for text, finding in risks.items():
+            yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
+
+    def _is_before_fault(self, ended: float | None) -> bool:
+        faults = self.root, self.headline
+        return ended is not None and all(one.at is not None and one.at - ended > EARLIER_S for one in faults)
+
+    def split_causes(self) -> tuple[list[AnyClaim], list[AnyClaim]]:
+        """Return the claims on the cause of the headline, and those on a root that is only near it in time.
+
+        The diagnosis is about the root, unless its first quoted line is nearer to the headline.
+        """
+        claims = self.diagnosis.select("cause", "before", "clue")
+        claims += [self.diagnosis.nothing_found] if self.diagnosis.nothing_found else []
+        if self.root is self.headline:
+            return claims, []
+        root = replace(self.cite_finding(self.root, self._find_basis()), role="cause")
+        if self.is_linked or self.root.at is None:
+            return [root, *claims], []
+        at = next((claim.at for claim in claims if hasattr(claim, "quote")), None)
+        is_nearer = at is not None and abs(at - (self.headline.at or at)) < abs(at - self.root.at)
+        return (claims, [root]) if is_nearer or self.prolonging else ([], [root, *claims])
+
+    def _find_basis(self) -> Basis:
+        """Return how well the root is tied to the headline: it is logged only if every link between them is."""
+        if not self.is_linked:
+            return "same time"
+        by_id = {one.id: one for one in self.findings}
+        chain = [one for one in (self.headline, *causes.ancestors(self.headline, by_id)) if one is not self.root]
+        return "logged" if all(one.link and one.link.basis == "logged" for one in chain) else "inferred"
+
+    def list_worse(self) -> Iterator[AnyClaim]:
+        """Yield what made it worse; a claim and a finding that share a line are the same."""
+        others = [one for one in self.findings if one is not self.root and one is not self.headline]
+        codes = {self.root.code, self.headline.code}
+        for claim in self.diagnosis.select("worse"):
+            same = next((one for one in others if self._shares_line(claim, one)), None)
+            codes |= {same.code} if same else set()
+            yield replace(claim, finding=same) if same else claim
+        for finding in others:
+            if finding.code not in codes and finding.severity != "info" and find_lesson(finding, "repair"):
+                codes.add(finding.code)
+                yield replace(self.cite_finding(finding), role="worse")
+
+    def _shares_line(self, claim: Claim, finding: Finding) -> bool:
+        """Return whether a finding has the line of a claim; only its first counts, for others quote later ones too."""
+        line = self.read_line(claim.evidence[0]) if claim.evidence else None
+        own = map(self.read_line, finding.evidence[: MAX_COMPARED_LINES if find_lesson(finding, "repair") else 1])
+        return line is not None and any(one and (one.file, one.line) == (line.file, line.line) for one in own)
+
+    def list_related(self, worse: Sequence[AnyClaim]) -> Iterator[Found]:
+        """Yield the findings that no other part has."""
+        placed = {one.id for one in (self.root, self.headline, self.prolonging, *(c.finding for c in worse)) if one}
+        rest = (one for one in self.findings if one.id not in placed and one.severity != "info")
+        return map(self.cite_finding, rest)
+
+    def list_prevention(self, worse: Sequence[AnyClaim]) -> tuple[str, ...]:
+        """Return how to prevent it; where the cause is known, what a rule says of its symptom is beside the point."""
+        by_reason = find_reason_lesson(self.diagnosis.reason, "prevent")
+        findings = [self.prolonging, None if by_reason else self.root, *(claim.finding for claim in worse)]
+        is_symptom = by_reason and self.headline is self.root
+        findings += [self.headline] if find_lesson(self.headline, "repair") and not is_symptom else []
+        lessons = (by_reason, *(find_lesson(one, "prevent") for one in findings if one))
+        return tuple(filter(None, dict.fromkeys(lessons)))[:MAX_PREVENTION]
+
+
+def _identify(finding: Finding) -> tuple[object, ...]:
+    """Return what is equal in findings that differ only in their node."""
+    second = None if finding.at is None else int(finding.at)
+    return finding.code, finding.variant, finding.severity, finding.resources, finding.quote, second

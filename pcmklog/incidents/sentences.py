@@ -1,0 +1,403 @@
+"""Put claims into words.  No other module does, and nothing reads the result again."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple, assert_never
+
+from pcmklog.incidents import claims
+from pcmklog.incidents.claims import AnyClaim, EndState
+from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
+from pcmklog.incidents.impact import phrase
+from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
+from pcmklog.model import Evidence
+from pcmklog.state.nodes.presence import NodeState, describe_return
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.state.resources.blocked import FAILED
+from pcmklog.state.resources.places import Place
+from pcmklog.store import Row
+from pcmklog.words import NOBODY, clock, day, duration, full_stop, listing
+
+MAX_EDITS = 2
+MAX_NODES = 3  # that are named in a headline
+MAX_OUTAGE_SENTENCES = 4
+MAX_MEMBERS = 4  # of a group, that are named
+SHORTEST_S = 0.1
+OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
+NO_PLACE_EFFECTS = {
+    "blocked": "",
+    "blocked later": "a further reason came later: ",
+    "no recovery": "the cluster left it alone: ",
+    "no failover": "no other node could take over: ",
+}
+CLUE = "A clue, not shown to be the cause: "
+NO_OUTAGE = "These logs record no downtime of a service."
+NO_SERVICES = "These logs do not show whether a service was down."
+
+
+def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
+    """Return what a claim says, as a clause without its node and time, or as sentences where it has neither."""
+    match claim:
+        case claims.Found():
+            return _describe_finding(claim)
+        case claims.RuleStates() | claims.HostRecorded():
+            return claim.text
+        case claims.ProgramLogged():
+            return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
+        case claims.CommandRun():
+            return f"{claim.user} ran: {claim.quote}"
+        case claims.ConfigurationChanged():
+            return _describe_change(claim)
+        case claims.AttributeChanged():
+            return f"the node attribute {claim.name} of {claim.owner} changed from {claim.old} to {claim.new}"
+        case claims.FencingRequested():
+            return f"somebody asked for the fencing of {claim.target} (node attribute terminate)"
+        case claims.ShutdownRequested():
+            return f"Pacemaker was asked to shut down on {claim.node}"
+        case claims.PacemakerStarted():
+            return f"Pacemaker started on {listing(claim.nodes)}"
+        case claims.MovedOffFencedNode():
+            return f"{claim.resource} had to leave {claim.target}, which was to be fenced"
+        case claims.Recovering():
+            return f"the cluster was recovering from a failed {claim.operation} of {claim.resource}"
+        case claims.CleanedUp():
+            return f"the history of {claim.resource} was cleaned up"
+        case claims.FencingDelayed():
+            attempts = "1 attempt" if claim.attempts == 1 else f"{claim.attempts} attempts"
+            return f"{attempts} to fence {claim.target} failed, which delayed the recovery by {duration(claim.seconds)}"
+        case claims.StopTimedOut():
+            return f"the cluster waited {duration(claim.seconds)} for the stop of {claim.resource} to time out"
+        case claims.NoPlace():
+            text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
+            return capitalize_clause(text) if claim.effect == "blocked" else text
+        case claims.ServiceDown():
+            return describe_outage(claim.outage)
+        case claims.NoOutage():
+            return f"{claim.effect} {NO_OUTAGE if claim.are_services_logged else NO_SERVICES}".strip()
+        case claims.NodeReturned():
+            return next(describe_returns([claim]))
+        case claims.ServiceEndState() | claims.NodeEndState():
+            return next(describe_end_states([claim]))
+        case claims.NothingStandsOut():
+            return f"no line of {claim.node} stands out around that time"
+        case claims.KernelFaultsAbsent():
+            *others, last = claim.faults
+            return f"no {', '.join(others)}{' or ' * bool(others)}{last} in the kernel log of {claim.node}"
+        case _:
+            assert_never(claim)
+
+
+def capitalize_clause(clause: str) -> str:
+    """Begin a sentence with a clause; a name, such as that of a node or a path, keeps its spelling."""
+    return clause[0].upper() + clause[1:] if re.match(r"(?:at|in|on|no|the) ", clause) else clause
+
+
+def _describe_finding(claim: claims.Found) -> str:
+    finding = claim.finding
+    if claim.also_on:
+        group = [finding, *claim.also_on]
+        return full_stop(phrase(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
+    return full_stop(finding.title)
+
+
+def _name_failure(claim: claims.ProgramLogged) -> str:
+    return f"the {claim.operation} of {claim.resource} failed: " if claim.resource else ""
+
+
+def _describe_change(claim: claims.ConfigurationChanged) -> str:
+    if not claim.user:
+        return "the configuration was changed"
+    edits = "; ".join(claim.edits[:MAX_EDITS]) + (" ..." if len(claim.edits) > MAX_EDITS else "")
+    return f"{claim.user} changed the configuration with {claim.tool}: {edits}"
+
+
+def _describe_reason(reason: Reason) -> str:
+    """Return the text of a reason with the id of its element in the CIB."""
+    is_named = not reason.ids or reason.ids[0] in reason.text or reason.kind in (*FAILED, "no-promotion-score")
+    return reason.text if is_named else f"{reason.text} (id {reason.ids[0]})"
+
+
+# ---------------------------------------------------------------------- with node and time
+
+
+class Sentence(NamedTuple):
+    """Our words, and the text of a log that they introduce."""
+
+    text: str
+    quote: str = ""
+
+
+def state_claim(claim: AnyClaim) -> str:
+    """Return a claim as a sentence that begins with its node and time, for a paragraph."""
+    if isinstance(claim, claims.Found):
+        return describe_claim(claim)
+    place = " ".join(filter(None, (_name_node(claim), "" if claim.at is None else f"at {clock(claim.at)}")))
+    return full_stop(f"{capitalize_clause(place)}, {describe_claim(claim)}" if place else describe_claim(claim))
+
+
+def introduce_claim(claim: AnyClaim, began: float | None, line: Evidence | None = None, lead: str = "") -> Sentence:
+    """Return a claim as an entry of a post-mortem, above its `line`; times of other days than `began` get a date."""
+    time, text = _format_time(claim.at, began), describe_claim(claim)
+    if isinstance(claim, claims.Found):
+        return Sentence(f"{lead}{full_stop(claim.finding.lead) if claim.omits_quote and claim.finding.lead else text}")
+    if claim.role is None:
+        return Sentence(full_stop(capitalize_clause(text)))
+    if claim.role == "worse":
+        text = ": ".join(filter(None, (text, _name_error(claim))))
+    elif isinstance(claim, claims.ProgramLogged):
+        return _introduce_line(claim, time, line, lead)
+    elif claim.role != "cause":
+        return _introduce_event(claim, time, line, lead)
+    return Sentence(capitalize_clause(_append_place(text, claim, time)))  # a state of affairs
+
+
+def _introduce_line(claim: claims.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
+    program, quote = _split_quote(claim, line)
+    where = _name_node(claim)
+    who = f"{program} {where}".strip() if program else claim.node if where else "the node"
+    return Sentence(capitalize_clause(f"{lead}{_name_failure(claim)}{who} logged{time and f' at {time}'}:"), quote)
+
+
+def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: str) -> Sentence:
+    has_node = isinstance(claim, claims.ShutdownRequested | claims.PacemakerStarted)
+    place = " ".join(filter(None, (time and f"at {time}", "" if has_node else _name_node(claim))))
+    opening, text = f"{lead}{place if lead else capitalize_clause(place)}{', ' * bool(place)}", describe_claim(claim)
+    if not isinstance(claim, claims.CommandRun):
+        return Sentence(capitalize_clause(f"{opening}{full_stop(text)}"))
+    is_quoted = line is not None and claim.quote in " ".join(line.text.split())
+    return Sentence(f"{opening}{claim.user} ran:", claim.quote) if is_quoted else Sentence(f"{opening}{text}")
+
+
+def introduce_causes(
+    entries: Iterable[tuple[AnyClaim, Evidence | None]], began: float | None, reason: str | None, *, is_nearby: bool
+) -> Iterator[Sentence]:
+    """Yield the claims of a cause, each worded by how well it is known; `reason` is the class of the cause.
+
+    Of several lines that one program logged in the same second, only the first has an introduction.
+    """
+    opening, previous, has_clue = find_reason_lesson(reason, "cause"), None, False
+    for claim, line in entries:
+        if isinstance(claim, claims.Found):
+            is_doubtful = claim.basis == "same time" and not is_nearby
+            yield introduce_claim(claim, began, line, "Not shown to have led to it: " * is_doubtful)
+        elif isinstance(claim, claims.NothingStandsOut):
+            yield Sentence(f"The logs do not show why: {describe_claim(claim)}.")
+        elif claim.role == "cause":
+            text, quote = introduce_claim(claim, began, line)
+            yield Sentence("" if quote and text == previous else f"{opening} {text}".strip(), quote)
+            opening, previous = "", text
+        elif claim.role == "before":
+            yield introduce_claim(claim, began, line, "Earlier: ")
+        else:
+            yield introduce_claim(claim, began, line, "Another clue: " if has_clue else CLUE)
+            has_clue = True
+
+
+def _name_node(claim: AnyClaim) -> str:
+    return f"on {claim.node}" if claim.node and claim.node != NOBODY else ""
+
+
+def _format_time(at: float | None, began: float | None) -> str:
+    if at is None:
+        return ""
+    return clock(at) if began is not None and day(at) == day(began) else f"{day(at)} {clock(at)}"
+
+
+def _append_place(text: str, claim: AnyClaim, time: str) -> str:
+    place = ", ".join(filter(None, (claim.node if claim.node != NOBODY else None, time)))
+    return f"{text.rstrip('.')} ({place})." if place else full_stop(text)
+
+
+def _name_error(claim: AnyClaim) -> str:
+    """Return the error of what has to be repaired, from the finding that reports the same as a claim."""
+    finding = claim.finding
+    if finding is None or not find_lesson(finding, "repair"):
+        return ""
+    return finding.quote or finding.extra.get("reason", "")
+
+
+def _split_quote(claim: claims.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
+    """Return program and message; where the line has both in one piece, as a message without a program.
+
+    What looks like a program may be the word by which a secret behind it is recognised later.
+    """
+    whole = f"{claim.program}: {claim.quote}"
+    is_one_piece = claim.program and line is not None and " ".join(whole.split()) in " ".join(line.text.split())
+    return ("", whole) if is_one_piece else (claim.program, claim.quote)
+
+
+# ---------------------------------------------------------------------- services and nodes
+
+
+def describe_returns(returns: Iterable[claims.NodeReturned]) -> Iterator[str]:
+    """Yield when nodes booted and rejoined; those that did so in the same seconds share a sentence."""
+    alike: dict[tuple[int | None, ...], list[claims.NodeReturned]] = {}
+    for claim in returns:
+        alike.setdefault(_in_seconds(claim.absence.booted, claim.absence.rejoined), []).append(claim)
+    for same in alike.values():
+        nodes = {claim.absence.node: None for claim in same}
+        yield f"{listing(nodes)} {describe_return(same[0].absence, is_plural=len(nodes) > 1)}."
+
+
+def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
+    """Yield the state of services and nodes; those in the same state share a sentence."""
+    alike: dict[object, list[EndState]] = {}
+    for claim in states:
+        alike.setdefault(_identify_state(claim), []).append(claim)
+    for first, *others in alike.values():
+        if isinstance(first, claims.ServiceEndState):
+            words = _describe_place(first.place, is_plural=bool(others))
+        else:
+            words = _describe_node_state(first.state, is_plural=bool(others))
+        yield f"{listing(claim.name for claim in (first, *others))} {words}."
+
+
+def _identify_state(claim: EndState) -> object:
+    """Return all that the words for a state depend on."""
+    if isinstance(claim, claims.ServiceEndState):
+        return claim.place if claim.place.nodes else claim.place.state
+    state, absence = claim.state, claim.state.absence
+    if state.state in ("member", "separated", "down") and absence:
+        return "node", state.state
+    times = (absence.booted, absence.rejoined) if state.state == "booted" and absence else (state.since,)
+    return "node", state.state, *_in_seconds(*times)
+
+
+def _in_seconds(*times: float | None) -> tuple[int | None, ...]:
+    return tuple(None if at is None else int(at) for at in times)
+
+
+def _describe_place(place: Place, *, is_plural: bool) -> str:
+    is_, was, has, runs = ("are", "were", "have", "run") if is_plural else ("is", "was", "has", "runs")
+    if not place.nodes:
+        words = {
+            "down": f"{is_} not running",
+            "stopped": f"{was} stopped on request",
+            "removed": f"{was} removed from the configuration",
+        }
+        return words.get(place.state, f"{has} no later start in these logs")
+    promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
+    role = ", with no instance promoted" if place.state == "unpromoted" else promoted
+    source = f", according to {place.tool} at {clock(place.taken)}" if place.tool else ""
+    return f"{runs} on {listing(place.nodes)}{role}{source}"
+
+
+def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
+    is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
+    if state.state == "no pacemaker" or state.absence is None:
+        return f"{has} had no Pacemaker running since {clock(state.since)}"
+    return {
+        "member": "are members again" if is_plural else "is a member again",
+        "booted": describe_return(state.absence, is_plural=is_plural),
+        "separated": f"{is_} running but {has} not rejoined the other nodes",
+        "stopped": f"stopped {its} cluster software at {clock(state.since)}",
+        "no corosync": f"{has} had no Corosync running since {clock(state.since)}",
+        "down": f"{has} not rejoined the cluster in these logs",
+    }[state.state]
+
+
+# ---------------------------------------------------------------------- outages
+
+
+def describe_outages(outages: Iterable[claims.ServiceDown]) -> Iterator[str]:
+    """Yield a sentence for each service that was down; those of which the same is said share one."""
+    alike: dict[str, list[Row]] = {}
+    for row in (claim.outage for claim in outages):
+        alike.setdefault(f"{row.is_partial} {row.role} {describe_length(row)} {row.target}", []).append(row)
+    groups = [*alike.values()]
+    yield from (describe_outage(*rows) for rows in groups[:MAX_OUTAGE_SENTENCES])
+    if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
+        yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
+
+
+def describe_outage(*rows: Row) -> str:
+    """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
+    row, is_one = rows[0], len(rows) == 1
+    names = listing(map(_name_service, rows))
+    verb = (
+        ("was" if is_one else "were")
+        if row.ended is not None or row.is_removed
+        else ("has been" if is_one else "have been")
+    )
+    what = "without a promoted instance" if row.role == "promoted" else "unavailable"
+    if row.is_partial:
+        what = f"down on {row.source}"
+    if row.is_removed:
+        outcomes = ["later removed from the configuration"]
+    elif row.ended is None:
+        outcomes = [f"no later {'promotion' if row.role == 'promoted' else 'start'} in this log"]
+    else:
+        outcomes = [] if row.is_partial and row.target == row.source else [f"recovered on {row.target}"]
+    outcomes += ["other instances may have been running"] if row.is_partial else []
+    return f"{names} {verb} {what} {describe_length(row)}; {'; '.join(outcomes)}."
+
+
+def _name_service(outage: Row) -> str:
+    """Return the name of a resource, or of a group with the members that were down."""
+    if len(outage.resources) == 1:
+        return str(outage.resource)
+    members = (
+        ", ".join(outage.resources) if len(outage.resources) <= MAX_MEMBERS else f"{len(outage.resources)} resources"
+    )
+    return f"{outage.resource} ({members})"
+
+
+def describe_length(outage: Row) -> str:
+    """Return for how long and when, no more precisely than it is known: `for 12 s, from 07:00:07 to 07:00:19`."""
+    if outage.ended is None:
+        return f"{'from' if outage.is_removed else 'since'} {_describe_begin(outage)}"
+    begin, end = _describe_begin(outage), clock(outage.ended)
+    span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
+    if not outage.is_end_seen:
+        return f"{span} at the latest"
+    if outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S:
+        length = _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
+        return f"for {length} at {clock(outage.began)}" if outage.seconds < MOMENT_S else f"for {length}, {span}"
+    return _describe_range(outage, span)
+
+
+def _describe_range(outage: Row, span: str) -> str:
+    """Return the length of an outage whose begin is known only within bounds."""
+    shortest, end = _format_whole(outage.ended - outage.latest), clock(outage.ended)
+    is_brief = outage.ended - outage.latest < 1
+    if outage.earliest is None:
+        return f"for an unknown time, until {end}" if is_brief else f"for at least {shortest}, {span}"
+    longest = _format_whole(outage.ended - outage.earliest)
+    if outage.sign == "no response":
+        return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
+    lower = shortest.removesuffix(" s") if "min" not in longest else shortest
+    length = f"up to {longest}" if is_brief else f"{lower} to {longest}"
+    return f"for {length}, until {end} (it went down between {clock(outage.earliest)} and {clock(outage.latest)})"
+
+
+def _describe_begin(outage: Row) -> str:
+    if outage.earliest is None:
+        return f"{clock(outage.latest)} or earlier"
+    if outage.sign != "no response" and outage.latest - outage.earliest > MOMENT_S:
+        return f"some time between {clock(outage.earliest)} and {clock(outage.latest)}"
+    occasion = f", when {outage.source} {OCCASIONS[outage.sign]}" if outage.sign in OCCASIONS else ""
+    return f"{'' if outage.basis == 'seen' else 'about '}{clock(outage.began)}{occasion}"
+
+
+def describe_parts(outage: Row) -> str:
+    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
+    parts = [part for part in split_into_parts(outage) if part.seconds >= SHORTEST_S]
+    if len(parts) < 2 or sum(part.seconds for part in parts) < MOMENT_S or outage.earliest is None:
+        return ""
+    words = [
+        f"{part.name} {_format_whole(part.seconds) if outage.is_coarse else duration(part.seconds)}" for part in parts
+    ]
+    if outage.basis != "seen":
+        words[0] = f"{parts[0].name} about {_format_whole(max(parts[0].seconds, 1))}"
+    return f"{', '.join(words).capitalize()}."
+
+
+def _format_length(seconds: float, *, is_rough: bool) -> str:
+    if is_rough:
+        return "about a second or less" if round(seconds) <= 1 else f"about {_format_whole(seconds)}"
+    return duration(seconds) if seconds >= SHORTEST_S else f"less than {duration(SHORTEST_S)}"
+
+
+def _format_whole(seconds: float) -> str:
+    return f"{round(seconds)} s" if seconds < 10 else duration(seconds)

@@ -1,0 +1,109 @@
+"""An incident is made of claims: no view reads a title or an advice, and none changes a quotation."""
+
+import html
+import re
+from dataclasses import replace
+
+import pytest
+
+from pcmklog import report as reports
+from pcmklog.analyze import build_report, examine
+from pcmklog.incidents.claims import CleanedUp, LogSpan
+from pcmklog.report.postmortem.types import LABELS
+from tests.support.diagnosis import line, start
+from tests.support.paths import ROOT
+
+SAMPLES = ROOT / "sample_logs"
+BUNDLES = [
+    SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz",
+    SAMPLES / "bundles/corosync3-missing-certificate.tar.xz",
+    *(SAMPLES / f"rules/{code}/bad" for code in ("FEN602", "FEN603", "RSC801", "RSC810", "QRM501", "LOG001")),
+]
+AWKWARD = "denied: 'root'@'localhost' from db1; on localhost ran: x at 01:02:03: the logs of n1"
+REASON = f"Permission {AWKWARD}"
+COMMAND = f"crm node standby n1 # {AWKWARD}"
+
+
+def list_claims(report):
+    """Return all that the post-mortem and the verdict conclude, without the words of findings."""
+    postmortem = report["postmortem"]
+    entries = [
+        (part, entry | {"text": None} if entry["finding"] else entry)
+        for incident in postmortem["incidents"]
+        for part in ("title", *LABELS)
+        for entry in ([incident[part]] if part == "title" else incident[part])
+    ]
+    steps = [[one[key] for key in ("actions", "steps_of", "prevention", "picture")] for one in postmortem["incidents"]]
+    notes = [note["finding"] for note in (*postmortem["further_incidents"], *postmortem["notes"])]
+    diagnoses = [incident["diagnosis"] for incident in report["incidents"]]
+    return entries, steps, notes, diagnoses, [report[key] for key in ("impact", "present", "lacks")]
+
+
+def read_view(report, fmt):
+    text = reports.render(report, fmt)
+    if fmt == "html":
+        text = html.unescape(
+            re.sub(r"<[^>]*>", "", text.partition('<section id="verdict"')[2].partition("</section")[0])
+        )
+    return " ".join(text.replace("\\", "").replace("\u200b", "").split())
+
+
+@pytest.mark.parametrize("bundle", BUNDLES, ids=lambda path: f"{path.parent.name}/{path.name}")
+def test_other_titles_and_printed_advice_change_no_claim(bundle):
+    done = examine([bundle])
+    titles = {one.id: f"Words {one.id}: {AWKWARD}." for one in done.findings}
+    others = [replace(one, title=titles[one.id], lead="", advice="1. Danger: `reboot`") for one in done.findings]
+    before, after = (build_report(one, page=False) for one in (done, done._replace(findings=others)))
+    assert list_claims(after) == list_claims(before)
+    assert after["verdict"]["next"] == before["verdict"]["next"]
+    for incident in after["incidents"][:1]:
+        title = titles[incident["headline"]].removesuffix(".")
+        assert title in after["verdict"]["summary"]
+        assert [fmt for fmt in ("text", "postmortem", "html") if title not in read_view(after, fmt)] == []
+
+
+@pytest.fixture(scope="module")
+def log(tmp_path_factory):
+    """A start that fails after a command, among enough other lines to be no excerpt."""
+    planned = "pacemaker-schedulerd[9]:  notice: Actions: Move       shop    ( n1 -> n2 )"
+    calculated = "pacemaker-schedulerd[9]:  notice: Calculated transition 7, saving inputs in /p/pe-input-7.bz2"
+    lines = [
+        *(line(second, f"cron[{second}]: job ran") for second in range(0, 1990, 20)),
+        line(1998, f"sudo[5]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/sbin/{COMMAND}"),
+        line(1999, planned),
+        line(1999, calculated),
+        *start(2000, f"error ({AWKWARD})", f"shop[700]: {REASON}"),
+    ]
+    path = tmp_path_factory.mktemp("awkward") / "messages"
+    path.write_text("".join(lines))
+    return path
+
+
+def test_every_view_has_the_whole_quotations(log):
+    done = examine([log])
+    report = build_report(done, page=False)
+    (incident,) = report["postmortem"]["incidents"]
+    assert incident["title"]["text"] == "shop could not be started on n2 at 10:33:25."
+    assert [entry["quote"] for entry in (*incident["trigger"], *incident["cause"])] == [COMMAND, REASON]
+    assert report["findings"][0]["quote"] == AWKWARD
+    views = {fmt: read_view(report, fmt) for fmt in ("text", "postmortem", "md", "html")}
+    views["json"] = str([one["text"] for one in report["incidents"][0]["diagnosis"]["statements"]])
+    views["sql"] = " ".join(row.text for row in done.store.rows("select text from diagnosis"))
+    assert [name for name, text in views.items() if COMMAND not in text or REASON not in text] == []
+    assert REASON in report["verdict"]["summary"]
+
+
+def test_a_watch_has_the_whole_quotation(run, log):
+    first_line = run("watch", "-", input=log.read_text()).stdout.partition("\n")[0]
+    assert first_line.endswith(f"on n2 at 10:33:25: {AWKWARD}.")
+
+
+def test_each_entry_of_a_post_mortem_says_how_well_it_is_known(log):
+    (incident,) = build_report(examine([log]), page=False)["postmortem"]["incidents"]
+    assert [entry["basis"] for entry in (incident["title"], *incident["cause"])] == ["logged", "inferred"]
+
+
+def test_a_claim_needs_evidence_or_the_logs_that_were_searched():
+    assert CleanedUp(resource="shop", basis="logged", searched=LogSpan(("n1",))).evidence == ()
+    with pytest.raises(ValueError, match="no evidence"):
+        CleanedUp(resource="shop", basis="logged")

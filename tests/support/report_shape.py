@@ -1,0 +1,91 @@
+"""Finish a report that a test made by hand: add the keys that it lacks, and its post-mortem."""
+
+from dataclasses import replace
+from datetime import datetime
+
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import arrange_claims
+from pcmklog.incidents.next_step import add_actions
+from pcmklog.model import Evidence, Finding
+from pcmklog.report.postmortem.build import build_postmortem
+from pcmklog.rules.advice.environment import Environment
+from pcmklog.rules.advice.render import render_steps
+
+SHAPE = {
+    "nodes": "name nodeid addresses stack plugin_ver versions releases clock span files",
+    "sequences": "id node kind stack began ended outcome steps deviations",
+    "findings": "id code name severity node nodes at until title explanation advice confidence caused_by evidence key"
+    " local against",
+    "lacks": "kind what why collect",
+    "processes": "id parent node daemon role pid run runs adopted began ready stopping ended how status signal version"
+    " file line",
+    "clusters": "name nodes severity findings verdict",
+    "snapshots": "tool node at cluster dc version quorum file line facts facts_left_out",
+    "facts": "subject name state said node action reason at line",
+    "settings": "file path values differs",
+    "timeline": "node lane began ended how title",
+    "marks": "node lane at until count kind text severity finding evidence",
+    "memberships": "ring at logged_at members joined left evidence",
+    "not_checked": "code node reason",
+    "unread": "path code text",
+    "sources": "path node role format lines parsed continued unknown classified unexplained note at began ended",
+    "unexplained": "daemon level text count nodes evidence",
+    "evidence": "node file line text",
+    "steps": "step daemon pid at logged_at evidence",
+    "deviations": "kind step after seconds",
+}
+"""Key of a list -> the keys of its objects."""
+
+LISTS = frozenset({"against", "caused_by", "steps", "deviations", "files"})
+
+
+def finish(report, diagnoses=None):
+    """Return the report as the analysis would give it; `diagnoses` are by the id of their incident.
+
+    The evidence of a claim is the `Evidence` itself here.
+    """
+    whole = {"nodes": [], "findings": [], "incidents": [], "impact": []}
+    whole |= {key: _fill(key, value) for key, value in report.items()}
+    whole["verdict"] = {"next": None} | whole.get("verdict", {})
+    ids = {name for row in whole["incidents"] for name in row["findings"]}
+    by_id = {row["id"]: _make_finding(row) for row in whole["findings"] if row["id"] in ids}
+    reports = []
+    for row in whole["incidents"]:
+        times = _parse(row["began"]), _parse(row["ended"])
+        names = tuple(row["findings"]), row["headline"], row["root"], tuple(row["nodes"])
+        incident, diagnosis = Incident(row["id"], row["severity"], *times, *names), (diagnoses or {}).get(row["id"])
+        claims = arrange_claims(incident, by_id, diagnosis, _same, are_services_logged=bool(whole.get("services")))
+        reports.append(replace(add_actions(None, replace(claims, diagnosis=None)), diagnosis=diagnosis))
+    return whole | {"postmortem": build_postmortem(whole, reports)}
+
+
+def _same(line):
+    return line
+
+
+def _parse(iso):
+    return iso and datetime.fromisoformat(iso).timestamp()
+
+
+def _make_finding(row):
+    return Finding(
+        **{key: row[key] for key in ("id", "code", "severity", "node", "title")},
+        at=_parse(row["at"]),
+        until=_parse(row["until"]),
+        evidence=tuple(Evidence(**line) for line in row["evidence"] or ()),
+        caused_by=tuple(row["caused_by"]),
+        quote=row.get("quote") or "",
+        steps=render_steps(row["advice"] or "", Environment()),
+    )
+
+
+def _fill(key, value):
+    if value is None and key in LISTS:
+        return []
+    if key not in SHAPE or not isinstance(value, (list, tuple)):
+        return value
+    blank = {name: [] if name in LISTS else None for name in SHAPE[key].split()}
+    return [
+        blank | {name: _fill(name, inner) for name, inner in row.items()} if isinstance(row, dict) else row
+        for row in value
+    ]
