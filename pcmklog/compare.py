@@ -178,7 +178,7 @@ def _findings(report: Report, *, same: bool) -> dict[tuple[str, str], list[Row]]
 
 
 def _told(key: tuple[str, str], rows: list[Row]) -> dict[str, Any]:
-    worst = min(rows, key=lambda row: facts.SEVERITIES.index(facts.severity(row)))
+    worst = min(rows, key=lambda row: facts.rank_severity(facts.severity(row)))
     return {
         "code": key[0],
         "severity": facts.severity(worst),

@@ -168,6 +168,25 @@ def listing(names: Iterable[str]) -> str:
     return f"{', '.join(known[:-1])} and {known[-1]}"
 
 
+def join_first(items: Sequence[str], most: int, separator: str = ", ") -> str:
+    """Join the first items and count the rest.
+
+    >>> join_first("abcd", 2), join_first("abcd", 2, "; "), join_first("ab", 2)
+    ('a, b and 2 more', 'a; b; and 2 more', 'a, b')
+    """
+    conjunction = " and" if separator == ", " else f"{separator}and"
+    return separator.join(items[:most]) + (f"{conjunction} {len(items) - most:,} more" if len(items) > most else "")
+
+
+def list_first(names: Sequence[str], most: int) -> str:
+    """List the first names in the way of `listing`, and count the rest.
+
+    >>> list_first("abcd", 2), list_first("ab", 2)
+    ('a, b and 2 more', 'a and b')
+    """
+    return listing([*names[:most], *([f"{len(names) - most} more"] if len(names) > most else [])])
+
+
 def natural(name: object) -> tuple[tuple[int, int, str], ...]:
     """A key that sorts names as people do: node2 before node10."""
     parts = re.split(r"([0-9]+)", str(name).lower())

@@ -13,6 +13,7 @@ from typing import Any
 
 from pcmklog.model import PcmklogError
 from pcmklog.report.data.types import Report
+from pcmklog.words import join_first
 
 SAME = ("name", "files", "bytes")
 """What tells one bundle from another, of the report's key `bundle`."""
@@ -69,17 +70,13 @@ def describe_application_logs(report: Report) -> str:
 
     applications = report["applications"]
     logs = [
-        log["file"] + (f" ({_join_first(log['programs'], MAX_NAMED_PROGRAMS)})" if log["programs"] else "")
+        log["file"] + (f" ({join_first(log['programs'], MAX_NAMED_PROGRAMS)})" if log["programs"] else "")
         for log in applications["logs"]
     ]
-    named = one_line(_join_first(logs, MAX_NAMED_LOGS))
+    named = one_line(join_first(logs, MAX_NAMED_LOGS))
     if applications["only_evidence"]:
         return f"Of applications the page has only the evidence: {named}"
     return f"The page has lines of applications; check them before you send it, or use --no-application-lines: {named}"
-
-
-def _join_first(names: list[str], limit: int) -> str:
-    return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")
 
 
 def _bundle_of(path: Path) -> list[Any] | None:

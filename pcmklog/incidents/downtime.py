@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, extended, grouped
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.store import Row
 
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began, resource, role"
@@ -52,7 +53,7 @@ def assign_outages(
     for own, findings in zip(found, groups, strict=True):
         for finding in (one for one in findings if one.at is not None and one.severity != "info"):
             since, until = finding.at or 0.0, (finding.until or finding.at or 0.0) + REACTION_S
-            names = {member for name in finding.resources for member in members.get(name, [name.split(":")[0]])}
+            names = {member for name in finding.resources for member in members.get(name, [strip_instance(name)])}
             named = (row for name in sorted(names) for row in _select(by_resource[name], since, until, earlier=ROLES))
             own.update((row, None) for row in named if row not in timed and _is_about(finding, row))
         for row in [row for row in own if row.parent]:

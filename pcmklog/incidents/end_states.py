@@ -8,6 +8,7 @@ from pcmklog.database.rows import grouped
 from pcmklog.incidents.claims import EndState, NodeEndState, ServiceEndState, cite
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.store import Store
@@ -39,7 +40,7 @@ def _list_services(
     services = {row.resource: row for row in store.table("service")}
     affected: dict[str, dict[str, None]] = {}
     for incident in incidents:
-        failed = (name.partition(":")[0] for one in incident.findings for name in by_id[one].resources)
+        failed = (strip_instance(name) for one in incident.findings for name in by_id[one].resources)
         for name in (*(row.resource for row in incident.outages), *failed):
             if name in services and services[name].form not in ("fencing", "connection"):
                 affected.setdefault(name, {})[incident.id] = None

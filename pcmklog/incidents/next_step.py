@@ -16,6 +16,7 @@ from pcmklog.incidents.impact import impact_of
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import AdviceStep, Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import Arguments, Proofs
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
@@ -135,7 +136,7 @@ def _advise_on_cause(store: Store, subject: Subject, cause: LogLine, findings: S
         steps = [fix, *(_advise_recovery(store, blocked) if subject.is_operation else [START_CLUSTER])]
     values = {"program": _name_program(cause, finding), "node": listing(nodes), **found}
     if subject.is_operation and (cib := _load_newest_cib(store)):
-        resource = cib.resources.get(finding.resources[0].partition(":")[0])
+        resource = cib.resources.get(strip_instance(finding.resources[0]))
         if resource and reason and reason.name == "busy" and resource.parameters.text("force_unmount") == "false":
             steps.insert(1, FORCE_UNMOUNT)
         if resource and (left := _find_leftover(store, cib, resource, subject)):
@@ -184,7 +185,7 @@ def _advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
     """Yield how to bring a resource back after these failed starts, unless it has run on their nodes since."""
     if not blocked:
         return
-    resource = blocked[0].resources[0].partition(":")[0]
+    resource = strip_instance(blocked[0].resources[0])
     runs = [
         row for (name, _), rows in load_results(store).by_place.items() for row in rows if name == resource and row.ok
     ]

@@ -14,7 +14,7 @@ from pcmklog.incidents.sentences import describe_claim, describe_outages, descri
 from pcmklog.model import UNREAD_CIB, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes
-from pcmklog.words import clock, day, full_stop, listing
+from pcmklog.words import clock, day, full_stop, join_first, listing
 
 Section = Mapping[str, Any]
 MAX_EFFECTS = 4  # consequences that are named; the rest is counted
@@ -145,9 +145,7 @@ def _name_other_incidents(reports: Sequence[IncidentReport]) -> Iterator[str]:
     """The other incidents that were grave, in a phrase each."""
     others = [report.headline.finding for report in reports if report.incident.severity in ("critical", "error")]
     if others:
-        named = "; ".join(_get_lead(finding) for finding in others[:MAX_OTHER_INCIDENTS])
-        more = f"; and {len(others) - MAX_OTHER_INCIDENTS} more" if len(others) > MAX_OTHER_INCIDENTS else ""
-        yield f"Separately: {named}{more}."
+        yield f"Separately: {join_first([*map(_get_lead, others)], MAX_OTHER_INCIDENTS, '; ')}."
 
 
 def _get_lead(finding: Finding) -> str:
@@ -171,11 +169,9 @@ def _list_unknown(findings: Sequence[Finding], sections: Section) -> Iterator[st
         if lacking:
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():
-        more = f"; and {len(titles) - MAX_CASES} more" if len(titles) > MAX_CASES else ""
-        yield f"{asked} ({'; '.join(titles[:MAX_CASES])}{more})"
+        yield f"{asked} ({join_first(titles, MAX_CASES, '; ')})"
 
 
 def _describe_unknown(unknown: Sequence[str]) -> Iterator[str]:
     if unknown:
-        more = f"; and {len(unknown) - MAX_UNKNOWNS} more" if len(unknown) > MAX_UNKNOWNS else ""
-        yield f"Not known: {'; '.join(unknown[:MAX_UNKNOWNS])}{more}."
+        yield f"Not known: {join_first(unknown, MAX_UNKNOWNS, '; ')}."

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
+from pcmklog.words import join_first
 
 EDITS = 4
 """Edits of one change that are named."""
@@ -17,8 +18,7 @@ def by_hand(report: Report) -> list[Row]:
 def what(change: Row) -> str:
     """Say what was changed: `property stonith-enabled = false; resource p1 added`."""
     edits = [wording.one_line(str(edit)) for edit in change.get("edits") or ()]
-    more = f"; and {len(edits) - EDITS} more" if len(edits) > EDITS else ""
-    return f"{'; '.join(edits[:EDITS])}{more}" or "the configuration"
+    return join_first(edits, EDITS, "; ") or "the configuration"
 
 
 def who(change: Row) -> str:

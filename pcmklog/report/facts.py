@@ -6,14 +6,14 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
-from pcmklog.model import UNREAD_CIB
+from pcmklog.model import SEVERITIES, UNREAD_CIB
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
+from pcmklog.words import join_first
 
 Row = Mapping[str, Any]
 
 ESTIMATED = ", estimated from its messages"
-SEVERITIES = ("critical", "error", "warning", "info")
 STACKS = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
 
@@ -60,10 +60,15 @@ def severity(finding: Row) -> str:
     return named if named in SEVERITIES else "info"
 
 
+def rank_severity(name: str) -> int:
+    """Return a sort key that puts the gravest severity first."""
+    return -SEVERITIES.index(name)
+
+
 def counts(report: Row) -> dict[str, int]:
     """Count the findings by severity, the worst first, without zeros."""
     found = Counter(severity(finding) for finding in rows(report, "findings"))
-    return {name: found[name] for name in SEVERITIES if found[name]}
+    return {name: found[name] for name in reversed(SEVERITIES) if found[name]}
 
 
 def tally(report: Report) -> str:
@@ -79,7 +84,7 @@ def mood(report: Row) -> str:
     return "warned" if "warning" in found or rows(report, "open_lines") else "healthy"
 
 
-def headline(report: Report) -> str:
+def headline(report: Report, *, counts_info: bool = True) -> str:
     """Give the verdict as one short sentence, true whatever the findings are."""
     number = len(rows(report, "findings"))
     is_configured = any(row.get("file") in CLUSTER_FILES for row in rows(report, "settings"))
@@ -89,7 +94,7 @@ def headline(report: Report) -> str:
     if not (rows(report, "nodes") or number or rows(report, "snapshots") or is_configured):
         return "No result: no node was recognised in this bundle"
     told = {"faulty": "Faults found", "warned": "No serious fault found", "healthy": "No faults found"}[mood(report)]
-    found = [tally(report)] if number else []
+    found = [tally(report)] if number and (counts_info or mood(report) != "healthy") else []
     errors = sum(int(row.get("count") or 0) for row in rows(report, "open_lines"))
     if errors and mood(report) == "warned":
         told = "Warnings found" if "warning" in counts(report) else "No known fault found"
@@ -125,8 +130,7 @@ def whereabouts(finding: Row) -> str:
 
 def enumerated(names: Iterable[str]) -> str:
     """Give names as a list that stays short."""
-    every = list(names)
-    return ", ".join(every[:NAMED]) + (f" and {len(every) - NAMED:,} more" if len(every) > NAMED else "")
+    return join_first([*names], NAMED)
 
 
 def window(report: Report) -> str:

@@ -55,14 +55,8 @@ def _nowhere(service: Row) -> str:
 
 def length(outage: Row) -> str:
     """Say how long it was down, from when to when and why: `4.3 s, from 07:00:07 to 07:00:11 (its node was lost)`."""
-    began, ended = outage.get("down"), outage.get("up")
     why = CAUSES.get(str(outage.get("cause")), str(outage.get("cause") or ""))
     because = f" ({why})" if why else ""
     what = "not promoted, " if outage.get("role") == "promoted" else ""
-    since = wording.stamp(began).split(".")[0]
-    if words := outage.get("length"):  # a report of an earlier release has only the times
-        return f"{what}{str(words).removeprefix('for ')}{'' if ended else '; no later start in this log'}{because}"
-    if not ended:
-        return f"{what}since {since}; no later start in this log{because}"
-    seconds = wording.duration(wording.seconds(began, ended))
-    return f"{what}{seconds}, from {since} to {wording.stamp(ended, began).split('.')[0]}{because}"
+    end = "" if outage["up"] else "; no later start in this log"
+    return f"{what}{outage['length'].removeprefix('for ')}{end}{because}"

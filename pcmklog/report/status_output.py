@@ -27,7 +27,7 @@ class Line(NamedTuple):
 
 
 def snapshots(report: Report) -> list[Row]:
-    """Give the snapshots; of older reports there are none."""
+    """Give the snapshots."""
     return facts.rows(report, "snapshots")
 
 

@@ -217,7 +217,7 @@ def incident(number: int, findings: list[str], headline: str, title: str, name: 
 def service(name: str, now: str, before: str | None = None) -> Report:
     """A service, and when it was down if its node was lost."""
     down = {"resource": name, "role": "started", "cause": "node lost", "seconds": 12.0, "from": before, "to": now}
-    down |= {"down": at("06:46:39.000"), "up": at("06:46:51.000")}
+    down |= {"down": at("06:46:39.000"), "up": at("06:46:51.000"), "length": "for 12 s, from 06:46:39 to 06:46:51"}
     return {
         "resource": name,
         "form": "primitive",

@@ -11,6 +11,7 @@ from pcmklog.incidents.diagnosis.ranking import find_agent_complaint
 from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S
 from pcmklog.incidents.diagnosis.triggers import REACTION_S, cite_change
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.resources.blocked import FAILED, NODE_GONE, Blockage, find_blockages
@@ -81,9 +82,7 @@ def _explain_unmanaged_death(store: Store, finding: Finding) -> Iterator[AnyClai
 
 def _find_closed_nodes(store: Store, findings: Sequence[Finding]) -> Iterator[AnyClaim]:
     """Yield what else kept a resource from the other nodes, where its failure took the last one."""
-    failed = {
-        (name.partition(":")[0], one.at) for one in findings if one.operation and one.at for name in one.resources
-    }
+    failed = {(strip_instance(name), one.at) for one in findings if one.operation and one.at for name in one.resources}
     for blockage in (one for one in find_blockages(store) if one.intent == "failure") if failed else ():
         since, until = (blockage.at or 0.0) - LOOK_BACK_S, blockage.until or float("inf")
         if any(name in blockage.resources and since <= (at or 0.0) <= until for name, at in failed):

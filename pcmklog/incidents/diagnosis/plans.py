@@ -10,6 +10,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import changes
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.operations import FINAL_TASKS, Results
@@ -53,12 +54,18 @@ CAUSE = re.compile(r"tag=(\w+), id=([^(,][^,]*)")
 
 @dataclass(frozen=True)
 class Step:
-    """A reason, an operation, or an action of the plan; the `outcome` of an action is OK, FAILED or empty."""
+    """A reason, an operation, or an action of the plan; the `outcome` of an action is OK, FAILED or empty.
+
+    An action has its `verb`, the resource or node that is its `subject`, and the `nodes` that a resource moves between.
+    """
 
     ts: float | None
     text: str
     outcome: str = ""
     kind: str = ""  # of the event that a reason quotes
+    verb: str = ""
+    subject: str = ""
+    nodes: tuple[str, ...] = ()
 
 
 class Score(NamedTuple):
@@ -191,15 +198,17 @@ class _Outcomes:
 
     def list_actions(self, one: Transition, steps: Sequence[Row], until: float) -> Iterator[Step]:
         """Yield the actions of a plan; `steps` are what its controller logged up to the next plan, at `until`."""
-        yield from (self._judge_fencing(node, one.ts, until) for node in sorted(one.fences))
-        yield from (Step(one.ts, f"shut down {node}") for node in sorted(one.stops))
+        for node in sorted(one.fences):
+            yield replace(self._judge_fencing(node, one.ts, until), verb="fence", subject=node)
+        yield from (Step(one.ts, f"shut down {node}", verb="shut down", subject=node) for node in sorted(one.stops))
         refused = {(row.operation, row.place): row.ts for row in steps if row.kind == "resource.unexpected_result"}
         for move in one.moves:
             times = self._planned[move.resource]
             later = times[place] if (place := bisect_right(times, one.ts)) < len(times) else inf
             otherwise = "left to the next plan" if later == until < inf else NO_RESULT
             judged = self._judge_move(move, refused, min(until, later))  # a later plan has the results from then on
-            yield judged or Step(None, f"{_move(move)}: {otherwise}")
+            step, nodes = judged or Step(None, f"{_move(move)}: {otherwise}"), (move.source, move.target)
+            yield replace(step, verb=move.action, subject=move.resource, nodes=tuple(filter(None, nodes)))
 
     def _judge_fencing(self, node: str, since: float, until: float) -> Step:
         first, stop = (bisect_right(self._fencings, ts, key=lambda row: row.ended) for ts in (since, until))
@@ -237,7 +246,7 @@ def add_placement_reasons(store: Store, plan: Plan) -> Plan:
     placement = load_placement(store, plan.source) if leaving and plan.source is not None and not plan.note else None
     found: dict[str, dict[str, None]] = {}
     for move in leaving if placement else ():
-        name, is_demoted = move.resource.partition(":")[0], move.action == "demote"
+        name, is_demoted = strip_instance(move.resource), move.action == "demote"
         if placement and name in placement.resources and move.source in placement.nodes:
             chain = placement.chain(name, PROMOTED if is_demoted else STARTED, move.source)
             if roots := "; ".join(reason.text for reason in chain if not reason.after):

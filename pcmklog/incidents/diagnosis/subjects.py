@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.operations import Results
 from pcmklog.store import Query, Store, once
 
@@ -71,7 +72,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
     if not is_operation(finding):
         until = min(finding.until or at, at + LOOK_BACK_S) if not finding.daemon else at
         return Subject(finding, at - LOOK_BACK_S, at - JUST_BEFORE_S, until + AFTER_S)
-    resource, task = finding.resources[0].partition(":")[0], finding.operation
+    resource, task = strip_instance(finding.resources[0]), finding.operation
     recurring = task == "monitor"  # only its first run is logged
     began = None if recurring else find_beginning(store, resource, task, finding.node, at)
     since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)

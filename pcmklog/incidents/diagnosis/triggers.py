@@ -29,6 +29,7 @@ from pcmklog.incidents.claims import (
 from pcmklog.incidents.diagnosis.circumstances import cite_activity
 from pcmklog.incidents.diagnosis.subjects import Subject, find_beginning, find_stems
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import Change, changes
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.commands import changes_cluster
@@ -81,12 +82,12 @@ class Plan(NamedTuple):
     @property
     def resource(self) -> str:
         """The resource of the action, without the number of its instance."""
-        return self.finding.resources[0].partition(":")[0]
+        return strip_instance(self.finding.resources[0])
 
     @property
     def nodes(self) -> set[str]:
         """The nodes that the resource was to leave or go to."""
-        moves = (move for move in self.transition.moves if move.resource.partition(":")[0] == self.resource)
+        moves = (move for move in self.transition.moves if strip_instance(move.resource) == self.resource)
         return {node for move in moves for node in (move.source, move.target) if node}
 
 
@@ -137,7 +138,7 @@ def _find_plan(store: Store, subject: Subject) -> Plan | None:
     finding = subject.finding
     if finding.operation in ("monitor", "probe") or finding.at is None:
         return None
-    resource = finding.resources[0].partition(":")[0]
+    resource = strip_instance(finding.resources[0])
     sent = find_beginning(store, resource, finding.operation, finding.node, finding.at) or finding.at
     known = list_transitions(store, sent - LONGEST_CHAIN_S, min(sent + SLACK_S, finding.at + _slack(finding.at)))
     place = max((n for n, one in enumerate(known) if _plans(one, resource, finding)), default=None)
@@ -175,7 +176,7 @@ def _slack(ts: float) -> float:
 def _plans(transition: Transition, resource: str, finding: Finding) -> bool:
     """Return whether a transition has the operation of a finding on its node."""
     leaves = finding.operation in LEAVING
-    moves = (move for move in transition.moves if move.resource.partition(":")[0] == resource)
+    moves = (move for move in transition.moves if strip_instance(move.resource) == resource)
     return any(finding.node == (move.source if leaves else move.target) for move in moves)
 
 
@@ -288,7 +289,7 @@ def _names_process(command: str, finding: Finding, programs: Iterable[str]) -> b
 
 
 def _names_plan(text: str, plan: Plan) -> bool:
-    return not {*plan.nodes, *(move.resource.partition(":")[0] for move in plan.transition.moves)}.isdisjoint(
+    return not {*plan.nodes, *(strip_instance(move.resource) for move in plan.transition.moves)}.isdisjoint(
         WORD.findall(text)
     )
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from itertools import product
 
 from pcmklog.model import Finding, PcmklogError
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.scores import scores
 from pcmklog.query.transitions.select import Plan, Step, named, plans
 from pcmklog.state.config.changes import changes
@@ -24,7 +25,6 @@ group by all order by aspect, node
 PARTS = "select resource from service where parent in (select unnest(?::varchar[]))"
 NAMED = re.compile(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 """How a transition is called: by its number, or by the input of the scheduler."""
-PLANNED = re.compile(r"(?:shut down|\S+) ([^\s:]+)")
 OPERATION = re.compile(r"\S+_\d+ ")
 OF_THE_CLUSTER = ("members", "quorum", "dc")
 
@@ -56,13 +56,12 @@ def about(store: Store, every: Sequence[Plan], names: Sequence[str]) -> list[Pla
     pattern = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, whole))})(?![\w.-])", re.IGNORECASE)
     found = []
     for plan in every:
-        if actions := tuple(step for step in plan.actions if pattern.search(step.text)):
+        if actions := tuple(step for step in plan.actions if any(map(pattern.match, (step.subject, *step.nodes)))):
             others = tuple(step for step in plan.why if OPERATION.match(step.text) and not pattern.search(step.text))
             why = tuple(step for step in plan.why if step not in others)
             found.append(replace(plan, actions=actions, why=why))
     if not found:
-        planned = (PLANNED.match(step.text) for plan in every for step in plan.actions)
-        known = listing(dict.fromkeys(action[1] for action in planned if action))
+        known = listing(strip_instance(step.subject) for plan in every for step in plan.actions)
         raise PcmklogError(f"Nothing was planned for {' '.join(names)}{f', but for {known}' if known else ''}.")
     return found
 

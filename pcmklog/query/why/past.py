@@ -221,9 +221,9 @@ def _find_fencing_input(store: Store, target: str, ts: float, plan: Plan | None)
 
 def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     ts = _get_start(row)
-    step = f"fence {row.target}"
+    fence = "fence", row.target
     near = (plan for plan in planned if abs(plan.ts - ts) <= REPLANNED_S)
-    plan = next((plan for plan in near if any(each.text.partition(":")[0] == step for each in plan.actions)), None)
+    plan = next((plan for plan in near if any((each.verb, each.subject) == fence for each in plan.actions)), None)
     asked = (
         f", asked for by {row.client or 'a client'} on {row.origin}" if row.origin and not (plan or row.reason) else ""
     )

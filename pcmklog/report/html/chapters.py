@@ -32,7 +32,7 @@ class Part(NamedTuple):
     @property
     def worst(self) -> str:
         """The severity of the gravest finding."""
-        return min((facts.severity(row) for row in self.findings), key=facts.SEVERITIES.index, default="info")
+        return min((facts.severity(row) for row in self.findings), key=facts.rank_severity, default="info")
 
 
 def parts(report: Report, told: Iterable[Story]) -> list[Part]:

@@ -219,7 +219,7 @@ def _proofs(report: Report, told: list[Story], limits: Limits) -> dict[str, list
 def _by_need(told: list[Story]) -> list[Row]:
     roots = [story.root for story in told]
     rest = [entry.finding for story in told for entry in story.entries[1:]]
-    return roots + sorted(rest, key=lambda row: facts.SEVERITIES.index(facts.severity(row)))
+    return roots + sorted(rest, key=lambda row: facts.rank_severity(facts.severity(row)))
 
 
 def _walks(report: Report, limits: Limits) -> list[Walk]:

@@ -16,7 +16,7 @@ from pcmklog.report.markdown.markup import block, code, plain, prose, short, tab
 from pcmklog.report.markdown.postmortem import LONGEST, write_blocks
 from pcmklog.report.order import Entry
 from pcmklog.report.steps import Walk, walks
-from pcmklog.words import IN_UTC, display_zone, in_utc
+from pcmklog.words import IN_UTC, display_zone, in_utc, join_first
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
 """Lines that prove a finding, characters of each, pointers to further lines, and characters of a pointer."""
@@ -198,8 +198,7 @@ def _proof(finding: Row) -> Iterator[str]:
         yield block(lines)
     rest = rows[EVIDENCE:]
     if rest:
-        more = f" and {len(rest) - PLACES} more" if len(rest) > PLACES else ""
-        yield f"Also {', '.join(_at(row) for row in rest[:PLACES])}{more}."
+        yield f"Also {join_first([*map(_at, rest)], PLACES)}."
 
 
 def _line(row: Row) -> str:

@@ -233,7 +233,7 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
                 "place": wording.one_line(facts.place(proof)) if proof else "",
             }
         )
-    return sorted(found, key=lambda row: (facts.SEVERITIES.index(row["severity"]), row["n"]))
+    return sorted(found, key=lambda row: (facts.rank_severity(row["severity"]), row["n"]))
 
 
 def _holes(report: Report, names: list[str], reach: tuple[int, int]) -> list[list[Any]]:

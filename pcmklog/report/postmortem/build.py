@@ -33,10 +33,9 @@ def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postm
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
     checks = facts.inner(report, "checks")
-    result = facts.headline(report)
     return {
         "title": _write_title(report, incidents),
-        "result": result.removesuffix(f": {facts.tally(report)}") if facts.mood(report) == "healthy" else result,
+        "result": facts.headline(report, counts_info=False),
         "mood": facts.mood(report),
         "assumed": describe_assumed_year(report),
         "summary": [] if reports else _summarize(report),
@@ -150,7 +149,7 @@ def _list_notes(report: Report) -> list[Note]:
         }
         for (severity, _), (first, *alike) in groups.items()
     ]
-    return _limit(sorted(notes, key=lambda note: facts.SEVERITIES.index(note["severity"])), MAX_NOTES, "finding")
+    return _limit(sorted(notes, key=lambda note: facts.rank_severity(note["severity"])), MAX_NOTES, "finding")
 
 
 def _is_requested(report: Report, finding: Row) -> bool:

@@ -16,7 +16,7 @@ from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.types import Entry, Incident, Note, Part, Postmortem
 from pcmklog.report.text.cells import padded, taken, wrap
 from pcmklog.report.text.commands import pasted
-from pcmklog.words import COMMAND, full_stop
+from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
 """A terminal of 40 lines keeps one for the prompt."""
@@ -281,8 +281,7 @@ class _Screen:
         needed, requests = self.postmortem["needed"], self.postmortem["requests"]
         if not needed:
             return
-        more = f"; and {len(needed) - 2} more" if len(needed) > 2 else ""
-        text = full_stop("; ".join(needed[:2]) + more)
+        text = full_stop(join_first(needed, 2, "; "))
         yield (before := Block(SECOND, [(), *self.wrap(text, Piece("Still needed: ", "head"))]))
         for at, request in enumerate(requests):
             commands = (line for command in request["commands"] for line in self._write_command(command))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pcmklog.model import SEVERITIES, Finding
-from pcmklog.words import clock, day, listing
+from pcmklog.words import clock, day, list_first
 
 MAX_LISTED = 50
 """Findings of one rule that are listed for each node and resource."""
@@ -53,8 +53,7 @@ def _summarize(findings: Sequence[Finding]) -> Finding:
     """Build one finding for many, as severe as the worst of them and with the best evidence of the first ones."""
     first, last = findings[0], findings[-1]
     resources = tuple(dict.fromkeys(name for one in findings for name in one.resources))
-    more = [f"{len(resources) - MAX_NAMED} more"] if len(resources) > MAX_NAMED else []
-    about = f" for {listing([*resources[:MAX_NAMED], *more])}" if resources else ""
+    about = f" for {list_first(resources, MAX_NAMED)}" if resources else ""
     where = f" on {first.node}" if first.node else ""
     return replace(
         first,
