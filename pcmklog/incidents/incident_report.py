@@ -122,7 +122,8 @@ class _Parts:
         self.incident, self.diagnosis, self.read_line = incident, diagnosis, read_line
         self.findings = tuple(by_id[name] for name in incident.findings)
         self.headline, self.root = by_id[incident.headline], by_id[incident.root]
-        self.is_linked = any(one is self.root for one in (self.headline, *causes.ancestors(self.headline, by_id)))
+        self.ancestors = [*causes.ancestors(self.headline, by_id)]
+        self.is_linked = self.root is self.headline or self.root in self.ancestors
         self.causes = diagnosis.select("cause")
         is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)
         prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "in_cause"))
@@ -199,8 +200,7 @@ class _Parts:
         """Return how well the root is tied to the headline: it is logged only if every link between them is."""
         if not self.is_linked:
             return "same time"
-        by_id = {one.id: one for one in self.findings}
-        chain = [one for one in (self.headline, *causes.ancestors(self.headline, by_id)) if one is not self.root]
+        chain = [self.headline, *self.ancestors[: self.ancestors.index(self.root)]]
         return "logged" if all(one.link and one.link.basis == "logged" for one in chain) else "inferred"
 
     def list_worse(self) -> Iterator[AnyClaim]:

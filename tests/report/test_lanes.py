@@ -21,7 +21,13 @@ def list_bars(figure, node, kind, label):
 
 def with_services(idle=0):
     bounds = {"down_earliest": at("06:46:30.000"), "down_latest": at("06:46:35.000")}
-    outage = {"cause": "node lost", "down": at("06:46:30.000"), "up": at("06:46:40.000"), **bounds}
+    outage = {
+        "cause": "node lost",
+        "length": "for 10 s",
+        "down": at("06:46:30.000"),
+        "up": at("06:46:40.000"),
+        **bounds,
+    }
     runs = [run("pcmk-1", None, "06:46:30.000"), run("pcmk-1", "06:46:20.000", "06:46:30.000", "promoted")]
     runs += [run("pcmk-2", None, None), run("pcmk-2", "06:46:40.000", None, "promoted")]
     others = [{"resource": f"idle{n}", "outages": [], "runs": [run("pcmk-1", None, None)]} for n in range(idle)]

@@ -207,6 +207,7 @@ def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
     report["incidents"][0]["root"] = "f5"
     next(row for row in report["findings"] if row["id"] == "f4")["caused_by"] = ["f5"]
     lost = next(row for row in report["findings"] if row["code"] == "ORD109")
+    lost["caused_by"] = []
     lost["evidence"].append({"node": "pcmk-1", "file": "pcmk-1/syslog", "line": 7, "text": "Members left: 2"})
     assert texts(build_postmortem(report)["incidents"][0]["cause"][0]["lines"]) == ["Members left: 2"]
 

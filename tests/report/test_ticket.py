@@ -11,13 +11,12 @@ from pcmklog.report.markdown import key_moments, ticket
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
+from tests.support.report_shape import finish
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-every_report = pytest.mark.parametrize(
-    "make", [rich, healthy, minimal, evil, vast, dict], ids=lambda maker: maker.__name__
-)
+every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, vast], ids=lambda maker: maker.__name__)
 
 
 @every_report
@@ -32,7 +31,7 @@ def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -
 def test_terminal_view_counts_wide_characters_twice() -> None:
     report = rich() | {"verdict": {"summary": "", "root_causes": ["f4"]}}
     report["findings"][3]["title"] = "停" * 200
-    cut = [line for line in summary.render(report, width=80).splitlines() if "停" in line]
+    cut = [line for line in summary.render(finish(report), width=80).splitlines() if "停" in line]
     assert cut
     assert all(sum(1 + (char == "停") for char in line) <= 80 for line in cut)
 
@@ -52,8 +51,8 @@ def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
 
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
     report = rich()
-    report["verdict"] |= {"summary": "It broke. Next: Mend it. Not known: why.", "next": "Mend it.", "unknown": ["why"]}
-    assert "Next: Mend it." in summary.render(report).splitlines()
+    report["findings"][3]["advice"] = "1. Mend it."
+    assert "Next: Mend it." in summary.render(finish(report)).splitlines()
 
 
 def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
@@ -99,7 +98,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
         "Timeline of 2026-11-22",
         "Root causes",
         "f1 ORD101: Corosync was stopped while Pacemaker still ran",
-        "f6 FRK201: fork failed three times: Resource temporarily unavailable",
+        "f6 FRK201: fork failed three times on pcmk-3 at 06:40:20.",
     ]
     assert heads.count("f2 FRK204 (7 of them): cib, attrd and crmd exited: lost the cluster connection") == 1
     assert "- again: f10 FRK204 2026-11-22 06:50:10: attrd exited 10 (`pcmk-1/corosync.log:110`)" in said
@@ -111,8 +110,8 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     report["findings"][3]["advice"] = "1. Look `here`:\n   `ls *_*`\n2. Mend it."
     said = ticket.render(report)
     assert re.findall(r"(?m)^## .*", said)[:2] == [
-        "## Incident 1 (critical): pcmk-2 was fenced by pcmk-1 at 06:46:44",
-        "## Incident 2 (critical): fork failed three times on pcmk-3 at 06:40:20",
+        "## Incident 1 (critical, 2026-11-22): pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        "## Incident 2 (critical, 2026-11-22): fork failed three times on pcmk-3 at 06:40:20",
     ]
     assert "This also happened" not in said
     assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said

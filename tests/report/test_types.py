@@ -16,11 +16,11 @@ def mismatches(value, kind, place):
         return []
     if isinstance(kind, UnionType):
         return min((mismatches(value, each, place) for each in get_args(kind)), key=len)
-    if is_typeddict(kind):
+    if is_typeddict(kind) and isinstance(value, dict):
         hints = get_type_hints(kind)
         inner = (mismatches(value[key], hints[key], f"{place}.{key}") for key in hints.keys() & value.keys())
         return [f"{place}.{key}" for key in hints.keys() ^ value.keys()] + [one for some in inner for one in some]
-    if not isinstance(value, get_origin(kind) or kind):
+    if is_typeddict(kind) or not isinstance(value, get_origin(kind) or kind):
         return [f"{place}: {value!r}"]
     items = (value.values() if isinstance(value, dict) else value) if get_args(kind) else ()
     return [one for item in items for one in mismatches(item, get_args(kind)[-1], place)]

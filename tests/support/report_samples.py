@@ -266,7 +266,7 @@ def rich() -> Report:
             "critical",
             "pcmk-3",
             "06:40:20.900",
-            "fork failed three times on pcmk-3: Resource temporarily unavailable",
+            "fork failed three times on pcmk-3 at 06:40:20.",
             until=at("06:40:31.000"),
         ),
         finding(7, "ORD107", "error", "pcmk-3", "06:40:41.000", "The start never reached S_NOT_DC", caused_by=["f6"]),
