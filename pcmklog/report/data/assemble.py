@@ -20,7 +20,7 @@ from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import origins
 from pcmklog.ingest.time import dates
-from pcmklog.ingest.time.assumed import is_year_of_node_assumed
+from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import in_report_zone
 from pcmklog.report.data.application_lines import list_application_logs, list_evidence
