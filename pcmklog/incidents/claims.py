@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
 from pcmklog.model import Finding, Line
 
 if TYPE_CHECKING:
-    from pcmklog.state.nodes.presence import Absence, NodeState
+    from pcmklog.state.nodes.absences import Absence
+    from pcmklog.state.nodes.presence import NodeState
     from pcmklog.state.placement.reasons import Reason
     from pcmklog.state.resources.places import Place
     from pcmklog.store import Row

@@ -15,7 +15,7 @@ from pcmklog.incidents.downtime import OUTAGES, assign_outages
 from pcmklog.incidents.impact import impact_of
 from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
-from pcmklog.state.nodes.presence import Absence, list_absences
+from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents

@@ -12,7 +12,8 @@ from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
 from pcmklog.incidents.impact import phrase
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import Evidence
-from pcmklog.state.nodes.presence import NodeState, describe_return
+from pcmklog.state.nodes.absences import describe_return
+from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
 from pcmklog.state.resources.places import Place

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from pcmklog.incidents.sentences import describe_length
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
-from pcmklog.state.nodes.presence import describe_return, find_absence
+from pcmklog.state.nodes.absences import describe_return, find_absence
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local, shown_in
 

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from pcmklog.state.fencing.requests import fill_fencing, read_fencings
 from pcmklog.state.invariants import check_invariants
-from pcmklog.state.nodes.intervals import fill_departures, fill_state_intervals
+from pcmklog.state.nodes.absences import fill_absences
+from pcmklog.state.nodes.departures import fill_departures
+from pcmklog.state.nodes.intervals import fill_state_intervals
 from pcmklog.state.nodes.members import fill_member_names
 from pcmklog.state.nodes.memberships import fill_memberships
 from pcmklog.state.nodes.operations import fill_operations
@@ -34,6 +36,7 @@ def derive(store: Store) -> None:
     if fenced := _list_fencing_changes(store):
         add_state_changes(store, fenced)
         fill_state_intervals(store, fencing=True)
+    fill_absences(store)
     fill_operations(store)
     store.script("services")
     fill_services(store)

@@ -13,7 +13,7 @@ import re
 import signal
 import tarfile
 import tempfile
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
@@ -24,19 +24,16 @@ from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import configuration, hostname
-from pcmklog.database.rows import coalesce, record
 from pcmklog.incidents.evidence import shown
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.workers import forks, threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.state.nodes.node_losses import list_unplanned_departures
 from pcmklog.words import natural, shown_in
 
 Details = dict[str, Any]
 NICE = 10  # the daemons of the cluster come first
-NEAR_S = 30.0  # seconds around an incident in which nodes go that belong to it
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
 TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
@@ -154,13 +151,10 @@ def _add_member(archive: tarfile.TarFile, name: str, content: bytes | str, mtime
 
 def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedIncident]:
     clean = analyze.make_redactor(done, secrets=secrets, redact=None)
-    fenced = (row for row in done.store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
-    left = [*list_unplanned_departures(done.store)]
-    left += [record(node=row.target, ts=coalesce(row.ended, row.wanted), back=row.returned) for row in fenced]
     found = []
     for report in pipeline.explain(done, len(done.incidents)).reports or ():
         incident, findings = report.incident, report.findings
-        away = _find_absent_nodes(incident, left)
+        away = _find_absent_nodes(incident)
         details = _describe_incident(report) | {"away": sorted(away, key=natural)}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
         marks = tuple(_mark_finding(finding) for finding in findings if finding.severity != "info")
@@ -203,10 +197,7 @@ def _mark_finding(finding: Finding) -> Mark:
     return Mark(finding.code, nodes, finding.at, SEVERITIES.index(finding.severity or "info"), finding.title)
 
 
-def _find_absent_nodes(incident: Incident, left: Iterable[Any]) -> set[str]:
-    """Return the nodes that were lost in the incident and have not come back."""
-    if incident.began is None:
-        return set()
-    until = max(incident.began, incident.ended or incident.began) + NEAR_S
-    rows = [row for row in left if row.node in incident.nodes and incident.began - NEAR_S <= row.ts <= until]
-    return {row.node for row in rows} - {row.node for row in rows if row.back is not None}
+def _find_absent_nodes(incident: Incident) -> set[str]:
+    """Return the nodes that were lost or fenced in the incident and have not come back."""
+    latest = {absence.node: absence for absence in incident.absences if absence.kind in ("lost", "fenced")}
+    return {node for node, absence in latest.items() if absence.rejoined is None}

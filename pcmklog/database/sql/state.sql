@@ -69,6 +69,20 @@ create table departure (
   heeded boolean          -- false: only a side without quorum missed it, while another with quorum missed others
 );
 
+-- a time in which a node was no member, however many nodes logged it
+create table absence (
+  node varchar,
+  kind varchar,           -- shutdown: it was stopped in order; lost: its peers missed it without that;
+                          -- fenced: as a member, or after a shutdown; failed: only its own log shows a crash or a reset
+  "left" double,          -- the first sign of it: the end of its Corosync or of its log, its loss, or its fencing
+  lost double,            -- a peer first missed it without a shutdown; may be after the fencing
+  fenced double,          -- the first fencing that succeeded or was confirmed
+  booted double,
+  rejoined double,        -- null: not in these logs
+  observers varchar[],    -- the peers that missed it; not those that were cut off themselves
+  fencing integer         -- the row of `fencing` that `fenced` is from
+);
+
 -- a node that was taken out of service or fell out of it, with what the cluster did about it
 create table operation (
   id integer,

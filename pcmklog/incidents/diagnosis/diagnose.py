@@ -20,7 +20,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes
 from pcmklog.state.host.logs.lines import LogLine
-from pcmklog.state.nodes.node_losses import list_unplanned_departures
+from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.store import Store
 
 LOST_WITHIN_S = 120.0  # after a node's last line, within which its peers notice the loss
@@ -147,7 +147,7 @@ def _is_symptom(store: Store, subject: Subject) -> bool:
     finding = subject.finding
     if subject.is_operation or finding.daemon:
         return True
-    lost = (row.ts for row in list_unplanned_departures(store) if row.node == finding.node)
+    lost = list_loss_times(store, finding.node)
     return finding.severity != "warning" and any(subject.since <= ts <= subject.until + LOST_WITHIN_S for ts in lost)
 
 

@@ -36,7 +36,7 @@ from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_fi
 from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down
 from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_disabled
-from pcmklog.state.nodes.intervals import judge_losses
+from pcmklog.state.nodes.departures import judge_losses
 from pcmklog.state.nodes.member_losses import list_unexpected_losses
 from pcmklog.state.status.status_facts import by_snapshot
 from pcmklog.store import Query, Store, once

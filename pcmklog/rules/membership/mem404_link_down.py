@@ -39,7 +39,8 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.nodes.member_losses import PlannedStops, map_member_names
+from pcmklog.state.nodes.member_losses import PlannedStops
+from pcmklog.state.nodes.members import map_member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once

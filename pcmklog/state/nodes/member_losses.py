@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.database.near import Near, within
-from pcmklog.database.rows import hole
+from pcmklog.database.near import within
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.nodes.heartbeat import find_ping_nodes
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.members import NAMELESS, map_node_ids, resolve_node_ids
+from pcmklog.state.nodes.members import NAMELESS, map_member_names, resolve_node_ids
 from pcmklog.state.nodes.reported_losses import list_reported_losses
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.store import Query, Store, once
 
 CONSENSUS_S = 30.0  # seconds from the loss of the token to the membership without the lost member
 SAME_MEMBERSHIP_S = 2.0  # seconds in which the lines of one membership stand
@@ -45,42 +43,6 @@ where p.role = 'mcp' and p.how = 'stopped' and p.ended is not null
 )
 
 
-NODELIST_ADDRESSES = r"""
-select a.value as address, n.value as name from setting a join setting n on n.source = a.source
-  and n.path = regexp_replace(a.path, '\.ring\d+_addr$', '.name')
-where a.path like 'nodelist.node[%].ring%!_addr' escape '!'
-"""
-
-
-@once
-def map_member_names(store: Store) -> dict[str, str]:
-    """Return the name of each node id and address; the only id and the only name left over belong together."""
-    known = {address: name for address, name in sorted(_list_addresses(store)) if address} | map_node_ids(store)
-    left = [event for event in store.events("totem.membership_formed") if hole(event, "left")]
-    for gone, named in _match_ids_and_names(
-        store, left
-    ):  # the only id and the only name that are left over belong together
-        ids, names_left = gone - set(known), named - set(known.values())
-        if len(ids) == len(names_left) == 1:
-            known[ids.pop()] = names_left.pop()
-    lists = [event for event in store.events("quorum.members", "quorum.sync_members") if hole(event, "members")]
-    for event in lists:
-        if hole(event, "count") == "1" and event.node:
-            known.setdefault(event.fields["members"].strip(), event.node)
-    member_lists = {event.fields["members"] for event in lists} | {event.fields["left"] for event in left}
-    nameless = {word for members in member_lists for word in _split_members(members)} - set(known)
-    others = {row.name for row in store.table("node")} - set(known.values())
-    # Whoever logs that an id left has another one.
-    others -= {event.node for event in left if nameless & set(_split_members(event.fields["left"]))}
-    if len(nameless) == len(others) == 1:
-        known[nameless.pop()] = others.pop()
-    return known
-
-
-def _split_members(members: str | None) -> list[str]:
-    return (members or "").replace(",", " ").split()
-
-
 class MemberLoss(NamedTuple):
     """A membership in which `observer` missed `peer`, which had not announced that it would leave."""
 
@@ -90,6 +52,7 @@ class MemberLoss(NamedTuple):
     events: tuple[int, ...]
     back: float  # when the observer had the peer again; infinite if never
     unexpected: bool = True  # unknown where only "is now lost" stands in a few lines
+    is_reported: bool = False  # no line of Corosync shows it, only one of Pacemaker or Heartbeat
 
 
 def list_unexpected_losses(store: Store) -> list[MemberLoss]:
@@ -132,7 +95,7 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
     for loss in found:
         times[loss.observer, loss.peer].append(loss.ts)
     found += [
-        MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), gone.back, gone.unexpected)
+        MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), gone.back, gone.unexpected, is_reported=True)
         for gone in list_reported_losses(store, known, formed, abrupt)
         if not within(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
         and not _never_joined(store, gone.observer, gone.peer, gone.ts)
@@ -258,7 +221,8 @@ class _Observer:
                 if peer not in joined:
                     self.away.setdefault(peer, []).append(len(self.losses))
                 events = tuple(dict.fromkeys((event.id, *formed)))
-                self.losses.append(MemberLoss(self.node, peer, ts, events, ts if peer in joined else FOREVER))
+                back, is_reported = ts if peer in joined else FOREVER, event.kind.startswith("heartbeat.")
+                self.losses.append(MemberLoss(self.node, peer, ts, events, back, is_reported=is_reported))
             else:
                 loss = self.losses[at]
                 self.losses[at] = loss._replace(events=tuple(dict.fromkeys((*loss.events, event.id))))
@@ -351,25 +315,3 @@ class PlannedStops:
     def list_stopping(self, ts: float, before: float, after: float = 3.0) -> list[str]:
         """Return the nodes that were being stopped at this time, or had just been."""
         return sorted(node for node in self.times if node and self.was_stopping(node, ts, before, after))
-
-
-def _list_addresses(store: Store) -> Iterator[tuple[str, str]]:
-    """Yield addresses with the names of their nodes."""
-    yield from ((address, node.name) for node in store.table("node") for address in node.addresses or ())
-    yield from store.rows(NODELIST_ADDRESSES)
-    for event in store.events("node.updated"):
-        if (name := hole(event, "node")) and name not in NAMELESS:
-            yield from ((address, name) for address in re.findall(r"ip\(([^)]+)", hole(event, "addresses") or ""))
-
-
-def _match_ids_and_names(store: Store, rings: Iterable[Row]) -> Iterator[tuple[set[str], set[str]]]:
-    """Yield the ids that left each ring according to Corosync, with the names that Pacemaker logged then."""
-    lost = (event for event in store.events("node.state", "node.status") if hole(event, "state") in ("lost", "offline"))
-    reported = Near([*lost, *store.events("dc.left", "node.unclean", "fencing.scheduled")])
-    # Proxmox HA looks every ten seconds.
-    missed = Near(event for event in store.events("ha.node_state") if hole(event, "to") == "unknown")
-    for ring in rings:
-        if ring.ts is not None and all(map(str.isdigit, ids := ring.fields["left"].split())):
-            near = reported.between([ring.node], ring.ts - 1, ring.ts + 3)
-            near += missed.between([ring.node], ring.ts, ring.ts + 15)
-            yield {*ids}, {name for event in near if (name := hole(event, "node", "target")) is not None}

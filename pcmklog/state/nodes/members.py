@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, hole
-from pcmklog.store import Query, Store
+from pcmklog.store import Query, Row, Store, once
 
 LOGGED = """
 select fields->>'nodeid' as nodeid, fields->>'node' as name, 1 as trust, count(*) as n from event
@@ -43,6 +44,11 @@ update snapshot_fact set name = m.name from member_name m
 where subject in ('node', 'fencing') and snapshot_fact.name in (m.nodeid, 'node ' || m.nodeid);
 update snapshot_fact set node = m.name from member_name m where node in (m.nodeid, 'node ' || m.nodeid)
 """
+NODELIST_ADDRESSES = r"""
+select a.value as address, n.value as name from setting a join setting n on n.source = a.source
+  and n.path = regexp_replace(a.path, '\.ring\d+_addr$', '.name')
+where a.path like 'nodelist.node[%].ring%!_addr' escape '!'
+"""
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 
 
@@ -54,8 +60,9 @@ def fill_member_names(store: Store) -> None:
         if nodeid and name and name not in NAMELESS:
             votes[nodeid][name] += trust * 1000 + min(n, 900)
     known = {nodeid: max(sorted(count), key=count.__getitem__) for nodeid, count in sorted(votes.items())}
-    names = [alias.get(name, name) for name in known.values()]
-    store.insert("member_name", {"nodeid": [*known], "name": names})
+    known = {nodeid: alias.get(name, name) for nodeid, name in known.items()}
+    known |= _infer_names(store, _map_addresses(store) | known)
+    store.insert("member_name", {"nodeid": [*known], "name": [*known.values()]})
     if known and store.has("snapshot_fact"):
         store.execute(STATUS_IDS)
 
@@ -65,9 +72,14 @@ def map_node_ids(store: Store) -> dict[str, str]:
     return dict(store.table("member_name"))
 
 
+def map_member_names(store: Store) -> dict[str, str]:
+    """Return the name of each node id and of each address."""
+    return _map_addresses(store) | map_node_ids(store)
+
+
 def resolve_node_ids(text: str | None, known: dict[str, str]) -> set[str]:
     """Return the names for a list of node ids, `1 3` or `1, 3`."""
-    return {known.get(word, f"node {word}") for word in (text or "").replace(",", " ").split()}
+    return {known.get(word, f"node {word}") for word in _split_ids(text)}
 
 
 def _list_candidates(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[Any, Any, int, int]]:
@@ -96,3 +108,56 @@ def _list_sole_losses(store: Store) -> Iterator[tuple[Any, Any]]:
     for ring in store.events("totem.membership_formed"):
         if (left := hole(ring, "left")) and left.isdigit() and ring.node is not None and ring.ts is not None:
             yield from ((left, hole(event, "node")) for event in lost.between([ring.node], ring.ts, ring.ts + 2))
+
+
+def _split_ids(text: str | None) -> list[str]:
+    return (text or "").replace(",", " ").split()
+
+
+def _infer_names(store: Store, logged: Mapping[str, str]) -> dict[str, str]:
+    """Return the names that follow by elimination: the only id and the only name that are left belong together."""
+    known = dict(logged)
+    left = [event for event in store.events("totem.membership_formed") if hole(event, "left")]
+    for gone, named in _match_ids_and_names(store, left):
+        ids, names_left = gone - set(known), named - set(known.values())
+        if len(ids) == len(names_left) == 1:
+            known[ids.pop()] = names_left.pop()
+    lists = [event for event in store.events("quorum.members", "quorum.sync_members") if hole(event, "members")]
+    for event in lists:
+        if hole(event, "count") == "1" and event.node:
+            known.setdefault(event.fields["members"].strip(), event.node)
+    member_lists = {event.fields["members"] for event in lists} | {event.fields["left"] for event in left}
+    nameless = {word for members in member_lists for word in _split_ids(members)} - set(known)
+    others = {row.name for row in store.table("node")} - set(known.values())
+    # Whoever logs that an id left has another one.
+    others -= {event.node for event in left if nameless & set(_split_ids(event.fields["left"]))}
+    if len(nameless) == len(others) == 1:
+        known[nameless.pop()] = others.pop()
+    return {nodeid: name for nodeid, name in known.items() if nodeid not in logged}
+
+
+@once
+def _map_addresses(store: Store) -> dict[str, str]:
+    return {address: name for address, name in sorted(_list_addresses(store)) if address}
+
+
+def _list_addresses(store: Store) -> Iterator[tuple[str, str]]:
+    """Yield addresses with the names of their nodes."""
+    yield from ((address, node.name) for node in store.table("node") for address in node.addresses or ())
+    yield from store.rows(NODELIST_ADDRESSES)
+    for event in store.events("node.updated"):
+        if (name := hole(event, "node")) and name not in NAMELESS:
+            yield from ((address, name) for address in re.findall(r"ip\(([^)]+)", hole(event, "addresses") or ""))
+
+
+def _match_ids_and_names(store: Store, rings: Iterable[Row]) -> Iterator[tuple[set[str], set[str]]]:
+    """Yield the ids that left each ring according to Corosync, with the names that Pacemaker logged then."""
+    lost = (event for event in store.events("node.state", "node.status") if hole(event, "state") in ("lost", "offline"))
+    reported = Near([*lost, *store.events("dc.left", "node.unclean", "fencing.scheduled")])
+    # Proxmox HA looks every ten seconds.
+    missed = Near(event for event in store.events("ha.node_state") if hole(event, "to") == "unknown")
+    for ring in rings:
+        if ring.ts is not None and all(map(str.isdigit, ids := ring.fields["left"].split())):
+            near = reported.between([ring.node], ring.ts - 1, ring.ts + 3)
+            near += missed.between([ring.node], ring.ts, ring.ts + 15)
+            yield {*ids}, {name for event in near if (name := hole(event, "node", "target")) is not None}

@@ -13,11 +13,12 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, hole, ordered, record, row_type
+from pcmklog.database.rows import coalesce, extended, hole, record
 from pcmklog.database.stamps import stamps
 from pcmklog.state.config.token_timeout import find_token_ms
-from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.nodes.absences import read_absences, select_departures
+from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
@@ -27,7 +28,6 @@ TOKEN_HOLD_SHARE = 0.2
 """The part of the token timeout for which an idle ring holds the token (totemconfig.c: 0.8 * token / 4.2)."""
 CONSENSUS_S = 120.0  # from the token timeout to the new membership, at most
 REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the token
-TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
 QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
 FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
 MAX_SEARCHED = 20
@@ -62,8 +62,8 @@ class _Signs(NamedTuple):
     """The rows that show one loss; at least one of them is there."""
 
     node: str
-    departure: Row | None
-    fencing: Row | None
+    departure: Departure | None
+    fencing: FencingRow | None
     boot: Row | None
 
     @property
@@ -73,7 +73,7 @@ class _Signs(NamedTuple):
     @property
     def off(self) -> float | None:
         """When the machine had certainly been off."""
-        times = (self.fencing and self.fencing.ended, self.boot and self.boot.ts)
+        times = (self.fencing.ended if self.fencing else None, self.boot and self.boot.ts)
         return min(filter(None, times), default=None)
 
     @property
@@ -107,64 +107,24 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
     return sorted(found, key=lambda loss: (loss.since, loss.node))
 
 
-@once
-def list_departures(store: Store) -> list[Row]:
-    """Return the rows of `departure` that count, and the lost connections to remote nodes, each with `is_planned`."""
-    faults = {*list_unplanned_departures(store)} if store.table("departure") else ()
-    fenced = (row for row in read_fencings(store) if row.is_done)
-    ends = [*((row.target, row.notified) for row in fenced), *((boot.node, boot.last) for boot in store.table("boot"))]
-    resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
-    rows = [
-        (row.node, row.observer, row.ts, row.event, row.back, row not in faults)
-        for row in store.table("departure")
-        if row.heeded and not (row in faults and _is_seen_by_loser(row, resets))
-    ]
-    returns = Near(event._replace(node=hole(event, "node")) for event in store.events("remote.announced"))
-    for event in store.events("controller.remote_lost"):
-        if event.ts is not None:
-            back = returns.after(node := hole(event, "node"), event.ts)
-            rows.append((node, event.node or "", event.ts, event.id, back and back.ts, False))
-    departure = row_type(("node", "observer", "ts", "event", "back", "is_planned"))
-    return sorted((departure(*row) for row in rows), key=lambda row: (row.ts, row.observer))
-
-
-def _is_seen_by_loser(departure: Row, resets: Near) -> bool:
-    """Return whether the loser of a fence race missed the winner, which never left."""
-    until = min(coalesce(departure.back, inf), departure.ts + REBOOT_S)
-    is_reset = resets.has(
-        departure.node, departure.ts - FENCING_S, min(coalesce(departure.back, inf), departure.ts + FENCING_S)
-    )
-    return resets.has(departure.observer, departure.ts, until) and not is_reset
-
-
 def _collect_signs(store: Store) -> Iterator[_Signs]:
-    """Yield the departure, the fencing and the boot of each loss together."""
-    done = (row for row in read_fencings(store) if row.is_done and row.ended)
-    fencings = {row.id: extended(row, node=row.target, ts=row.notified) for row in done}
+    """Yield the departure, the fencing and the boot of each absence; a node may be fenced or reset again in one."""
+    fencings = {row.id: row for row in read_fencings(store) if row.is_done and row.ended}
     boots = {row.event: extended(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
-    near_fencings, near_boots = Near(fencings.values()), Near(boots.values())
+    near_boots = Near(boots.values())
 
     def take_boot(node: str, since: float, until: float) -> Row | None:
         boot = near_boots.first(node, since)
         return boots.pop(boot.id, None) if boot and boot.last <= until + SLACK_S else None
 
-    distinct: list[Row] = []
-    latest: dict[str, Row] = {}
-    for row in list_departures(store):
-        before = latest.get(row.node)
-        if not before or row.ts >= min(coalesce(before.back, inf), before.ts + CONSENSUS_S):  # else a second witness
-            distinct.append(row)
-            latest[row.node] = row
-    following = Near(extended(row, id=row.event) for row in distinct)
-    for row in distinct:
-        later = following.after(row.node, row.ts)
-        until = min(coalesce(row.back, inf), max(row.ts, later.ts - CONSENSUS_S) if later else inf)
-        fencing = near_fencings.first(row.node, row.ts - REBOOT_S, until + SLACK_S)
-        boot = take_boot(row.node, row.ts - REBOOT_S, until)
-        yield _Signs(row.node, row, fencing and fencings.pop(fencing.id, None), boot)
+    for absence in read_absences(store):
+        for row in select_departures(store, absence)[:1]:
+            boot = take_boot(row.node, row.ts - REBOOT_S, coalesce(row.back, absence.rejoined, inf))
+            yield _Signs(row.node, row, fencings.pop(absence.fencing or 0, None), boot)
     for fencing in fencings.values():
+        notified = coalesce(fencing.notified, fencing.ended)
         yield _Signs(
-            fencing.node, None, fencing, take_boot(fencing.node, coalesce(fencing.tried, fencing.ts), fencing.ts)
+            fencing.target, None, fencing, take_boot(fencing.target, coalesce(fencing.tried, notified), notified)
         )
     yield from (_Signs(boot.node, None, None, boot) for boot in boots.values())
 
@@ -212,7 +172,7 @@ class _LossDater:
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
         return NodeLoss(node, min(since, onset.latest), onset, signs.event, last)
 
-    def _is_managed(self, departure: Row) -> bool:
+    def _is_managed(self, departure: Departure) -> bool:
         """Return whether the daemons that log the results of operations outlived the departure."""
         back = coalesce(departure.back, inf)
         runs = self._minders.between([departure.node], departure.ts + SLACK_S, inf)
@@ -227,9 +187,9 @@ class _LossDater:
 
     def _find_noticed(self, signs: _Signs) -> float | None:
         """Return when the cluster found that the node was gone; None if it was fenced as a member."""
-        asked = signs.fencing and coalesce(signs.fencing.wanted, signs.fencing.ended)
+        asked = coalesce(signs.fencing.wanted, signs.fencing.ended) if signs.fencing else None
         if signs.departure and (asked is None or signs.departure.ts <= asked + SLACK_S):
-            return float(signs.departure.ts)
+            return signs.departure.ts
         if signs.departure or asked is None:
             return None
         reports = self._reports.between([signs.node], asked - REBOOT_S, asked + SLACK_S)
@@ -320,23 +280,3 @@ class _LossDater:
         if off - earliest <= SLACK_S and signs.fencing:
             return Onset.seen(earliest, "fencing", signs.event)
         return Onset.between(earliest, off, "fencing" if signs.fencing else "last line", signs.event)
-
-
-def list_unplanned_departures(store: Store) -> Iterator[Row]:
-    """Yield the departures that no shutdown explains."""
-    known = map_node_ids(store)
-    stops = (row for row in store.table("operation") if row.kind == "shutdown" and None not in (row.began, row.ended))
-    planned = [(row.node, row.began - 10, row.ended) for row in stops]
-    asked = (row for row in store.table("state") if row.aspect == "shutdown" and row.value == "asked")
-    planned += [(row.node, row.since, row.until) for row in asked]
-    for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
-        if event.ts is not None:
-            planned.append((coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts))
-    planned.sort(key=lambda span: -span[1])
-    until: dict[str, float] = {}
-    for row in ordered(store.table("departure"), "ts", "observer"):
-        while planned and planned[-1][1] <= row.ts:
-            node, _, end = planned.pop()
-            until[node] = max(until.get(node, -inf), end + TRAIL_S)
-        if row.heeded and row.ts > until.get(row.node, -inf):
-            yield row

@@ -10,11 +10,13 @@ from math import inf
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, ordered
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.nodes.absences import read_absences, select_departures
+from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.shutdown_requests import ShutdownRequests
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.daemon_run import read_runs
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 SAME_LOSS_S = 10.0  # seconds in which the members see one departure
 TRAIL_S = 120.0  # seconds after its stop in which the members see a node leave
@@ -76,8 +78,9 @@ def _collect_operations(store: Store) -> list[_Operation]:
             ended, again = row.ended or row.began, starts.after(row.node, row.began)
             until = min(ended + 30, again.ts if again else inf)
             exits.append(_Operation("shutdown", row.node, row.began, ended, row.outcome, until))
-    for row in ordered((row for row in store.table("departure") if row.heeded), "ts", "event"):
-        _add_departure(exits, row)
+    for absence in read_absences(store):
+        if departures := select_departures(store, absence):
+            _add_absence(exits, ordered(departures, "ts", "event"))
     tries: dict[str, list[float]] = {}
     for row in ordered((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
@@ -92,17 +95,19 @@ def _collect_operations(store: Store) -> list[_Operation]:
     return exits
 
 
-def _add_departure(exits: list[_Operation], row: Row) -> None:
-    """Add a departure to the shutdown of the node, or to what its peers saw at the same time."""
+def _add_absence(exits: list[_Operation], departures: list[Departure]) -> None:
+    """Add the departures of one absence to the shutdown of the node, or else as a fail-over."""
+    first, events = departures[0], [row.event for row in departures]
     for out in exits:
-        if out.node == row.node and out.began - SAME_LOSS_S <= row.ts <= out.ended + (
-            TRAIL_S if out.kind == "shutdown" else SAME_LOSS_S
-        ):
-            out.events.append(row.event)
-            out.left = min(out.left, row.ts)
+        if (out.kind, out.node) == (
+            "shutdown",
+            first.node,
+        ) and out.began - SAME_LOSS_S <= first.ts <= out.ended + TRAIL_S:
+            out.events += events
+            out.left = min(out.left, first.ts)
             return
-    until = row.back if row.back is not None else row.ts + REACTION_S
-    exits.append(_Operation("failover", row.node, row.ts, row.ts, until=until, events=[row.event], left=row.ts))
+    until = first.ts + REACTION_S if first.back is None else first.back
+    exits.append(_Operation("failover", first.node, first.ts, first.ts, until=until, events=events, left=first.ts))
 
 
 def _add_fencing(exits: list[_Operation], row: FencingRow, wanted: float) -> None:

@@ -13,8 +13,8 @@ from math import inf
 from pcmklog.model import Line
 from pcmklog.state.config.properties import fencing_disabled
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
-from pcmklog.state.nodes.node_losses import list_unplanned_departures
-from pcmklog.state.nodes.presence import describe_return, find_absence, find_absences
+from pcmklog.state.nodes.absences import describe_return, find_absence, read_absences, select_departures
+from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.state.questions.answers import (
     NO,
@@ -31,7 +31,7 @@ from pcmklog.state.questions.answers import (
 )
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing
 
 SAME_LOSS_S = 10.0  # seconds in which the members see one loss
@@ -76,7 +76,7 @@ class _Loss:
 
     node: str
     ts: float
-    seen: list[Row] = field(default_factory=list)
+    seen: list[Departure] = field(default_factory=list)
     fencing: list[FencingRow] = field(default_factory=list)
 
     def near(self, first: float, last: float) -> bool:
@@ -93,13 +93,12 @@ def list_node_cases(store: Store) -> tuple[list[Case], int]:
 
 
 def _collect_losses(store: Store) -> list[_Loss]:
+    """Return the lost nodes with their fencing; a request to fence a node that never left is a case too."""
     found: list[_Loss] = []
-    for row in list_unplanned_departures(store):
-        lost = next((one for one in found if one.node == row.node and row.ts - one.ts <= SAME_LOSS_S), None)
-        if lost is None:
-            lost = _Loss(row.node, row.ts)
-            found.append(lost)
-        lost.seen.append(row)
+    for absence in read_absences(store):
+        if absence.lost is not None:
+            seen = [row for row in select_departures(store, absence) if row.ts >= absence.lost]
+            found.append(_Loss(absence.node, absence.lost, seen))
     for row in read_fencings(store):
         if (first := row.ended if row.wanted is None else row.wanted) is None:
             continue
@@ -160,12 +159,13 @@ def _answer_last_line(store: Store, lost: _Loss) -> Answer:
 def _answer_noticed(store: Store, lost: _Loss) -> Answer:
     question = "Did the other nodes notice the loss?"
     if lost.seen:
-        who = listing(sorted({row.observer for row in lost.seen}))
-        text = f"{who} formed a membership without it at {clock(lost.seen[0].ts)}."
-        return Answer(question, YES, text, tuple(row.event for row in lost.seen[:4]))
+        seen = [row for row in lost.seen if not row.is_reported] or lost.seen
+        did = "reported it as lost" if seen[0].is_reported else "formed a membership without it"
+        text = f"{listing(sorted({row.observer for row in seen}))} {did} at {clock(seen[0].ts)}."
+        return Answer(question, YES, text, tuple(row.event for row in seen[:4]))
     if any(row.is_startup for row in lost.fencing):
         return Answer(question, NO, "There was no loss to notice: it had not joined since the DC started.")
-    returns = (one.rejoined or inf for one in find_absences(store) if one.node == lost.node)
+    returns = (one.rejoined or inf for one in read_absences(store) if one.node == lost.node)
     rejoined = max((ts for ts in returns if ts < lost.ts), default=0.0)
     reported = store.rows(REPORTED_LOST, lost.node, lost.node, max(lost.ts - FENCING_S, rejoined), lost.ts + FENCING_S)
     if reported:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.nodes.node_losses import list_unplanned_departures
+from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
@@ -263,7 +263,7 @@ class _Finder:
 def was_lost(store: Store, node: str, at: float | None) -> bool:
     """Return whether a node was lost or fenced before a time, and its Pacemaker had not started since."""
     until = inf if at is None else at + SAME_TIME_S
-    losses = [row.ts for row in list_unplanned_departures(store) if row.node == node]
+    losses = list_loss_times(store, node)
     losses += (row.ended for row in store.table("fencing") if row.target == node and row.ended is not None)
     last = max((ts for ts in losses if ts <= until), default=None)
     lives = (life for life in store.table("life") if life.node == node and life.role == "controller")

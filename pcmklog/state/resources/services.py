@@ -20,8 +20,9 @@ from typing import Any, NamedTuple
 from pcmklog.database.near import Near
 from pcmklog.database.rows import coalesce, extended, record
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses, list_departures
+from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import ResourceOperation, select_operations

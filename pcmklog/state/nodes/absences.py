@@ -1,0 +1,212 @@
+"""When nodes left the cluster, why, and when they booted and rejoined it: the table `absence`.
+
+This is the one account of lost nodes.  Questions, fail-overs, outages and the state at the end select from it.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import count
+from math import inf
+from typing import Literal, NamedTuple
+
+from pcmklog.database.near import Near
+from pcmklog.database.rows import coalesce, grouped, hole, record
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.departures import Departure, list_departures
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
+from pcmklog.state.nodes.memberships import BATCH_ROWS
+from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.store import Row, Store, once
+from pcmklog.words import clock
+
+AbsenceKind = Literal["shutdown", "lost", "fenced", "failed"]
+REBOOT_S = 30.0  # by which a boot may precede the news of the loss or the fencing
+REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
+SHUTDOWN_S = 5.0  # in which a node and its peers log that it left
+NO_START = ("refused", "unknown")
+
+
+class Absence(NamedTuple):
+    """A time in which a node was no member: a row of the table `absence`, which `sql/state.sql` describes."""
+
+    node: str
+    kind: AbsenceKind
+    left: float
+    lost: float | None
+    fenced: float | None
+    booted: float | None
+    rejoined: float | None
+    observers: tuple[str, ...] = ()
+    fencing: int | None = None
+
+    @property
+    def is_planned(self) -> bool:
+        """Whether the node was shut down in order, and not fenced."""
+        return self.kind == "shutdown"
+
+
+class _Leave(NamedTuple):
+    """A sign that a node was no member any more: by its fencing, by a peer's log, or else by its own."""
+
+    id: int
+    node: str
+    ts: float
+    is_planned: bool = False
+    fencing: int | None = None
+    departure: Departure | None = None
+
+
+def fill_absences(store: Store) -> None:
+    """Fill the table `absence`."""
+    leaves = grouped(sorted(_list_leaves(store), key=lambda leave: leave.ts), "node")
+    if leaves:
+        joins, boots = Near(_list_joins(store)), Near(_list_boots(store))
+        found = [absence for own in leaves.values() for absence in _follow_node(own, joins, boots)]
+        found.sort(key=lambda absence: (absence.left, absence.node))
+        for begin in range(0, len(found), BATCH_ROWS):
+            store.add("absence", found[begin : begin + BATCH_ROWS])
+
+
+@once
+def read_absences(store: Store) -> tuple[Absence, ...]:
+    """Return the rows of the table `absence`, in order of time."""
+    return tuple(Absence._make(row._replace(observers=tuple(row.observers))) for row in store.table("absence"))
+
+
+def list_loss_times(store: Store, node: str | None) -> list[float]:
+    """Return when the peers of a node lost it without a shutdown, in order of time."""
+    return [row.lost for row in read_absences(store) if row.node == node and row.lost is not None]
+
+
+def select_departures(store: Store, absence: Absence) -> list[Departure]:
+    """Return when each peer missed the node in this absence, in order of time."""
+    return _group_departures(store).get((absence.node, absence.left), [])
+
+
+@once
+def _group_departures(store: Store) -> dict[tuple[str, float], list[Departure]]:
+    found = defaultdict(list)
+    for departure in list_departures(store):
+        if absence := find_absence(store, departure.node, departure.ts):
+            found[absence.node, absence.left].append(departure)
+    return found
+
+
+def list_absences(store: Store, nodes: Iterable[str], since: float, until: float) -> list[Absence]:
+    """Return the absences of nodes that left or were fenced in a time range."""
+    return [*dict.fromkeys(row.absence for row in _index_absences(store).between(nodes, since, until))]
+
+
+@once
+def _index_absences(store: Store) -> Near:
+    absences = enumerate(read_absences(store))
+    return Near(record(id=n, node=one.node, ts=ts, absence=one) for n, one in absences for ts in (one.left, one.fenced))
+
+
+def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
+    """Return the absence of a node that it was lost or fenced in at this time."""
+    row = None if at is None else _index_absences(store).last(node, at)
+    return row.absence if row else None
+
+
+def _follow_node(leaves: Sequence[_Leave], joins: Near, boots: Near) -> Iterator[Absence]:
+    """Yield the absences of one node: each lasts from a sign that it left to the next join."""
+    node, own = leaves[0].node, Near(leaves)
+    fencings = Near(leave for leave in leaves if leave.fencing is not None)
+    first: _Leave | None = leaves[0]
+    while first is not None:
+        left = first.ts
+        join = _find_lasting_join(node, left, joins, own, fencings)
+        until = join.ts if join else inf
+        fencing = fencings.first(node, left, until + REJECTED_S)
+        fenced, number = (fencing.ts, fencing.fencing) if fencing else (None, None)
+        end = max(until, coalesce(fenced, until))
+        is_orderly = all(leave.is_planned for leave in own.between([node], left, left + SHUTDOWN_S))
+        departures = [leave.departure for leave in own.between([node], left, end) if leave.departure]
+        # A Corosync that dies takes Pacemaker along, whose stop then looks like a shutdown.
+        is_own = first.fencing is None and first.departure is None
+        lost = next((one.ts for one in departures if not one.is_planned or (is_own and not first.is_planned)), None)
+        boot = boots.first(node, left - (0.0 if is_own else REBOOT_S), until + REBOOT_S)
+        kind = _judge_kind(lost, fenced, is_orderly=is_orderly)
+        observers = tuple(dict.fromkeys(one.observer for one in departures))
+        yield Absence(node, kind, left, lost, fenced, boot and boot.ts, join and join.ts, observers, number)
+        first = own.after(node, end) if join else None
+
+
+def _judge_kind(lost: float | None, fenced: float | None, *, is_orderly: bool) -> AbsenceKind:
+    if is_orderly:
+        return "shutdown" if fenced is None else "fenced"
+    if lost is not None and lost <= coalesce(fenced, inf):
+        return "lost"
+    return "failed" if fenced is None else "fenced"
+
+
+def _find_lasting_join(node: str, left: float, joins: Near, leaves: Near, fencings: Near) -> Row | None:
+    """Return the first join after a time, unless the news of the node's own fencing made it leave again."""
+    join = joins.after(node, left)
+    while join and (fencing := fencings.first(node, join.ts, join.ts + REJECTED_S)):
+        after = leaves.between([node], join.ts, fencing.ts + REJECTED_S)
+        if not (ends := [row.ts for row in after if row.fencing is None]):
+            break
+        join = joins.after(node, ends[-1])
+    return join
+
+
+def _list_leaves(store: Store) -> Iterator[_Leave]:
+    """Yield the signs that a node was no member any more."""
+    numbers = count()
+    for row in read_fencings(store):
+        # The news of its fencing, too, makes a node leave: it may have rejoined meanwhile.
+        for ts in dict.fromkeys((row.ended, row.notified)) if row.is_done and row.ended else ():
+            if ts is not None:
+                yield _Leave(next(numbers), row.target, ts, fencing=row.id)
+    yield from (_Leave(next(numbers), boot.node, boot.last) for boot in store.table("boot") if boot.last is not None)
+    for run in read_runs(store):
+        was_member = run.role == "messaging" and (run.how != "failed" or run.ready is not None or run.began is None)
+        if was_member and run.how not in ("running", *NO_START) and (end := coalesce(run.ended, run.last)) is not None:
+            yield _Leave(next(numbers), run.node, end, is_planned=run.how == "stopped")
+    for one in list_departures(store):
+        yield _Leave(next(numbers), one.node, one.ts, one.is_planned, departure=one)
+
+
+def _list_joins(store: Store) -> Iterator[Row]:
+    """Yield the signs that a node had become a member."""
+    signs = [(row.node, row.back) for row in list_departures(store)]
+    views = group_intervals(store, "members")
+    for observer, own in views.items():
+        before: set[str] = set()
+        for view in own:
+            now = set() if view.value in NO_VALUE else set(view.value.split(", "))
+            if len(now) > 1:
+                signs += [(node, view.since) for node in now - (before if len(before) > 1 else set())]
+            before = now
+        # A node that starts alone is a cluster once it has quorum.
+        if len(store.table("node")) == 1 or all(", " not in view.value for view in own[-1:]):
+            restarts = [run.began for run in read_runs(store) if (run.node, run.role) == (observer, "messaging")]
+            last = max(filter(None, restarts), default=inf)
+            quorate = (
+                one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
+            )
+            signs += [(observer, one.since) for one in quorate][:1]
+    for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
+        signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
+    for event in store.events("node.state", "node.status"):
+        if event.node not in views and hole(event, "state") == "member" and hole(event, "node") != event.node:
+            signs.append((hole(event, "node"), event.ts))
+    return (record(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
+
+
+def _list_boots(store: Store) -> Iterator[Row]:
+    yield from (record(id=boot.event, node=boot.node, ts=boot.ts) for boot in store.table("boot"))
+    for event in store.events("kernel.booted", "system.booted", "syslog.started"):
+        yield record(id=event.id, node=event.node, ts=event.ts)
+
+
+def describe_return(absence: Absence, *, is_plural: bool = False) -> str:
+    """Return `booted at 07:00:21 and rejoined at 07:00:40`; nothing if the logs show neither."""
+    booted = "" if absence.booted is None else f"booted at {clock(absence.booted)}"
+    if absence.rejoined is None:
+        return booted and f"{booted} and {'have' if is_plural else 'has'} not rejoined the cluster in these logs"
+    return f"{booted and f'{booted} and '}rejoined the cluster at {clock(absence.rejoined)}"

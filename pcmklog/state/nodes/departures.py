@@ -1,0 +1,167 @@
+"""When a peer missed a node: the evidence from which `absences.py` makes the table `absence`.
+
+The table `departure` has what two member lists of an observer show.  Where the list before is not in the log, the lines
+about the loss itself take its place; a remote node is missed by the node that holds its connection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+from typing import Any, NamedTuple
+
+from pcmklog.database.near import Near, within
+from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
+from pcmklog.state.nodes.member_losses import list_unexpected_losses
+from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.store import Row, Store, once
+
+QUORUM_DELAY_S = 2.0  # after a loss, by which the observer knows whether it has quorum
+SAME_LOSS_S = 10.0  # in which the members see one loss
+REPORT_DELAY_S = 30.0  # between a member list and the other lines about the same loss
+REBOOT_S = 30.0  # from its fencing to the boot of a node
+FENCING_S = 600.0  # between the loss of a node and its fencing
+TRAIL_S = 130.0  # after its shutdown, in which the members see a node leave
+STALLED_S = 300.0  # from the start of a shutdown to the request to fence the node for it
+LATE_STOP_S = 60.0  # after its fencing, in which a node that lives on stops by itself
+
+
+class Departure(NamedTuple):
+    """A time at which `observer` missed `node`; `back` is when it had the node again.
+
+    It `is_reported` if no membership shows it, only a line of Pacemaker or Heartbeat.
+    """
+
+    node: str
+    observer: str
+    ts: float
+    event: int
+    back: float | None
+    is_reported: bool = False
+    is_planned: bool = False
+
+
+def fill_departures(store: Store) -> None:
+    """Fill `departure` with every member that an observer had and then had not."""
+    rows: list[dict[str, Any]] = []
+    quorum = group_intervals(store, "quorum")
+    for observer, views in group_intervals(store, "members").items():
+        gone: dict[str, dict[str, Any]] = {}
+        for view, before, now in _compare_views(views):
+            for peer in now & gone.keys():
+                gone.pop(peer).update(back=view.since, back_event=view.proof)
+            for peer in sorted(before - now - {observer}):
+                gone[peer] = {
+                    "node": peer, "observer": observer, "ts": view.since, "event": view.proof, "back": None,
+                    "back_event": None, "quorate": get_value_at(quorum[observer], view.since + QUORUM_DELAY_S) == "yes",
+                }  # fmt: skip
+                rows.append(gone[peer])
+    for row, is_heeded in zip(rows, judge_losses(store, [(row["observer"], row["ts"]) for row in rows]), strict=True):
+        row["heeded"] = is_heeded
+    store.add("departure", [record(**row) for row in rows])
+
+
+def judge_losses(store: Store, losses: Sequence[tuple[str, float]]) -> list[bool]:
+    """Return whether each loss, given by its observer and time, counts.
+
+    A side without quorum misses the others too: where one with quorum saw a loss, only such count at that time.
+    """
+    quorum = group_intervals(store, "quorum")
+    quorate = [get_value_at(quorum[observer], ts + QUORUM_DELAY_S) == "yes" for observer, ts in losses]
+    sure = sorted(ts for (_, ts), has_quorum in zip(losses, quorate, strict=True) if has_quorum)
+    return [
+        has or not within(sure, ts - SAME_LOSS_S, ts + SAME_LOSS_S)
+        for (_, ts), has in zip(losses, quorate, strict=True)
+    ]
+
+
+@once
+def list_departures(store: Store) -> list[Departure]:
+    """Return the departures that show that a node left, and not that its observer was cut off; in order of time."""
+    listed = [Departure(*row[:5]) for row in store.table("departure") if row.heeded]
+    found = [*_mark_planned(store, listed), *_list_logged_losses(store)]
+    ends = [(row.target, row.notified) for row in read_fencings(store) if row.is_done]
+    ends += [(boot.node, boot.last) for boot in store.table("boot")]
+    resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
+    found = [row for row in found if row.is_planned or not _is_seen_by_loser(row, resets)]
+    return sorted([*found, *_list_remote_losses(store)], key=lambda row: (row.ts, row.observer))
+
+
+def _compare_views(views: Iterable[Row]) -> Iterator[tuple[Row, set[str], set[str]]]:
+    """Yield each view with the members before and now; a view before a gap is not compared with."""
+    before: set[str] = set()
+    for view in views:
+        now = set() if view.value in NO_VALUE else set(view.value.split(", "))
+        if now:
+            yield view, before, now
+        before = now
+
+
+def _list_logged_losses(store: Store) -> Iterator[Departure]:
+    """Yield the unexpected losses that no two member lists show.
+
+    An observer that loses several peers at once, and does not log that it keeps quorum, was probably cut off itself.
+    """
+    rows = store.table("departure")
+    listed = Near(record(id=row.event, node=f"{row.observer} {row.node}", ts=row.ts) for row in rows)
+    losses = [
+        loss
+        for loss in list_unexpected_losses(store)
+        if loss.back > loss.ts
+        and not listed.has(f"{loss.observer} {loss.peer}", loss.ts - REPORT_DELAY_S, loss.ts + REPORT_DELAY_S)
+    ]
+    if not losses:
+        return
+    heeded = judge_losses(store, [(row.observer, row.ts) for row in (*losses, *rows)])
+    quorum, at_once = group_intervals(store, "quorum"), Counter((loss.observer, round(loss.ts)) for loss in losses)
+    for loss, is_heeded in zip(losses, heeded, strict=False):
+        has_quorum = get_value_at(quorum[loss.observer], loss.ts + QUORUM_DELAY_S) == "yes"
+        if is_heeded and (has_quorum or at_once[loss.observer, round(loss.ts)] == 1):
+            back = None if loss.back == inf else loss.back
+            yield Departure(loss.peer, loss.observer, loss.ts, loss.events[0], back, loss.is_reported)
+
+
+def _list_remote_losses(store: Store) -> Iterator[Departure]:
+    returns = Near(event._replace(node=hole(event, "node")) for event in store.events("remote.announced"))
+    for event in store.events("controller.remote_lost"):
+        if event.ts is not None:
+            back = returns.after(node := hole(event, "node"), event.ts)
+            yield Departure(node, event.node or "", event.ts, event.id, back and back.ts, is_reported=True)
+
+
+def _is_seen_by_loser(departure: Departure, resets: Near) -> bool:
+    """Return whether the loser of a fence race missed the winner, which never left."""
+    ts, back = departure.ts, coalesce(departure.back, inf)
+    is_reset = resets.has(departure.node, ts - FENCING_S, min(back, ts + FENCING_S))
+    return resets.has(departure.observer, ts, min(back, ts + REBOOT_S)) and not is_reset
+
+
+def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Departure]:
+    """Yield the departures in order of time, each with whether a shutdown explains it."""
+    shutdowns = sorted(_list_shutdowns(store), key=lambda span: -span[1]) if departures else []
+    until: dict[str, float] = defaultdict(lambda: -inf)
+    for row in sorted(departures, key=lambda row: row.ts):
+        while shutdowns and shutdowns[-1][1] <= row.ts:
+            node, _, end = shutdowns.pop()
+            until[node] = max(until[node], end + TRAIL_S)
+        yield row._replace(is_planned=row.ts <= until[row.node])
+
+
+def _list_shutdowns(store: Store) -> Iterator[tuple[str, float, float]]:
+    """Yield the nodes that were being shut down, from when to when; a stop that ended in a fencing is none."""
+    done = (row for row in read_fencings(store) if row.is_done)
+    fencings = Near(record(id=row.id, node=row.target, ts=ts) for row in done for ts in (row.wanted, row.notified))
+    for row in store.table("sequence"):
+        is_dated_stop = row.kind == "shutdown" and row.began is not None
+        if is_dated_stop and not fencings.has(row.node, row.began - LATE_STOP_S, row.began + STALLED_S):
+            yield row.node, row.began - SAME_LOSS_S, row.ended or row.began
+    for row in store.table("state"):
+        if (row.aspect, row.value) == ("shutdown", "asked"):
+            yield row.node, row.since, row.until
+    known = map_node_ids(store)
+    for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
+        if event.ts is not None:
+            yield coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts
