@@ -9,9 +9,9 @@ from typing import NamedTuple, TypeVar
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
+from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, ViewInterval, track_node_views
 
-MESSAGING = ("daemon.messaging", "daemon.heartbeat")
-ASPECTS = (*MESSAGING, "members", "quorum", "dc")
+ASPECTS = (*MESSAGING_ASPECTS, "members", "quorum", "dc")
 T = TypeVar("T")
 DOWN = frozenset({"exited", "killed", "stopped", "none"})
 
@@ -40,13 +40,13 @@ Views = Mapping[str, list[tuple[int, int, View]]]
 
 def views(report: Report) -> Views:
     """Give for each node its views in the order of time."""
-    rows: dict[str, dict[str, list[tuple[int, int, str]]]] = {}
-    for row in facts.rows(report, "state"):
-        since, until = wording.ms(row.get("since")), wording.ms(row.get("until"))
-        if row.get("aspect") in ASPECTS and since is not None and until is not None:
-            node = rows.setdefault(str(row.get("node")), {})
-            node.setdefault(str(row["aspect"]), []).append((since, until, str(row.get("value"))))
-    return {node: _views(aspects) for node, aspects in rows.items()}
+    rows = (row for row in facts.rows(report, "state") if row.get("aspect") in ASPECTS)
+    states = (
+        (str(row.get("node")), str(row["aspect"]), str(row.get("value")), since, until)
+        for row in rows
+        if (since := wording.ms(row.get("since"))) is not None and (until := wording.ms(row.get("until"))) is not None
+    )
+    return {node: _choose_looks(own) for node, own in track_node_views(states).items()}
 
 
 def node_bands(seen: Views) -> dict[str, list[Spell]]:
@@ -72,27 +72,14 @@ def cluster_band(seen: Views) -> list[Spell]:
     return spells
 
 
-def _views(aspects: Mapping[str, list[tuple[int, int, str]]]) -> list[tuple[int, int, View]]:
-    ends = sorted({end for rows in aspects.values() for since, until, _ in rows for end in (since, until)})
-    find = {
-        aspect: _lookup([(since, until, value) for since, until, value in rows]) for aspect, rows in aspects.items()
-    }
+def _choose_looks(intervals: Iterable[ViewInterval[int]]) -> list[tuple[int, int, View]]:
+    """Return the views as they are drawn: a node that is up is a member only if it logged its members."""
     turns: list[tuple[int, int, View]] = []
-    for since, until in pairwise(ends):
-        view = _view({aspect: value for aspect, at in find.items() if (value := at(since)) is not None})
-        joins = bool(turns) and turns[-1][1] == since and turns[-1][2] == view
-        turns.append((turns.pop()[0] if joins else since, until, view))
+    for since, until, (condition, members, dc) in intervals:
+        view = View(condition if condition != "up" else "member" if members else "unknown", members, dc)
+        if since < until:
+            turns.append((turns.pop()[0] if turns and turns[-1][2] == view else since, until, view))
     return turns
-
-
-def _view(said: Mapping[str, str]) -> View:
-    known = said.get("members", "unknown")
-    members = () if known in ("none", "unknown") else tuple(known.split(", "))
-    dc = said.get("dc")
-    quorum = {"yes": "quorate", "no": "inquorate"}.get(said.get("quorum", ""), "member" if members else "unknown")
-    messaging = next((said[name] for name in MESSAGING if name in said), "unknown")
-    look = "down" if messaging in DOWN else quorum
-    return View(look, members if look != "down" else (), None if dc in (None, "none", "unknown") else dc)
 
 
 def _lookup(turns: Iterable[tuple[int, int, T]]) -> Callable[[int], T | None]:

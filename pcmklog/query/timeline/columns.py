@@ -16,7 +16,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 
 from pcmklog.model import Finding
-from pcmklog.query.timeline.entries import CHANGED, Entry, Spell, Timeline
+from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Entry, Timeline
 from pcmklog.query.timeline.topics import topics
 from pcmklog.report.text.cells import cut, padded, taken
 from pcmklog.report.wording import count, duration, one_line
@@ -241,10 +241,10 @@ def _at(row: Entry | Finding) -> float:
     return row.ts if isinstance(row, Entry) else row.at or 0.0
 
 
-def _bar(spell: Spell | None) -> str:
-    if spell is None:
+def _bar(state: ConditionChange | None) -> str:
+    if state is None:
         return "unknown"
-    return "dc" if spell.dc and spell.condition == "quorate" else spell.condition
+    return "dc" if state.dc and state.condition == "quorate" else state.condition
 
 
 def _said(entry: Entry, zone: Zone) -> str:

@@ -7,6 +7,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from importlib.resources import files
+from itertools import groupby
 from typing import Any, NamedTuple
 
 from duckdb import ColumnExpression as Column
@@ -17,6 +18,7 @@ from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import topics
 from pcmklog.state.config.changes import changes
+from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone
 
@@ -24,7 +26,6 @@ AROUND_S = 60.0  # what is shown before and after the moment that was asked for
 NOTABLE = ("corosync.ready", "child.forked", "controller.state")
 """Kinds that are shown without `--min-severity`, as those of `topics` are, though some releases log them as info."""
 
-SHOWN_STATES = "select node, aspect, value, since, until from state order by node, since, until"
 CHANGED = "config.changed"
 # Changes of the configuration that people made stand between the lines of the node where they were asked for.
 EDITED = """
@@ -79,11 +80,11 @@ class Entry(NamedTuple):
     findings: tuple[str, ...]
 
 
-class Spell(NamedTuple):
-    """What a node was from a moment on: up, down, unknown, fencing; with quorum or not; DC or not."""
+class ConditionChange(NamedTuple):
+    """The condition that a node had from a time on, and whether it was the DC."""
 
     since: float
-    condition: str  # quorate, inquorate, up (quorum not known), down, fenced, unknown
+    condition: Condition
     dc: bool
 
 
@@ -97,17 +98,17 @@ class Timeline:
     until: float
     entries: tuple[Entry, ...]
     findings: tuple[Finding, ...]
-    spells: dict[str, list[Spell]] = field(default_factory=dict)
+    states: dict[str, list[ConditionChange]] = field(default_factory=dict)
     clocks: tuple[Row, ...] = ()
     left_out: int = 0  # events below the severity that is shown
     timeless: int = 0  # events without a stamp
     zone: Zone = IN_UTC  # in which times are shown
 
-    def state(self, node: str, ts: float) -> Spell | None:
-        """What the node was at that moment; None before anything is known."""
-        spells = self.spells.get(node, [])
-        at = bisect_right(spells, ts, key=lambda spell: spell.since)
-        return spells[at - 1] if at else None
+    def state(self, node: str, ts: float) -> ConditionChange | None:
+        """Return the condition of a node at a time; None before anything is known."""
+        own = self.states.get(node, [])
+        at = bisect_right(own, ts, key=lambda change: change.since)
+        return own[at - 1] if at else None
 
 
 def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted) -> Timeline:
@@ -131,7 +132,7 @@ def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wan
         until,
         tuple(Entry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=_number)))) for row in rows),
         tuple(f for f in findings if plain and _concerns(f, nodes, since, until) and _names(f, wanted.about)),
-        _spells(store, nodes),
+        _list_condition_changes(store, nodes),
         tuple(store.rows("select * from clock order by node")),
         chosen.shape[0] - sum(row[-2] for row in rows),
         timeless.n,
@@ -257,30 +258,10 @@ def _number(name: str) -> tuple[int, str]:
     return (int(digits) if digits.isdecimal() else 0, name)
 
 
-def _spells(store: Store, nodes: Sequence[str]) -> dict[str, list[Spell]]:
-    """What each node was from when on: the last word on each aspect, taken together."""
-    said: dict[str, dict[str, str]] = {node: {} for node in nodes}
-    found: dict[str, list[Spell]] = {node: [] for node in nodes}
-    for row in store.rows(SHOWN_STATES):
-        if row.node not in said:
-            continue
-        said[row.node][row.aspect] = row.value
-        spell = Spell(row.since, _condition(said[row.node]), said[row.node].get("dc") == row.node)
-        spells = found[row.node]
-        if spells and spells[-1].since == spell.since:
-            spells.pop()
-        if not spells or spells[-1][1:] != spell[1:]:
-            spells.append(spell)
+def _list_condition_changes(store: Store, nodes: Sequence[str]) -> dict[str, list[ConditionChange]]:
+    """Return when the condition of each node changed, or whether it was the DC."""
+    views, found = track_node_views(row[:5] for row in store.table("state")), {}
+    for node in nodes:
+        own = (ConditionChange(since, view.condition, view.dc == node) for since, _, view in views.get(node, ()))
+        found[node] = [next(same) for _, same in groupby(own, lambda change: change[1:])]
     return found
-
-
-def _condition(said: dict[str, str]) -> str:
-    """One word for a node, of all that is known of it."""
-    messaging = said.get("daemon.messaging", said.get("daemon.heartbeat", "unknown"))
-    if said.get("fencing") in ("pending", "fenced"):
-        return "fenced" if said["fencing"] == "fenced" else "fencing"
-    if messaging == "unknown":
-        return "unknown"
-    if messaging != "running":
-        return "down"
-    return {"yes": "quorate", "no": "inquorate"}.get(said.get("quorum", ""), "up")

@@ -41,8 +41,8 @@ def as_json(timeline: Timeline) -> str:
         "entries": [_row(entry) for entry in timeline.entries],
         "findings": [_finding(finding) for finding in timeline.findings],
         "states": {
-            node: [{"since": format_iso(spell.since), "condition": spell.condition, "dc": spell.dc} for spell in spells]
-            for node, spells in timeline.spells.items()
+            node: [{"since": format_iso(one.since), "condition": one.condition, "dc": one.dc} for one in changes]
+            for node, changes in timeline.states.items()
         },
         "left_out": {"of_less_severity": timeline.left_out, "without_time": timeline.timeless},
     }
