@@ -121,7 +121,7 @@ def of_story(bundle: Path, times: int, folder: Path) -> Path:
     repeat(store, times)
     analyze.derive(store, catalog)
     checks = analyze.load_rules()
-    findings = causes.link(causes.number(analyze.find(store, checks)))
+    findings = causes.link_findings(causes.number_findings(analyze.find(store, checks)))
     page = folder / "story.html"
     done = analyze.Examined(store, open_bundle([bundle]), checks, findings)
     page.write_text(html.render(analyze.build_report(done, secrets=True)), "utf-8")

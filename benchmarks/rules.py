@@ -93,7 +93,7 @@ def measure(database: Path, times: int = 1) -> None:
     found: list[Finding] = []
     for rule in rules():
         found += timed(costs, rule.code, partial(list, rule.findings(store)))
-    timed(stages, "causes", lambda: causes.link(causes.number(found)))
+    timed(stages, "causes", lambda: causes.link_findings(causes.number_findings(found)))
     events = store.one("select count(*) as raw, (select count(*) from event) as events from raw_event")
     print(f"{events.raw:,} lines recognised, {events.events:,} events, {len(found):,} findings")
     print(f"peak memory {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024:,.0f} MB")

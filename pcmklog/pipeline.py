@@ -15,10 +15,10 @@ from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import Use
 from pcmklog.incidents import baseline
-from pcmklog.incidents.clusters import Cluster, all_findings, numbered, together
+from pcmklog.incidents.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
-from pcmklog.incidents.grouping import known_incidents, renumbered
-from pcmklog.incidents.saved_findings import kept
+from pcmklog.incidents.grouping import find_incidents, renumber_findings
+from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import proofread
 from pcmklog.ingest.files.read import Progress, read
@@ -61,7 +61,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
 
     # 1. Refuse wrong options before the work is done.
     checks = chosen(load_rules(options.get("rules", ())), options.get("select", ()), options.get("ignore", ()))
-    accepted = baseline.load(Path(file)) if (file := options.get("baseline")) else []
+    accepted = baseline.load_baseline(Path(file)) if (file := options.get("baseline")) else []
     if options.get("display_tz") != display.NODE:
         display.parse_display_zone(options.get("display_tz"))
     if target := options.get("database"):
@@ -78,7 +78,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
     with shown_in(store.zone):
         state.reword(store)
         # 3. Apply the rules, link causes and group the findings into incidents.
-        saved_findings = kept(store) if database and _is_standard(store, options) else None
+        saved_findings = load_saved_findings(store) if database and _is_standard(store, options) else None
         done = _find_incidents(Examined(store, bundle, checks, []), saved_findings, options, step)
         # 4. Save everything, then filter what the report is about.
         if target or with_tables:
@@ -184,11 +184,11 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
     if findings is None:  # the rules run again, so saved notes about their failures are void
         store.execute(Query("delete from note where starts_with(path, ?)", requires="note"), RULE)
     if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
-        several, incidents = together(several)
-        return done._replace(findings=all_findings(several), parts=several, incidents=incidents)
+        several, incidents = collect_incidents(several)
+        return done._replace(findings=list_all_findings(several), parts=several, incidents=incidents)
     if findings is None:
-        findings = causes.link(causes.number(find(store, done.checks, step)))
-    findings, incidents = renumbered(findings, known_incidents(store, findings))
+        findings = causes.link_findings(causes.number_findings(find(store, done.checks, step)))
+    findings, incidents = renumber_findings(findings, find_incidents(store, findings))
     return done._replace(findings=findings, incidents=incidents)
 
 
@@ -211,7 +211,7 @@ def examine_clusters(
         own = cluster_stores.make_cluster_store(store, number, name)
         derive(own, catalog, Given(given.year, zones, offsets))
         found.append(Cluster(name, tuple(members), own, tuple(find(own, checks))))
-    return tuple(numbered(found))
+    return tuple(link_cluster_findings(found))
 
 
 # ---------------------------------------------------------------------- findings -> database and report

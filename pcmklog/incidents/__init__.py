@@ -1,1 +1,11 @@
-"""From findings to incidents: what belongs together, what was down, why, and what to do next."""
+"""From findings to incidents: what belongs together, what was down, why, and what to do next.
+
+grouping.py          findings -> incidents, with their outages (`downtime.py`)
+explain.py           incidents -> IncidentReport, by the next four
+diagnosis/           finds trigger and cause in the lines around an incident
+incident_report.py   puts each claim (`claims.py`) into one part
+end_states.py        the state of services and nodes when the logs end
+next_step.py         what to do
+sentences.py         claims -> words
+verdict.py           the paragraph on a whole cluster
+"""

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.database.near import Near
 from pcmklog.model import Finding
-from pcmklog.rules.engine.causes import graph
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding
@@ -14,7 +14,7 @@ BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding
 
 def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
     """Yield the events that some finding accounts for."""
-    for entry in graph().aftermaths:
+    for entry in load_graph().aftermaths:
         if not (faults := [finding for finding in findings if finding.code in entry.codes]):
             continue
         events = Near.with_undated(

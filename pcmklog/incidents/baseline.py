@@ -39,8 +39,8 @@ class Accepted(NamedTuple):
         return self.until is None or (now if finding.at is None else finding.at) <= self.until
 
 
-def load(path: Path) -> list[Accepted]:
-    """What the file accepts; PcmklogError for one that cannot be read or says something else."""
+def load_baseline(path: Path) -> list[Accepted]:
+    """Return the findings that a file accepts; raise PcmklogError if it cannot be read or is no baseline."""
     try:
         data = path.read_bytes()
         text = data.decode("utf-8")
@@ -84,10 +84,10 @@ def _of_report(report: dict[str, Any], path: Path) -> list[Accepted]:
     ]
 
 
-def apart(
+def split_accepted(
     findings: Sequence[Finding], incidents: Sequence[Incident], known: Sequence[Accepted], now: float
 ) -> tuple[list[Finding], list[Incident], list[tuple[Finding, Accepted]]]:
-    """What is new, and what was accepted; an incident with anything new in it stays whole."""
+    """Separate the new findings from the accepted ones; an incident with anything new in it stays whole."""
     accepted = {
         finding.id: (finding, entry)
         for finding in findings

@@ -152,8 +152,8 @@ def _single(evidence: Sequence[Mapping[str, Any]]) -> Iterator[Caveat]:
         yield Caveat("It rests on a single log line.", 0.03)
 
 
-def confidence(finding: Finding, evidence: Sequence[Mapping[str, Any]], found: Sequence[Caveat]) -> float:
-    """How sure the finding is: what its rule says, less its caveats, more where several nodes report it."""
+def compute_confidence(finding: Finding, evidence: Sequence[Mapping[str, Any]], found: Sequence[Caveat]) -> float:
+    """Return the rule's confidence, lowered by caveats and raised where several nodes report it."""
     sure = finding.confidence
     if len({line["node"] for line in evidence if line["node"]}) > 1:
         sure = 1 - (1 - sure) / 2

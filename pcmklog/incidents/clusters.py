@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.incidents.grouping import Incident, known_incidents, numbers, renamed
+from pcmklog.incidents.grouping import Incident, assign_ids, find_incidents, replace_ids
 from pcmklog.ingest.identity.cluster_stores import map_event_ids
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.rules.engine import causes
@@ -30,34 +30,34 @@ class Cluster:
         return [_replace_events(finding, self.event_ids) for finding in self.findings]
 
 
-def numbered(clusters: Sequence[Cluster]) -> list[Cluster]:
-    """The clusters with findings that have ids and causes; a fault of one cluster causes none in another."""
+def link_cluster_findings(clusters: Sequence[Cluster]) -> list[Cluster]:
+    """Give the findings of all clusters ids and causes; a fault of one cluster causes none in another."""
     ids = [_map_events(cluster) for cluster in clusters]
     owners = [(_replace_events(one, ids[n]), n) for n, cluster in enumerate(clusters) for one in cluster.findings]
     marked = [replace(finding, extra={**finding.extra, "cluster": str(n)}) for finding, n in owners]
-    told = causes.number(marked)
+    told = causes.number_findings(marked)
     return [
         replace(
             cluster,
-            findings=tuple(causes.link([one for one in told if one.extra["cluster"] == str(n)])),
+            findings=tuple(causes.link_findings([one for one in told if one.extra["cluster"] == str(n)])),
             event_ids={whole: own for own, whole in ids[n].items()},
         )
         for n, cluster in enumerate(clusters)
     ]
 
 
-def together(clusters: Sequence[Cluster]) -> tuple[tuple[Cluster, ...], list[Incident]]:
-    """The incidents of all clusters, the gravest first, and the clusters with findings that are numbered after them."""
-    known = [(incident, one) for one in clusters for incident in known_incidents(one.store, one.findings)]
+def collect_incidents(clusters: Sequence[Cluster]) -> tuple[tuple[Cluster, ...], list[Incident]]:
+    """Return the clusters with their findings renumbered by incident, and the incidents, the gravest first."""
+    known = [(incident, one) for one in clusters for incident in find_incidents(one.store, one.findings)]
     known.sort(key=lambda each: (-SEVERITIES.index(each[0].severity), -(each[0].began or 0.0)))
     incidents = [replace(incident, id=f"i{number}") for number, (incident, _) in enumerate(known, 1)]
-    names = numbers(all_findings(clusters), incidents)
-    told = (replace(one, findings=tuple(renamed(finding, names) for finding in one.findings)) for one in clusters)
+    names = assign_ids(list_all_findings(clusters), incidents)
+    told = (replace(one, findings=tuple(replace_ids(finding, names) for finding in one.findings)) for one in clusters)
     return tuple(told), [incident.renamed(names) for incident in incidents]
 
 
-def all_findings(clusters: Sequence[Cluster]) -> list[Finding]:
-    """The findings of all clusters in order of time."""
+def list_all_findings(clusters: Sequence[Cluster]) -> list[Finding]:
+    """Return the findings of all clusters in order of time."""
     found = (one for cluster in clusters for one in cluster.findings)
     return sorted(found, key=lambda one: (one.at is None, one.at or 0.0, int(one.id[1:])))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from pcmklog.incidents.caveats import Caveats, confidence
+from pcmklog.incidents.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
 from pcmklog.store import Row, Store
@@ -17,20 +17,20 @@ IN_CONTEXT = 12  # lines of proof that are shown in their surroundings
 LONGEST = 2000  # letters of a line
 
 
-def shown(evidence: Evidence) -> Section:
-    """An evidence as the report has it."""
+def build_evidence_row(evidence: Evidence) -> Section:
+    """Return a line of evidence as an object of the JSON report."""
     return {"node": evidence.node, "file": evidence.file, "line": evidence.line, "text": evidence.text}
 
 
-def told(store: Store, findings: Sequence[Finding], missed: Sequence[Section]) -> list[Section]:
-    """The key `findings`; `missed` is the key `not_checked`."""
+def build_finding_rows(store: Store, findings: Sequence[Finding], missed: Sequence[Section]) -> list[Section]:
+    """Return the report's key `findings`; `missed` is its key `not_checked`."""
     caveats = Caveats(store, missed)
     faces = LocalTimes(store).format_times([(f.node or next(iter(f.nodes), None), f.at) for f in findings])
     rows = [_finding(*each) for each in zip(findings, _proofs(store, findings), faces, strict=True)]
     for row, finding in zip(rows, findings, strict=True):
         found = caveats.of(finding, row["evidence"])
         row["against"] = [caveat.text for caveat in found]
-        row["confidence"] = confidence(finding, row["evidence"], found)
+        row["confidence"] = compute_confidence(finding, row["evidence"], found)
     taken: dict[str, int] = {}
     for row in rows:
         again = taken[row["key"]] = taken.get(row["key"], 0) + 1
@@ -38,8 +38,8 @@ def told(store: Store, findings: Sequence[Finding], missed: Sequence[Section]) -
     return rows
 
 
-def context(store: Store, findings: Sequence[Section]) -> dict[str, list[Section]]:
-    """The key `context`: by the id of a finding its proofs in their surroundings."""
+def build_context(store: Store, findings: Sequence[Section]) -> dict[str, list[Section]]:
+    """Return the report's key `context`: for each finding, its evidence with the lines around it."""
     paths = {line["file"] for finding in findings for line in finding["evidence"][:IN_CONTEXT]}
     found = store.rows("select path, id, first_line from source where path in (select unnest(?::varchar[]))", [*paths])
     sources = {row.path: row for row in found}
@@ -92,7 +92,7 @@ def _proofs(store: Store, findings: Sequence[Finding]) -> Iterator[list[Section]
     for finding in findings:
         by_proof = [known[proof] for proof in _strongest(finding)]
         ordered = [lines[0] for lines in by_proof if lines] + [line for lines in by_proof for line in lines[1:]]
-        lines = [shown(line) for line in dict.fromkeys(ordered)][:MOST_EVIDENCE]
+        lines = [build_evidence_row(line) for line in dict.fromkeys(ordered)][:MOST_EVIDENCE]
         yield [line | {"node": line["node"] or finding.node} for line in lines]
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pcmklog.incidents.downtime import OUTAGES, assign_outages
-from pcmklog.incidents.impact import impact_of
+from pcmklog.incidents.impact import get_impact
 from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.nodes.absences import Absence, list_absences
@@ -54,9 +54,9 @@ class Incident:
         return replace(self, headline=names[self.headline], root=names[self.root], findings=told)
 
 
-def known_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
-    """The incidents with what the store knows of services and fenced nodes."""
-    found = incidents(findings, store.rows(OUTAGES))
+def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
+    """Group findings into incidents, with the outages and the absent nodes that the store knows."""
+    found = group_findings(findings, store.rows(OUTAGES))
     return [_add_absences(store, incident) for incident in found]
 
 
@@ -69,30 +69,30 @@ def _add_absences(store: Store, incident: Incident) -> Incident:
     return replace(incident, absences=own, returned={node: at for node, at in signs if at is not None})
 
 
-def incidents(findings: Sequence[Finding], outages: Sequence[Row] = ()) -> list[Incident]:
-    """The incidents, the gravest first and the latest of equals; `findings` have their causes."""
+def group_findings(findings: Sequence[Finding], outages: Sequence[Row] = ()) -> list[Incident]:
+    """Group linked findings into incidents, the gravest first and the latest of equals."""
     groups = [group for group in _with_undated_states(_merged(_trees(findings))) if not _is_remark(group)]
     groups.sort(key=lambda group: (-_grave(group), -max((f.at or 0.0 for f in group), default=0.0), group[0].id))
     down = assign_outages(outages, groups, [(_begin(group), _end(group)) for group in groups])
     return [_incident(number, group, down[number - 1]) for number, group in enumerate(groups, 1)]
 
 
-def renumbered(findings: Sequence[Finding], told: Sequence[Incident]) -> tuple[list[Finding], list[Incident]]:
-    """Both with the numbers of findings in the order of telling."""
-    names = numbers(findings, told)
-    return [renamed(finding, names) for finding in findings], [incident.renamed(names) for incident in told]
+def renumber_findings(findings: Sequence[Finding], told: Sequence[Incident]) -> tuple[list[Finding], list[Incident]]:
+    """Return findings and incidents with the findings numbered in the order of the report."""
+    names = assign_ids(findings, told)
+    return [replace_ids(finding, names) for finding in findings], [incident.renamed(names) for incident in told]
 
 
-def numbers(findings: Sequence[Finding], told: Sequence[Incident]) -> dict[str, str]:
-    """The id of each finding in the order of telling: by incident, then the rest, the gravest first."""
+def assign_ids(findings: Sequence[Finding], told: Sequence[Incident]) -> dict[str, str]:
+    """Return a new id for each finding: by incident, then the rest, the gravest first."""
     place = dict.fromkeys(name for incident in told for name in incident.findings)
     rest = [finding for finding in findings if finding.id not in place]
     rest.sort(key=lambda f: (-SEVERITIES.index(f.severity or "info"), f.at or 0.0))
     return {name: f"f{at}" for at, name in enumerate((*place, *(finding.id for finding in rest)), 1)}
 
 
-def renamed(finding: Finding, names: Mapping[str, str]) -> Finding:
-    """The finding with other ids."""
+def replace_ids(finding: Finding, names: Mapping[str, str]) -> Finding:
+    """Return a finding with new ids for itself and its causes."""
     return replace(finding, id=names[finding.id], caused_by=tuple(names[cause] for cause in finding.caused_by))
 
 
@@ -135,7 +135,7 @@ def _merged(trees: list[list[Finding]]) -> list[list[Finding]]:
     for tree in sorted(dated, key=lambda tree: _begin(tree) or 0.0):
         begin, end, nodes, whole = _begin(tree) or 0.0, _end(tree) or 0.0, _nodes(tree), tree
         alike = _first_faults(tree)
-        is_deliberate = any(f.variant in causes.graph().deliberate and not f.caused_by for f in tree)
+        is_deliberate = any(f.variant in causes.load_graph().deliberate and not f.caused_by for f in tree)
         still = []
         for group in open_:
             if group[0] + (0 if is_deliberate else NEAR) < begin:
@@ -165,7 +165,7 @@ def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
 
 def _is_undated_state(finding: Finding) -> bool:
     is_from_files = all(isinstance(proof, Line) for proof in finding.evidence)
-    is_old = finding.variant in causes.graph().of_any_age
+    is_old = finding.variant in causes.load_graph().of_any_age
     return finding.at is None and is_from_files and not (is_old or causes.is_setting(finding))
 
 
@@ -204,9 +204,11 @@ def _incident(number: int, group: Sequence[Finding], outages: tuple[Row, ...]) -
     by_id = {f.id: f for f in group}
     headline = min(
         group if outages else _without_last_word(group),
-        key=lambda f: (-SEVERITIES.index(f.severity or "info"), impact_of(f.code).rank, f.at or 0.0, f.id),
+        key=lambda f: (-SEVERITIES.index(f.severity or "info"), get_impact(f.code).rank, f.at or 0.0, f.id),
     )
-    roots = causes.roots([f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in group])
+    roots = causes.find_roots(
+        [f if f.caused_by and f.caused_by[0] in by_id else replace(f, caused_by=()) for f in group]
+    )
     root = next((by_id[one.id] for one in roots if not _is_later(one, headline, by_id)), headline)
     began, ended, nodes = _begin(group), _end(group), _nodes(group)
     return Incident(
@@ -226,14 +228,18 @@ def _without_last_word(group: Sequence[Finding]) -> Sequence[Finding]:
     """Leave out a state that only ends the story of a wrong setting: it has no cause and no effect, and came last."""
     last = max(group, key=lambda f: f.at or 0.0)
     led = {cause for f in group for cause in f.caused_by}
-    is_loose = last.code in causes.graph().closing and not last.caused_by and last.id not in led
+    is_loose = last.code in causes.load_graph().closing and not last.caused_by and last.id not in led
     has_story = any(causes.is_setting(f) and f.id in led and f.severity != "warning" for f in group)
     return [f for f in group if f is not last] if is_loose and has_story else group
 
 
 def _is_later(root: Finding, headline: Finding, by_id: Mapping[str, Finding]) -> bool:
     """Return whether a finding came after the headline and did not lead to it, so that it began nothing."""
-    if root.at is None or headline.at is None or any(one.id == root.id for one in causes.ancestors(headline, by_id)):
+    if (
+        root.at is None
+        or headline.at is None
+        or any(one.id == root.id for one in causes.list_ancestors(headline, by_id))
+    ):
         return False
     return root.at > headline.at + causes.STAMP_SLACK
 

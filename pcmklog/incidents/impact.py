@@ -9,26 +9,28 @@ from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, listing
 
 
-def impact_of(code: str) -> Impact:
+def get_impact(code: str) -> Impact:
     """Return the impact of a rule's findings."""
     return find_table(code).impact
 
 
-def happened(finding: Finding) -> float | None:
-    """Return when it happened; some things, such as fencing, are done only when they end."""
-    return finding.until if impact_of(finding.code).at_end and finding.until is not None else finding.at
+def get_time_of_effect(finding: Finding) -> float | None:
+    """Return when a finding took effect; some things, such as fencing, are done only when they end."""
+    return finding.until if get_impact(finding.code).at_end and finding.until is not None else finding.at
 
 
-def phrase(group: Sequence[Finding], names: str = "") -> str:
+def describe_effect(group: Sequence[Finding], names: str = "") -> str:
     """Return one phrase for findings of one code, with `names` in place of their nodes.
 
     A rule without an impact is called by its name.
     """
-    first, impact = group[0], impact_of(group[0].code)
+    first, impact = group[0], get_impact(group[0].code)
     own = list(dict.fromkeys(finding.node for finding in group if finding.node))
     nodes = own or list(first.nodes)
     names = names or listing(nodes) or "the cluster"
     template = impact.text if own else impact.without_node or impact.text
     if not template:
         return f"{first.name.replace('-', ' ') or first.code} on {names}"
-    return dated(template.format(nodes=names, at=clock(happened(first)), was="was" if len(nodes) < 2 else "were"))
+    return dated(
+        template.format(nodes=names, at=clock(get_time_of_effect(first)), was="was" if len(nodes) < 2 else "were")
+    )

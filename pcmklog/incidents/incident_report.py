@@ -22,7 +22,7 @@ from pcmklog.incidents.claims import (
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.impact import happened, impact_of
+from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import AdviceStep, Evidence, Finding, Line
 from pcmklog.rules.engine import causes
@@ -122,7 +122,7 @@ class _Parts:
         self.incident, self.diagnosis, self.read_line = incident, diagnosis, read_line
         self.findings = tuple(by_id[name] for name in incident.findings)
         self.headline, self.root = by_id[incident.headline], by_id[incident.root]
-        self.ancestors = [*causes.ancestors(self.headline, by_id)]
+        self.ancestors = [*causes.list_ancestors(self.headline, by_id)]
         self.is_linked = self.root is self.headline or self.root in self.ancestors
         self.causes = diagnosis.select("cause")
         is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)
@@ -142,14 +142,14 @@ class _Parts:
             basis=basis,
             evidence=evidence,
             searched=None if evidence else LogSpan(finding.nodes, finding.at, finding.until),
-            at=happened(finding),
+            at=get_time_of_effect(finding),
             node=finding.node,
         )
 
     def find_alike(self) -> tuple[Finding, ...]:
         """Return the findings that say the same as the headline about other nodes, in the same second."""
         headline = self.headline
-        if not (headline.node and impact_of(headline.code).merges_nodes):
+        if not (headline.node and get_impact(headline.code).merges_nodes):
             return ()
         others = (one for one in self.findings if one.node and one.node != headline.node)
         return tuple(one for one in others if _identify(one) == _identify(headline))

@@ -12,7 +12,7 @@ from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, describe_subject, load_results
-from pcmklog.incidents.impact import impact_of
+from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import AdviceStep, Finding
@@ -87,7 +87,7 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
 
     Where a wrong setting led to that fencing, a device that works would only reset the node again and again.
     """
-    blocked = impact_of(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
+    blocked = get_impact(headline.code).blocks_recovery and headline.severity == "critical"  # else a success heads it
     return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
 
 

@@ -54,8 +54,8 @@ class OpenLine(NamedTuple):
     nodes: tuple[str, ...]
 
 
-def open_lines(store: Store, findings: Sequence[Finding], window: Window | None = None) -> list[OpenLine]:
-    """The errors that are neither evidence nor aftermath of a finding, the gravest first; with a window, its own."""
+def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | None = None) -> list[OpenLine]:
+    """Return the errors that no finding explains, the gravest first; with a window, only those in it."""
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
     aftermath = sorted({*find_aftermath(store, findings)})

@@ -14,8 +14,8 @@ where table_catalog = 'memory' and table_schema = 'main' and table_name in ('fin
 """
 
 
-def kept(store: Store) -> list[Finding] | None:
-    """The findings that a kept database has, in the order of the report; None where they have to be looked for."""
+def load_saved_findings(store: Store) -> list[Finding] | None:
+    """Return the findings of a saved database in the order of the report; None if the rules must run."""
     if not store.rows(OURS):
         return None
     return [_of(row) for row in store.rows("from finding order by n")]

@@ -9,7 +9,7 @@ from typing import NamedTuple, assert_never
 from pcmklog.incidents import claims
 from pcmklog.incidents.claims import AnyClaim, EndState
 from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
-from pcmklog.incidents.impact import phrase
+from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import Evidence
 from pcmklog.state.nodes.absences import describe_return
@@ -98,7 +98,7 @@ def _describe_finding(claim: claims.Found) -> str:
     finding = claim.finding
     if claim.also_on:
         group = [finding, *claim.also_on]
-        return full_stop(phrase(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
+        return full_stop(describe_effect(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
     return full_stop(finding.title)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.saved_findings import OURS, kept
+from pcmklog.incidents.saved_findings import OURS, load_saved_findings
 from pcmklog.model import Evidence, Finding
 from pcmklog.state.config.changes import Change, changes
 from pcmklog.store import Store
@@ -40,14 +40,14 @@ create table change (
 """
 
 
-def note(
+def write_finding_tables(
     store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], clusters: Sequence[str] = ()
 ) -> None:
-    """Fills the tables `finding` and `incident` anew, and `change` if it is not there.
+    """Replace the tables `finding` and `incident`, and fill `change` if it is not there.
 
     `clusters` are the names of several, if there are.  What a kept database has of the same findings stays.
     """
-    if kept(store) == findings and len(incidents) == len(store.rows("select id from incident")):
+    if load_saved_findings(store) == findings and len(incidents) == len(store.rows("select id from incident")):
         return
     changed = True
     for row in store.rows(OURS):  # views where they came from a kept database

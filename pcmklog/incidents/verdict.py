@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from pcmklog.incidents.claims import AnyClaim, Found
-from pcmklog.incidents.impact import happened, impact_of, phrase
+from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.incidents.sentences import describe_claim, describe_outages, describe_returns, state_claim
@@ -60,7 +60,7 @@ def write_verdict(
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
     `has_logs` is whether there are log lines beside status output and configuration.
     """
-    roots = causes.roots(findings)
+    roots = causes.find_roots(findings)
     unknown = tuple(_list_unknown(findings, sections))
     if not roots:
         nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
@@ -132,11 +132,12 @@ def _list_phrases(below: Sequence[Finding]) -> str:
     for finding in below:
         if finding.severity != "info":
             by_code.setdefault(finding.code, []).append(finding)
-    ranked = sorted(by_code, key=lambda code: impact_of(code).rank)
+    ranked = sorted(by_code, key=lambda code: get_impact(code).rank)
     named = sorted(
-        ranked[:MAX_EFFECTS], key=lambda code: (happened(by_code[code][0]) is None, happened(by_code[code][0]))
+        ranked[:MAX_EFFECTS],
+        key=lambda code: (get_time_of_effect(by_code[code][0]) is None, get_time_of_effect(by_code[code][0])),
     )
-    said = [phrase(by_code[code]) for code in named]
+    said = [describe_effect(by_code[code]) for code in named]
     left = sum(len(by_code[code]) for code in ranked[MAX_EFFECTS:])
     return listing([*said, *([f"{left} more {'finding' if left == 1 else 'findings'}"] if left else [])])
 

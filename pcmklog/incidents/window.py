@@ -23,10 +23,10 @@ class Window(NamedTuple):
         return began is not None and began <= self.until and max(began, ended or began) >= self.since
 
 
-def narrowed(
+def narrow_to_window(
     findings: Sequence[Finding], incidents: Sequence[Incident], since: float, until: float
 ) -> tuple[list[Finding], list[Incident], Window]:
-    """What belongs to a time range: incidents as a whole, single findings, and the causes of both."""
+    """Return the incidents and findings of a time range, with the earlier findings that caused them."""
     window = Window(since, until)
     told = [incident for incident in incidents if window.has(incident.began, incident.ended)]
     inside = {name for incident in told for name in incident.findings}

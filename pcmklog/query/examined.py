@@ -13,8 +13,8 @@ from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.saved_findings import kept
-from pcmklog.incidents.window import Window, narrowed
+from pcmklog.incidents.saved_findings import load_saved_findings
+from pcmklog.incidents.window import Window, narrow_to_window
 from pcmklog.model import Bundle, Finding
 from pcmklog.rule import Rule
 from pcmklog.store import Store
@@ -44,14 +44,14 @@ class Examined(NamedTuple):
     def write_tables(self) -> None:
         """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases."""
         with shown_in(self.store.zone):
-            is_saved = has_diagnoses(self.store) and kept(self.store) == self.findings
-            tables.note(self.store, self.findings, self.incidents, [part.name for part in self.parts])
+            is_saved = has_diagnoses(self.store) and load_saved_findings(self.store) == self.findings
+            tables.write_finding_tables(self.store, self.findings, self.incidents, [part.name for part in self.parts])
             if not is_saved:
                 write_diagnoses(self.store, explain_incidents(self.store, self.incidents, self.findings, self.parts))
 
     def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
         """Move the findings that a baseline accepts to `accepted`."""
-        findings, incidents, accepted = baseline.apart(self.findings, self.incidents, entries, time())
+        findings, incidents, accepted = baseline.split_accepted(self.findings, self.incidents, entries, time())
         return _keep_findings(self, findings)._replace(incidents=incidents, accepted=accepted)
 
     def apply_time_range(self, wanted: Wanted) -> Examined:
@@ -59,7 +59,7 @@ class Examined(NamedTuple):
         from pcmklog.query.timeline import time_range  # noqa: PLC0415 - only reports on a time range need it
 
         since, until = time_range(self.store, self.findings, wanted)
-        findings, incidents, window = narrowed(self.findings, self.incidents, since, until)
+        findings, incidents, window = narrow_to_window(self.findings, self.incidents, since, until)
         return _keep_findings(self, findings)._replace(incidents=incidents, window=window)
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.database import saved
-from pcmklog.incidents.saved_findings import kept
+from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.options import find_unknown
@@ -39,7 +39,7 @@ def open_if_current(
         return None
     store = Store(bare=True)
     old = saved.attach(store, Path(paths[0]), (), options.get("given"))
-    findings = kept(store) if old.use is saved.Use.ALL else None
+    findings = load_saved_findings(store) if old.use is saved.Use.ALL else None
     if findings is None:
         return None
     store.zone = display.choose_display_zone(store, options.get("display_tz"))

@@ -107,3 +107,15 @@ def test_a_claim_needs_evidence_or_the_logs_that_were_searched():
     assert CleanedUp(resource="shop", basis="logged", searched=LogSpan(("n1",))).evidence == ()
     with pytest.raises(ValueError, match="no evidence"):
         CleanedUp(resource="shop", basis="logged")
+
+
+def test_beside_another_cluster_an_incident_has_the_same_claims_and_lines():
+    def list_entries(*bundles):
+        incidents = build_report(examine(bundles), page=False)["postmortem"]["incidents"]
+        entries = (
+            entry for incident in incidents for part in ("trigger", "cause", "worse") for entry in incident[part]
+        )
+        return {(entry["text"], *(line["text"] for line in entry["lines"])) for entry in entries}
+
+    first, second = BUNDLES[0], SAMPLES / "rules/FEN603/bad"
+    assert list_entries(first, second) == list_entries(first) | list_entries(second)

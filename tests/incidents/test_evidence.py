@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.caveats import Caveat, confidence
+from pcmklog.incidents.caveats import Caveat, compute_confidence
 from pcmklog.model import Finding, Given
 from pcmklog.report.html.node_cards import cards
 from tests.support.paths import ROOT
@@ -49,4 +49,4 @@ def test_what_several_nodes_report_is_surer_than_what_rests_on_little():
     finding = Finding("node1", "It went down.")
     lines = [{"node": "node2"}, {"node": "node3"}]
     missing = [Caveat("The bundle has no logs of node1.", 0.08), Caveat("It rests on a single log line.", 0.03)]
-    assert confidence(finding, lines, []) > finding.confidence > confidence(finding, lines[:1], missing)
+    assert compute_confidence(finding, lines, []) > finding.confidence > compute_confidence(finding, lines[:1], missing)

@@ -2,15 +2,15 @@
 
 import pytest
 
-from pcmklog.incidents.grouping import incidents, renumbered
+from pcmklog.incidents.grouping import group_findings, renumber_findings
 from pcmklog.rules.engine import causes
 from pcmklog.words import laid_out, listing
 from tests.support.findings import NOON, finding
 
 
 def found(*findings):
-    linked = causes.link(causes.number(findings))
-    return renumbered(linked, incidents(linked))
+    linked = causes.link_findings(causes.number_findings(findings))
+    return renumber_findings(linked, group_findings(linked))
 
 
 def codes(findings, incident):

@@ -5,7 +5,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report.text import summary
 from pcmklog.rule import rules
-from pcmklog.rules.engine.causes import graph
+from pcmklog.rules.engine.causes import load_graph
 from tests.support.catalog import CATALOG
 
 HEALTHY = (
@@ -127,6 +127,6 @@ def test_the_errors_that_come_with_a_fault_belong_to_it_but_not_those_of_another
 
 
 def test_the_table_of_aftermaths_names_codes_and_kinds_that_exist():
-    for entry in graph().aftermaths:
+    for entry in load_graph().aftermaths:
         assert {*entry.codes} <= {rule.code for rule in rules()}
         assert entry.pattern.kinds <= {template.kind for template in CATALOG.templates}

@@ -1,6 +1,6 @@
 """The verdict in words: what began it, what followed, what else is wrong, what to do next and what is not known."""
 
-from pcmklog.incidents.grouping import incidents
+from pcmklog.incidents.grouping import group_findings
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.verdict import write_verdict
@@ -11,9 +11,9 @@ from tests.support.findings import NOON, SEVERITY, finding
 
 
 def judged(*findings, told=None):
-    linked = causes.link(causes.number(findings))
+    linked = causes.link_findings(causes.number_findings(findings))
     by_id = {one.id: one for one in linked}
-    claims = (arrange_claims(one, by_id, None, {}.get, are_services_logged=False) for one in incidents(linked))
+    claims = (arrange_claims(one, by_id, None, {}.get, are_services_logged=False) for one in group_findings(linked))
     return write_verdict(linked, [add_actions(None, report) for report in claims], told or {})
 
 
@@ -29,7 +29,7 @@ def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
 
 def test_what_a_command_answered_is_told_where_there_are_no_logs():
     remark = finding("MEM414", severity="info", title="node1 was offline, according to pcs.")
-    assert write_verdict(causes.number((remark,)), (), {}, has_logs=False).summary == remark.title
+    assert write_verdict(causes.number_findings((remark,)), (), {}, has_logs=False).summary == remark.title
 
 
 def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():

@@ -122,7 +122,7 @@ def test_a_node_that_proxmox_fenced_is_found_with_advice_in_its_commands():
 
 def test_the_watchdog_reset_follows_from_the_lost_quorum():
     _, found = cut_off()
-    linked = {f.id: f for f in causes.link(causes.number(found))}
+    linked = {f.id: f for f in causes.link_findings(causes.number_findings(found))}
     reset = next(f for f in linked.values() if f.code == "SYS955")
     assert [linked[cause].code for cause in reset.caused_by] == ["QRM501"]
 

@@ -73,7 +73,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.cli.watch.history import History
         from pcmklog.cli.watch.loop import Watch
         from pcmklog.cli.watch.sources import default_state_file, detect_local_zone, open_sources
-        from pcmklog.incidents.baseline import load
+        from pcmklog.incidents.baseline import load_baseline
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import parse_clock_options
         from pcmklog.query.timeline.moments import Known, moment
@@ -84,7 +84,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         zone = detect_local_zone()
         shown = display.parse_display_zone(display_tz or zone)
         if baseline:
-            load(baseline)  # a mistake in it is an error now, and a complaint later
+            load_baseline(baseline)  # a mistake in it is an error now, and a complaint later
         reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
         now = time()
         history = History(state or default_state_file(logs))

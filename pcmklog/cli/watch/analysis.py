@@ -24,7 +24,7 @@ from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import configuration, hostname
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.workers import forks, threads
@@ -169,7 +169,7 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
 def _describe_incident(report: IncidentReport) -> Details:
     row, headline = build_incident_row(report), report.headline.finding
     proofs = dict.fromkeys([*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]])
-    lines = [shown(line) for line in map(report.read_line, [*proofs][:MAX_EVIDENCE]) if line]
+    lines = [build_evidence_row(line) for line in map(report.read_line, [*proofs][:MAX_EVIDENCE]) if line]
     return {
         "severity": row["severity"],
         "began": row["began"],

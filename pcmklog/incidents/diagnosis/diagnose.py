@@ -61,7 +61,7 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     root, headline = by_id[incident.root], by_id[incident.headline]
     own = [by_id[name] for name in incident.findings]
     stated = [*list_stated(store, root, "cause")]  # its rule knows the cause, so none is sought
-    is_deliberate = root.variant in causes.graph().deliberate or find_fencing_request(store, root) is not None
+    is_deliberate = root.variant in causes.load_graph().deliberate or find_fencing_request(store, root) is not None
     is_known = bool(stated) or is_deliberate or find_blockage(store, root) is not None
     subject, lines = (None, []) if is_known else _find_subject(store, incident, by_id)
     lines = lines or (find_systemd_stop(store, subject) if subject else [])
@@ -127,7 +127,7 @@ def _find_subject(
     numbers = {proof for proof in proofs if isinstance(proof, int)}
     told = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at for one in by_id.values() if one.at is not None and one.severity != "info"]
-    apart = headline is not root and root not in causes.ancestors(headline, by_id)
+    apart = headline is not root and root not in causes.list_ancestors(headline, by_id)
     subjects = [one for finding in (root, headline)[: 1 + apart] if (one := describe_subject(store, finding))]
     for subject in subjects:
         is_minor = subject.finding.severity == "warning" and not subject.is_operation

@@ -11,10 +11,10 @@ from pcmklog.database.rows import ordered
 from pcmklog.database.stamps import stamps
 from pcmklog.incidents import evidence
 from pcmklog.incidents.clusters import Cluster
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, open_lines
+from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
@@ -71,8 +71,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
     """
     missed = _not_checked(store, rules)
-    unexplained = open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
-    told = evidence.told(store, findings, missed)
+    unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
+    told = evidence.build_finding_rows(store, findings, missed)
     covered = coverage(store)
     if parts:
         doings, several, judged = side_by_side(parts, incidents)
@@ -109,7 +109,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "verdict": verdict_rows(judged),
         **chart(store, findings),
         **doings,
-        "context": evidence.context(store, told),
+        "context": evidence.build_context(store, told),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
         "checks": summarize_checks([part.store for part in parts] or [store]),
@@ -184,7 +184,7 @@ def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Section]:
             "nodes": list(line.nodes),
             "at": format_iso(line.at),
             "text": line.text,
-            "evidence": next((shown(proof) for proof in proof), None),
+            "evidence": next((build_evidence_row(proof) for proof in proof), None),
         }
         for line, proof in zip(lines, proofs, strict=True)
     ]
@@ -299,7 +299,7 @@ def _sequences(store: Store) -> list[Section]:
                 "pid": row.pid,
                 "at": format_iso(row.ts),
                 "logged_at": format_iso(row.logged),
-                "evidence": next((shown(proof) for proof in proofs.get(row.event, ())), None),
+                "evidence": next((build_evidence_row(proof) for proof in proofs.get(row.event, ())), None),
             }
         )
     deviations: dict[int, list[Section]] = {}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.state.config.changes import changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso
@@ -26,7 +26,7 @@ def told_changes(store: Store) -> list[dict[str, Any]]:
             "by_hand": change.by_hand,
             "edits": list(change.edits),
             "version": change.version,
-            "evidence": next((shown(line) for line in proof), None),
+            "evidence": next((build_evidence_row(line) for line in proof), None),
         }
         for change, proof in zip(found, proofs, strict=True)
     ]

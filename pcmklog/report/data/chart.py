@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import ordered
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Query, Row, Store
@@ -92,7 +92,7 @@ def _events(store: Store) -> list[Section]:
             "text": row.text,
             "severity": None,
             "finding": None,
-            "evidence": next((shown(line) for line in lines), None),
+            "evidence": next((build_evidence_row(line) for line in lines), None),
         }
         for row, lines in zip(rows, proofs, strict=True)
     ]
@@ -142,7 +142,7 @@ def memberships(store: Store) -> list[Section]:
             "members": sorted(row.members or (), key=natural),
             "joined": sorted(row.joined or (), key=natural),
             "left": sorted(row.gone or (), key=natural),
-            "evidence": shown(proof[0]) if proof else None,
+            "evidence": build_evidence_row(proof[0]) if proof else None,
         }
         for row, proof in zip(rows, proofs, strict=True)
     ]

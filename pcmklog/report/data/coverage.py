@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.database.rows import ordered
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import format_release_range
 from pcmklog.model import Line, Section
@@ -31,7 +31,7 @@ def coverage(store: Store) -> Section:
                 "text": row.masked,
                 "count": row.count,
                 "nodes": row.nodes,
-                "evidence": shown(store.evidence(Line(row.source, row.line))[0]),
+                "evidence": build_evidence_row(store.evidence(Line(row.source, row.line))[0]),
             }
             for row in store.rows(UNEXPLAINED, MOST_UNEXPLAINED)
         ],
@@ -60,7 +60,7 @@ def releases(store: Store, node: str) -> dict[str, Section]:
             "range": format_release_range(row.low, row.high),
             "wordings": row.wordings,
             "against": row.against,
-            "evidence": shown(store.evidence(row.event)[0]) if row.event is not None else None,
+            "evidence": build_evidence_row(store.evidence(row.event)[0]) if row.event is not None else None,
         }
         for row in ordered((row for row in store.table("release") if row.node == node), "product")
     }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import narrate_incident
@@ -47,7 +47,7 @@ def _describe_diagnosis(report: IncidentReport) -> Section | None:
                 "at": format_iso(claim.at),
                 "node": claim.node,
                 "text": describe_claim(claim),
-                "evidence": [shown(line)] if (line := report.find_line(claim)) else [],
+                "evidence": [build_evidence_row(line)] if (line := report.find_line(claim)) else [],
             }
             for claim in diagnosis.claims
         ],

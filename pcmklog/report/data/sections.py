@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import ordered
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import failed_resources
@@ -76,7 +76,7 @@ def _prover(store: Store, cases: list[Case]) -> Prove:
 
     def prove(events: Iterable[int | Line | None], most: int = MOST_PROOFS) -> list[Section]:
         found = [known[event][0] for event in events if event is not None and known.get(event)]
-        return [shown(evidence) for evidence in dict.fromkeys(found)][:most]
+        return [build_evidence_row(evidence) for evidence in dict.fromkeys(found)][:most]
 
     return prove
 

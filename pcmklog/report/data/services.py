@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from pcmklog.database.rows import grouped
 from pcmklog.incidents.downtime import merge_outages, split_into_parts
-from pcmklog.incidents.evidence import shown
+from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.sentences import describe_length
 from pcmklog.model import Section
 from pcmklog.state.resources.places import find_places
@@ -41,7 +41,7 @@ def services(store: Store) -> list[Section]:
             "downtime_s": None if row.downtime is None else round(row.downtime, 3),
             "outages": outages.get(row.resource, []),
             "runs": [_describe_run(run) for run in runs[row.resource]],
-            "evidence": [shown(line) for line in lines[:1]],
+            "evidence": [build_evidence_row(line) for line in lines[:1]],
         }
         for row, lines in zip(rows, proofs, strict=True)
     ]

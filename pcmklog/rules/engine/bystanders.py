@@ -11,7 +11,7 @@ from dataclasses import replace
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.parsers import daemons
-from pcmklog.rules.engine.causes import Bystander, graph, is_fault
+from pcmklog.rules.engine.causes import Bystander, is_fault, load_graph
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
@@ -24,7 +24,7 @@ UNNOTICED = "No fault of the cluster is logged around that time."
 
 def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings; those that did not touch the cluster have the severity `info` and say so."""
-    kinds = graph().bystanders
+    kinds = load_graph().bystanders
     if not any(finding.code in kinds for finding in findings) or is_excerpt(store):
         yield from findings  # in an excerpt somebody chose the lines
         return
@@ -42,7 +42,7 @@ def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: RunIndex, 
     """Return whether the node has logs of the cluster, and nothing ties the finding to it."""
     if finding.at is None or finding.node not in lives.nodes or _names_cluster_daemon(store, finding):
         return False
-    since = finding.at - (DUMP_S if finding.variant in graph().of_any_age else BEFORE_S)
+    since = finding.at - (DUMP_S if finding.variant in load_graph().of_any_age else BEFORE_S)
     end = finding.until or finding.at
     was_running = any(lives.list_running(finding.node, since, end))
     if was_running and kind.quiet_s and not find_coverage(store).covers(end, kind.quiet_s, finding.node):

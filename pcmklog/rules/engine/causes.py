@@ -46,7 +46,7 @@ class Edge:
 
     def allows(self, cause: Finding) -> bool:
         """Return whether a finding of the right code can be the cause, whatever its node and time."""
-        if cause.severity == "info" or (cause.at is None and (self.dated or cause.variant in graph().of_any_age)):
+        if cause.severity == "info" or (cause.at is None and (self.dated or cause.variant in load_graph().of_any_age)):
             return False
         return self.variant in ("", cause.variant) and self.daemon in ("", cause.daemon)
 
@@ -85,7 +85,7 @@ class Graph(NamedTuple):
 
 
 @cache
-def graph() -> Graph:
+def load_graph() -> Graph:
     """Load the graph of causes."""
     by_effect: dict[str, list[Edge]] = defaultdict(list)
     with read_section(packaged.table("pcmklog.rules.engine", "causes.toml"), "causes.toml") as table:
@@ -116,7 +116,7 @@ def graph() -> Graph:
 
 def is_fault(finding: Finding) -> bool:
     """Return whether a finding reports a fault, as opposed to information or background on logs and stack."""
-    return finding.severity != "info" and not finding.code.startswith(graph().background)
+    return finding.severity != "info" and not finding.code.startswith(load_graph().background)
 
 
 def is_remark(finding: Finding) -> bool:
@@ -126,27 +126,27 @@ def is_remark(finding: Finding) -> bool:
 
 def is_setting(finding: Finding) -> bool:
     """Return whether a finding is about configuration or versions, however grave: it lasts until it is corrected."""
-    return finding.code.startswith(graph().remarks)
+    return finding.code.startswith(load_graph().remarks)
 
 
 def is_about_bundle(finding: Finding) -> bool:
     """Return whether a finding says what the bundle lacks."""
-    return finding.code.startswith(graph().about_bundle)
+    return finding.code.startswith(load_graph().about_bundle)
 
 
 def restates_cause(code: str, severity: str | None, caused_by: Sequence[str]) -> bool:
     """Return whether a finding only says what its cause says, so that a summary can leave it out."""
-    return code in graph().restating and severity == "warning" and bool(caused_by)
+    return code in load_graph().restating and severity == "warning" and bool(caused_by)
 
 
-def number(findings: Sequence[Finding]) -> list[Finding]:
-    """The findings in the order of the report (time, then severity), with their ids."""
+def number_findings(findings: Sequence[Finding]) -> list[Finding]:
+    """Sort findings by time and severity, and give them ids."""
     ordered = sorted(findings, key=lambda f: (f.at is None, f.at or 0.0, -_grave(f), f.code, f.node or ""))
     return [replace(finding, id=f"f{n}") for n, finding in enumerate(ordered, 1)]
 
 
-def link(findings: Sequence[Finding]) -> list[Finding]:
-    """The findings with `caused_by` and `link` filled in."""
+def link_findings(findings: Sequence[Finding]) -> list[Finding]:
+    """Return the findings with `caused_by` and `link` filled in."""
     parents: dict[str, str] = {}
     grouped: dict[str, list[Finding]] = defaultdict(list)
     for finding in findings:
@@ -160,15 +160,17 @@ def link(findings: Sequence[Finding]) -> list[Finding]:
     return [replace(f, caused_by=(parents[f.id],), link=links[f.id]) if f.id in parents else f for f in findings]
 
 
-def roots(findings: Sequence[Finding]) -> list[Finding]:
-    """What nothing caused, the most likely beginning first; information is none."""
+def find_roots(findings: Sequence[Finding]) -> list[Finding]:
+    """Return the findings that nothing caused, the most likely beginning first; those of severity info are left out."""
     weight = _followers(findings)
     found = [f for f in findings if not f.caused_by and f.severity != "info"]
     began = find_beginnings(findings)
-    first = min((began[f.id] for f in found if f.id in began and f.code not in graph().seldom), default=None)
+    first = min((began[f.id] for f in found if f.id in began and f.code not in load_graph().seldom), default=None)
     earliest = {f.id for f in found if first is not None and began.get(f.id) == first}
     # A wrong setting was there before a warning from which nothing followed.
-    if any(is_setting(f) and f.at is None and f.severity != "warning" and f.code not in graph().seldom for f in found):
+    if any(
+        is_setting(f) and f.at is None and f.severity != "warning" and f.code not in load_graph().seldom for f in found
+    ):
         earliest -= {f.id for f in found if f.severity == "warning" and not weight[f.id]}
     scores = {f.id: _score(f, weight[f.id], is_first=f.id in earliest) for f in found}
     return sorted(found, key=lambda f: (-scores[f.id], f.at is None, f.at or 0.0))
@@ -179,14 +181,14 @@ def find_beginnings(findings: Sequence[Finding]) -> dict[str, float]:
     by_id = {finding.id: finding for finding in findings}
     began = {finding.id: finding.at for finding in findings if finding.at is not None}
     for finding in findings:
-        for cause in ancestors(finding, by_id):
+        for cause in list_ancestors(finding, by_id):
             if cause.at is None and finding.at is not None:
                 began[cause.id] = min(finding.at, began.get(cause.id, finding.at))
     return began
 
 
-def ancestors(finding: Finding, by_id: Mapping[str, Finding]) -> Iterator[Finding]:
-    """What led to a finding, the nearest cause first."""
+def list_ancestors(finding: Finding, by_id: Mapping[str, Finding]) -> Iterator[Finding]:
+    """Yield the findings that led to one, the nearest cause first."""
     while finding.caused_by and finding.caused_by[0] in by_id:
         finding = by_id[finding.caused_by[0]]
         yield finding
@@ -197,7 +199,7 @@ def _followers(findings: Sequence[Finding]) -> dict[str, int]:
     by_id = {finding.id: finding for finding in findings}
     count = dict.fromkeys(by_id, 0)
     for finding in findings:
-        for cause in ancestors(finding, by_id):
+        for cause in list_ancestors(finding, by_id):
             count[cause.id] += 1
     return count
 
@@ -209,8 +211,8 @@ def _grave(finding: Finding) -> int:
 def _score(finding: Finding, followers: int, *, is_first: bool) -> float:
     """How likely it began here: by what followed, how grave it is, and whether anything else was earlier."""
     score = _grave(finding) + min(followers, 6) * 0.7 + finding.confidence * 0.5
-    aside = finding.severity == "warning" and not followers and finding.code in graph().aside
-    if aside or finding.code in graph().seldom:
+    aside = finding.severity == "warning" and not followers and finding.code in load_graph().aside
+    if aside or finding.code in load_graph().seldom:
         return score - 4.0
     return score + (EARLIEST if is_first else 0.0)
 
@@ -229,7 +231,9 @@ class _Dated:
         yield from self._always
         if effect.at is None:
             return
-        last = max(effect.at - edge.after, effect.until or effect.at if effect.code in graph().lasting else effect.at)
+        last = max(
+            effect.at - edge.after, effect.until or effect.at if effect.code in load_graph().lasting else effect.at
+        )
         first = bisect_left(self._times, effect.at - edge.within - LONG)
         yield from self._dated[first : bisect_right(self._times, last)]
 
@@ -239,7 +243,7 @@ def _cause(
 ) -> tuple[str, Link] | None:
     """Return the best cause with its link: by identity first, then by the strongest edge, then the nearest in time."""
     best: tuple[bool, float, float, str, Link] | None = None
-    for edge in graph().edges.get(finding.code, ()):
+    for edge in load_graph().edges.get(finding.code, ()):
         for other in by_code[edge.cause].near(finding, edge) if edge.cause in by_code else ():
             if other is finding or not edge.allows(other):
                 continue
@@ -275,7 +279,7 @@ def _gap(cause: Finding, effect: Finding, after: float) -> float | None:
         return 0.0
     if effect.at is None:
         return None
-    if effect.code in graph().lasting and effect.until is not None and effect.at <= cause.at <= effect.until:
+    if effect.code in load_graph().lasting and effect.until is not None and effect.at <= cause.at <= effect.until:
         return 0.0
     if effect.at - cause.at < after:
         return None

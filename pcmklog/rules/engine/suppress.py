@@ -77,7 +77,7 @@ def usual_errors() -> frozenset[str]:
     return _load().usual_errors
 
 
-def excuses() -> tuple[Excuse, ...]:
+def load_excuses() -> tuple[Excuse, ...]:
     """Return the entries of `harmless.toml`."""
     return _load().excuses
 

@@ -18,7 +18,7 @@ def finding(code, at=0.0, node="node1", **more):
 
 
 def linked(*findings):
-    return causes.link(causes.number(findings))
+    return causes.link_findings(causes.number_findings(findings))
 
 
 def parents(*findings):
@@ -30,27 +30,27 @@ def parents(*findings):
 
 def first_root(*findings):
     found = linked(*findings)
-    return causes.roots(found)[0].code
+    return causes.find_roots(found)[0].code
 
 
 # ---------------------------------------------------------------- the table
 
 
 def edges():
-    return [edge for found in causes.graph().edges.values() for edge in found]
+    return [edge for found in causes.load_graph().edges.values() for edge in found]
 
 
 def test_edges_name_codes_of_rules_only():
     named = {code for edge in edges() for code in (edge.cause, edge.effect)} | {
-        *causes.graph().seldom,
-        *causes.graph().lasting,
+        *causes.load_graph().seldom,
+        *causes.load_graph().lasting,
     }
     assert sorted(named - set(DEFAULTS)) == []
 
 
 def test_every_family_of_rules_is_in_the_graph():
     named = {code[:3] for edge in edges() for code in (edge.cause, edge.effect)} | {
-        c[:3] for c in causes.graph().seldom
+        c[:3] for c in causes.load_graph().seldom
     }
     assert {code[:3] for code in DEFAULTS} - named == set()
 
@@ -203,13 +203,13 @@ def test_what_much_followed_from_comes_before_a_lonely_warning():
 
 
 def test_ids_follow_the_order_of_time_and_gravity():
-    found = causes.number([finding("QRM501", at=9.0), finding("VER301", at=None), finding("MEM401", at=2.0)])
+    found = causes.number_findings([finding("QRM501", at=9.0), finding("VER301", at=None), finding("MEM401", at=2.0)])
     assert [(f.id, f.code) for f in found] == [("f1", "MEM401"), ("f2", "QRM501"), ("f3", "VER301")]
     assert set(SEVERITIES) >= {f.severity for f in found}
 
 
 def test_the_table_names_codes_as_the_contract_writes_them():
-    graph = causes.graph()
+    graph = causes.load_graph()
     named = [
         *(code for edge in edges() for code in (edge.cause, edge.effect)),
         *graph.seldom,

@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, load
-from pcmklog.incidents.grouping import known_incidents
+from pcmklog.incidents.grouping import find_incidents
 from pcmklog.model import Finding
 from pcmklog.rule import rules
 from pcmklog.rules.engine import causes
@@ -168,11 +168,11 @@ PASTES = {
 
 def conclusions(store):
     """Return everything that is concluded from a store, but for the titles."""
-    found = causes.link(causes.number(pipeline.find(store, rules())))
+    found = causes.link_findings(causes.number_findings(pipeline.find(store, rules())))
     return (
         [vars(one) | {"title": ""} for one in found],
-        known_incidents(store, found),
-        [one.id for one in causes.roots(found)],
+        find_incidents(store, found),
+        [one.id for one in causes.find_roots(found)],
         store.rows("from dropped_candidate"),
     )
 

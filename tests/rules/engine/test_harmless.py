@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
-from pcmklog.rules.engine.suppress import excuses
+from pcmklog.rules.engine.suppress import load_excuses
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.catalog import CATALOG
 from tests.support.few_lines import cases, told
@@ -39,6 +39,6 @@ def test_the_table_names_kinds_that_exist():
     errors = {
         message.kind for message in CATALOG.templates if message.level in ERROR_LEVELS
     }  # else listed as unexplained
-    for excuse in excuses():
+    for excuse in load_excuses():
         assert excuse.pattern.kinds <= stated | errors
         assert {kind for context in (*excuse.needs_any, excuse.unless_near) for kind in context.lines} <= CATALOG.kinds

@@ -1,6 +1,6 @@
 """Findings are linked by identity before time, and one cause makes one incident."""
 
-from pcmklog.incidents.grouping import incidents
+from pcmklog.incidents.grouping import group_findings
 from pcmklog.incidents.next_step import choose_most_urgent
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
@@ -11,7 +11,7 @@ def finding(code, at=0.0, node="n1", severity="error", **more):
 
 
 def linked(*findings):
-    return causes.link(causes.number(findings))
+    return causes.link_findings(causes.number_findings(findings))
 
 
 def cause_of_last(*findings):
@@ -38,8 +38,8 @@ def test_a_link_by_the_graph_alone_is_inferred():
 
 def test_a_resource_that_fails_on_the_next_node_too_is_one_incident_and_another_resource_is_not():
     first = finding("RSC802", 0.0, resources=("db",))
-    assert len(incidents(linked(first, finding("RSC802", 5.0, "n2", resources=("db",))))) == 1
-    assert len(incidents(linked(first, finding("RSC802", 5.0, "n2", resources=("db2",))))) == 2
+    assert len(group_findings(linked(first, finding("RSC802", 5.0, "n2", resources=("db",))))) == 1
+    assert len(group_findings(linked(first, finding("RSC802", 5.0, "n2", resources=("db2",))))) == 2
 
 
 def test_an_ignored_block_hangs_no_daemon_but_is_why_the_files_differ():
@@ -47,14 +47,14 @@ def test_an_ignored_block_hangs_no_daemon_but_is_why_the_files_differ():
     hung = [finding("FRK209", 9.0, node, "warning", daemon="pacemaker-attrd") for node in ("n1", "n2")]
     found = linked(finding("VER309", **block), finding("CFG704", **block), *hung)
     codes = {one.id: one.code for one in found}
-    groups = [sorted(codes[name] for name in one.findings) for one in incidents(found)]
+    groups = [sorted(codes[name] for name in one.findings) for one in group_findings(found)]
     assert groups == [["CFG704", "VER309"], ["FRK209", "FRK209"]]
-    assert causes.roots(found)[0].code == "VER309"
+    assert causes.find_roots(found)[0].code == "VER309"
 
 
 def test_what_came_after_the_headline_is_not_the_root():
     found = linked(finding("QRM501", 0.0, severity="critical"), finding("RSC802", 12.0))
-    (incident,) = incidents(found)
+    (incident,) = group_findings(found)
     assert incident.root == incident.headline == found[0].id
 
 
