@@ -7,14 +7,14 @@ from pathlib import Path
 
 from benchmarks.measure import PYTHON, folders, paired, show
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.scanner.scan import Scanner, Summary
+from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 
 
 def scan(engine: str, folder: Path) -> None:
     scanner = Scanner(Catalog.load(), engine)
     for path in sorted(path for path in folder.rglob("*") if path.is_file() and path.suffix != ".json"):
         with path.open("rb") as stream:
-            for _block in scanner.scan(stream, Summary()):
+            for _block in scanner.scan(stream, SourceSummary()):
                 pass
 
 

@@ -14,14 +14,14 @@ from pcmklog.__main__ import raise_mmap_threshold
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.read import read
+from pcmklog.ingest.files.read import read_bundle
 from pcmklog.store import Store
 
 
 def load(path: Path, database: Path, jobs: int = 1) -> None:
     store = Store()
     bundle = open_bundle([path])
-    read(bundle, store, Catalog.load(), jobs=jobs)
+    read_bundle(bundle, store, Catalog.load(), jobs=jobs)
     saved.keep(store, bundle, database)
 
 

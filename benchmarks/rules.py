@@ -20,7 +20,7 @@ from benchmarks.make_bundle import make
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.read import read
+from pcmklog.ingest.files.read import read_bundle
 from pcmklog.model import Finding, Given
 from pcmklog.pipeline import derive
 from pcmklog.rule import rules
@@ -55,7 +55,7 @@ def raw(bundle: Path, database: Path) -> Path:
     """A database of the raw events alone."""
     store = Store()
     opened = open_bundle([bundle])
-    read(opened, store, Catalog.load())
+    read_bundle(opened, store, Catalog.load())
     saved.keep(store, opened, database)
     return database
 

@@ -18,7 +18,7 @@ import duckdb
 from benchmarks.rules import repeat
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.read import read
+from pcmklog.ingest.files.read import read_bundle
 from pcmklog.model import Given
 from pcmklog.pipeline import derive
 from pcmklog.rule import rules
@@ -32,7 +32,7 @@ BEGIN = 70  # letters of a statement that tell it
 def asked(sample: Path, times: int) -> tuple[int, Counter[tuple[str, str]]]:
     """How many findings a repeated sample has, and how often each statement was run, by rule and text."""
     store, catalog = Store(), Catalog.load()
-    read(open_bundle([sample]), store, catalog)
+    read_bundle(open_bundle([sample]), store, catalog)
     repeat(store, times, SILENCE)
     derive(store, catalog, Given(zones={"": "UTC"}))
     seen: Counter[tuple[str, str]] = Counter()

@@ -21,7 +21,7 @@ from pcmklog.incidents.grouping import find_incidents, renumber_findings
 from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import proofread
-from pcmklog.ingest.files.read import Progress, read
+from pcmklog.ingest.files.read import Progress, read_bundle
 from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_names, nodes, releases
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
@@ -131,7 +131,7 @@ def _fill_store(
     if use is not Use.ALL or messages:
         catalog = load_messages(messages)  # the user's are validated even if nothing has to be read
         if use is Use.TEXT:
-            read(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
+            read_bundle(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
             if database:
                 saved.amend(store)
         if use is not Use.ALL:

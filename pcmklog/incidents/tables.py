@@ -9,7 +9,7 @@ from typing import Any
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.saved_findings import OURS, load_saved_findings
 from pcmklog.model import Evidence, Finding
-from pcmklog.state.config.changes import Change, changes
+from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -71,7 +71,7 @@ def write_finding_tables(
     titles = {finding.id: finding.title for finding in findings}
     _insert(store, "incident", [_incident(incident, titles) for incident in incidents])
     if changed:
-        _insert(store, "change", [_change(change) for change in changes(store)])
+        _insert(store, "change", [_change(change) for change in read_changes(store)])
 
 
 def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidence | None) -> dict[str, Any]:

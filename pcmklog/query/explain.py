@@ -13,8 +13,8 @@ from pcmklog import packaged
 from pcmklog.bundle import open_bundle
 from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.ingest.catalog import Catalog, Template
-from pcmklog.ingest.files.read import read
-from pcmklog.ingest.origins import function
+from pcmklog.ingest.files.read import read_bundle
+from pcmklog.ingest.origins import find_function
 from pcmklog.model import PcmklogError
 from pcmklog.report.upstream import documentation
 from pcmklog.report.wording import one_line
@@ -43,7 +43,7 @@ def explain(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[Mean
     for number, line in enumerate(lines, 1):
         template, message = logged.get(number) or ((catalog.find(line.strip()) or (None,))[0], line)
         known = tuple(rule for rule in rules if template and template.kind in rule.reads)
-        yield Meaning(line, template, function(line, message, template), known)
+        yield Meaning(line, template, find_function(line, message, template), known)
 
 
 def _logged(text: str, catalog: Catalog) -> list[Row]:
@@ -52,7 +52,7 @@ def _logged(text: str, catalog: Catalog) -> list[Row]:
     try:
         (folder / "pasted.log").write_text(f"{text}\n", "utf-8", "replace")
         store = Store()
-        read(open_bundle([folder]), store, catalog, jobs=1)
+        read_bundle(open_bundle([folder]), store, catalog, jobs=1)
         return [*store.rows(TEMPLATES)]
     except PcmklogError:  # no line has a header
         return []

@@ -43,7 +43,7 @@ def export(name, records=RECORDS):
 
 @pytest.fixture
 def small_blocks(monkeypatch):
-    monkeypatch.setattr(blocks, "BLOCK", 1 << 13)
+    monkeypatch.setattr(blocks, "BLOCK_BYTES", 1 << 13)
     monkeypatch.setattr(chain, "LARGE_BLOCK_BYTES", 1 << 12)
     for module in (json_arrays, embedded):
         monkeypatch.setattr(module, "PIECE_BYTES", 1 << 15)

@@ -12,7 +12,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.bundle.encodings import as_text
 from pcmklog.bundle.streams import Stream
-from pcmklog.ingest.scanner.scan import Summary
+from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
 from tests.support.paths import ROOT
@@ -295,7 +295,7 @@ def test_a_log_and_a_status_stand_side_by_side():
 
 def read(text):
     """Host, program and message of each line, and the host of the whole text."""
-    summary = Summary(when=WRITTEN)
+    summary = SourceSummary(written_at=WRITTEN)
     found = []
     for block in scanner().scan(io.BytesIO(text.encode()), summary):
         found += zip(*(block.columns.get(name, []) for name in ("host", "daemon", "text")), strict=True)

@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from pcmklog.ingest.scanner.scan import Summary
+from pcmklog.ingest.scanner.scan import SourceSummary
 from tests.support.formats import scanner
 from tests.support.shapes import HEADER, LOG, WRITTEN, rows
 
@@ -59,7 +59,7 @@ def read_times(arrived, happened, day="2026-11-12", rename=str):
     parts = (HEADER.fullmatch(line).groups() for line in LOG)
     cells = ([f"{day} 23:59:00", "node2", program, f"{day} {clock}", said] for clock, program, _, said in parts)
     text = write_table(names, [dict(zip(names, row, strict=True)) for row in cells])
-    summary = Summary(when=WRITTEN)
+    summary = SourceSummary(written_at=WRITTEN)
     blocks = [block.columns for block in scanner().scan(io.BytesIO(text.encode()), summary)]
     assert {host for block in blocks for host in block["host"]} == {"node2"}
     events = (pair for block in blocks for pair in zip(block["local"], block["zone"], strict=True))

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.scanner.scan import Scanner, Summary
+from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs" / "formats"
@@ -24,7 +24,7 @@ def scanner() -> Scanner:
 
 def reading(log: Path) -> str:
     """The events of a log as a table behind a line with the format and the sorts of lines."""
-    summary = Summary()
+    summary = SourceSummary()
     rows = []
     with log.open("rb") as stream:
         for block in scanner().scan(stream, summary):

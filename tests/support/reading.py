@@ -13,7 +13,7 @@ catalog = cache(Catalog.load)
 
 def read_store(path) -> Store:
     store = Store()
-    read.read(open_bundle([path]), store, catalog(), jobs=1)
+    read.read_bundle(open_bundle([path]), store, catalog(), jobs=1)
     output.read(store)
     return store
 

@@ -3,7 +3,7 @@
 import io
 import re
 
-from pcmklog.ingest.scanner.scan import Summary
+from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
 
@@ -25,7 +25,7 @@ def rows(text: str) -> list[tuple]:
     """What is read of a text: the time of day, the program and the message of each line."""
     data = text.encode()
     lines = extract_records(data, io.BytesIO())
-    summary = Summary(when=WRITTEN)
+    summary = SourceSummary(written_at=WRITTEN)
     found = []
     for block in scanner().scan(io.BytesIO(lines.text if lines else data), summary):
         events = [dict(zip(block.columns, values, strict=True)) for values in zip(*block.columns.values(), strict=True)]
@@ -36,6 +36,6 @@ def rows(text: str) -> list[tuple]:
 def hosts(text):
     data = text.encode()
     lines = extract_records(data, io.BytesIO())
-    summary = Summary(when=WRITTEN)
+    summary = SourceSummary(written_at=WRITTEN)
     assert list(scanner().scan(io.BytesIO(lines.text if lines else data), summary))
     return set(summary.hosts)

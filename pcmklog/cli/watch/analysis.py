@@ -27,7 +27,7 @@ from pcmklog.bundle.machine import configuration, hostname
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.ingest.files.workers import forks, threads
+from pcmklog.ingest.files.workers import can_fork, count_threads
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.words import natural, shown_in
@@ -75,7 +75,7 @@ def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, machine: b
 
     Raises PcmklogError for what cannot be analysed.
     """
-    if not forks() or threads() > 1:
+    if not can_fork() or count_threads() > 1:
         return _analyze_logs(logs, options, machine=machine)
     context = multiprocessing.get_context("fork")
     ours, theirs = context.Pipe(duplex=False)

@@ -14,7 +14,7 @@ from pcmklog.cli.watch.history import Event, History
 from pcmklog.cli.watch.logfile import Log
 from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.cli.watch.sources import WatchConfig
-from pcmklog.ingest.scanner.lines import Reader
+from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.model import PcmklogError
 from pcmklog.query.options import list_message_folders
 
@@ -55,7 +55,7 @@ class Watch:
         self._reporter = reporter
         self._kinds = frozenset(kind for rule in load_rules(config.options.get("rules", ())) for kind in rule.reads)
         own = list_message_folders(config.options)
-        self._reader = Reader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
+        self._reader = LineReader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
         self._recent: dict[str, RecentLines] = {}
         self._warnings: set[str] = set()
         self._waiting: dict[Urgency, float] = {}  # by weight since when lines wait for a look

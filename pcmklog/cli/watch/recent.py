@@ -14,7 +14,7 @@ from enum import IntEnum
 import numpy as np
 
 from pcmklog.ingest.files.blocks import plain
-from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, Reader
+from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, LineReader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
 
 HEAD = 1 << 16
@@ -37,7 +37,7 @@ class Urgency(IntEnum):
 class RecentLines:
     """The recent lines of one log; `kinds` are the events that tell of faults."""
 
-    def __init__(self, reader: Reader, kinds: frozenset[str]) -> None:
+    def __init__(self, reader: LineReader, kinds: frozenset[str]) -> None:
         self._reader = reader
         self._kinds = kinds
         self._parts: list[bytes] = []
@@ -61,7 +61,7 @@ class RecentLines:
         text = OWN.sub(b"", self._shown(text))
         if not text.strip():
             return Urgency.NOTHING
-        block, hits, _ = self._reader.tidied(text)
+        block, hits, _ = self._reader.clean(text)
         lines = text.split(b"\n")[:-1]
         latest = next(at for at in range(len(lines) - 1, -1, -1) if lines[at].strip())
         self._latest = lines[latest] + b"\n"

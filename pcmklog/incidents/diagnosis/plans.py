@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.config.changes import changes
+from pcmklog.state.config.changes import read_changes
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.operations import FINAL_TASKS, Results
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
@@ -134,7 +134,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
     inputs = {(row.node, _input_name(row.path)): row for row in store.rows(INPUTS)}
     reasons, steps = _Rows(store.rows(REASONS, since, until)), _Rows(store.rows(STEPS, since, until))
     outcomes = _Outcomes(store, numbered, Results(store, since, until))
-    by_hand = [change for change in changes(store) if change.by_hand]
+    by_hand = [change for change in read_changes(store) if change.by_hand]
     by_node: dict[str, list[Transition]] = {}
     for one in numbered:
         by_node.setdefault(one.scheduler, []).append(one)

@@ -30,7 +30,7 @@ from pcmklog.incidents.diagnosis.circumstances import cite_activity
 from pcmklog.incidents.diagnosis.subjects import Subject, find_beginning, find_stems
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.config.changes import Change, changes
+from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.commands import changes_cluster
 from pcmklog.state.resources.failures import find_failures
@@ -194,7 +194,7 @@ def _find_change(store: Store, plan: Plan) -> Iterator[AnyClaim]:
         return
     versions = {found[1] for row in aborts if (found := VERSION.search(row.text))}
     until = plan.transition.ts + SLACK_S
-    recent = [one for one in changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
+    recent = [one for one in read_changes(store) if one.by_hand and plan.since - SLACK_S <= one.ts <= until]
     for change in reversed(recent):
         if change.version.rpartition(".")[0] in versions:
             yield cite_change(store, change, "logged")

@@ -1,1 +1,1 @@
-"""Classify the files of a bundle and read them into the store.  Start reading at `read.read`."""
+"""Classify the files of a bundle and read them into the store.  Start reading at `read.read_bundle`."""

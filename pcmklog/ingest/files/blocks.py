@@ -1,4 +1,4 @@
-"""Streams as blocks of whole lines, plain as the scanner wants them."""
+"""Read a stream as blocks of whole lines."""
 
 from __future__ import annotations
 
@@ -7,24 +7,24 @@ from typing import IO, Protocol
 
 from pcmklog.parsers.cleanup.terminal import plain
 
-__all__ = ["BLOCK", "LONGEST_LINE", "Counts", "blocks", "plain"]
+__all__ = ["BLOCK_BYTES", "MAX_LINE_BYTES", "StreamCounts", "plain", "read_blocks"]
 
-BLOCK = 1 << 20
-LONGEST_LINE = 1 << 20
+BLOCK_BYTES = 1 << 20
+MAX_LINE_BYTES = 1 << 20
 
 
-class Counts(Protocol):
+class StreamCounts(Protocol):
     """What is counted while a stream is read."""
 
     bytes: int
     cut_lines: int
 
 
-def blocks(stream: IO[bytes], summary: Counts) -> Iterator[bytes]:
-    """Whole lines in blocks of about BLOCK bytes; a line beyond LONGEST_LINE is cut, and counted in `cut_lines`."""
+def read_blocks(stream: IO[bytes], summary: StreamCounts) -> Iterator[bytes]:
+    """Yield whole lines in blocks of about BLOCK_BYTES; one beyond MAX_LINE_BYTES is cut, and counted."""
     tail = b""
     skipping = False
-    while data := stream.read(BLOCK):
+    while data := stream.read(BLOCK_BYTES):
         summary.bytes += len(data)
         if skipping:
             newline = data.find(b"\n")
@@ -34,8 +34,8 @@ def blocks(stream: IO[bytes], summary: Counts) -> Iterator[bytes]:
         cut = data.rfind(b"\n")
         if cut < 0:
             tail += data
-            if len(tail) > LONGEST_LINE:
-                tail, skipping = tail[:LONGEST_LINE], True
+            if len(tail) > MAX_LINE_BYTES:
+                tail, skipping = tail[:MAX_LINE_BYTES], True
                 summary.cut_lines += 1
             continue
         yield b"".join((tail, memoryview(data)[: cut + 1]))

@@ -1,4 +1,4 @@
-"""Binary journals as lines, one a record: `journalctl` reads them, as it does on the node.
+"""Read binary journals as lines, one for each record, through `journalctl`.
 
 <29>1 2026-11-02T09:15:02.123456Z node1 pacemakerd 2300 - - notice: Starting Pacemaker 2.1.5
 """
@@ -18,13 +18,13 @@ from pcmklog.parsers.journal import export
 from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS
 from pcmklog.parsers.transform import Context
 
-CHUNK = 1 << 18
-LARGEST = 8 << 30  # bytes of a journal in an archive, which has to be copied aside
-EMPTY = re.compile(rb"\n{2,}")
+CHUNK_BYTES = 1 << 18
+MAX_JOURNAL_BYTES = 8 << 30  # bytes of a journal in an archive, which has to be copied aside
+EMPTY_LINES = re.compile(rb"\n{2,}")
 MISSING = (
     "It is a binary journal, and this machine has no journalctl to read it: send what `journalctl -o export` prints."
 )
-TOO_LARGE = f"Only its first {LARGEST >> 30} GiB were read, the limit for a binary journal in an archive."
+TOO_LARGE = f"Only its first {MAX_JOURNAL_BYTES >> 30} GiB were read, the limit for a binary journal in an archive."
 FAILED = "It is a binary journal that journalctl cannot read ({}): send what `journalctl -o export` prints on its node."
 
 
@@ -34,7 +34,7 @@ class Readable(Protocol):
     def read(self, size: int = ..., /) -> bytes: ...
 
 
-class Journal:
+class JournalStream:
     """The lines of a binary journal as a stream; `failure` says in the end why there are none, or no more."""
 
     def __init__(self, stream: Readable, file: IO[bytes] | None) -> None:
@@ -43,7 +43,7 @@ class Journal:
         self._ready = b""
 
     def read(self, size: int = -1) -> bytes:
-        """Up to `size` bytes, and fewer at the end only."""
+        """Return up to `size` bytes, and fewer at the end only."""
         parts = [self._ready]
         length = len(self._ready)
         while (size < 0 or length < size) and (more := next(self._lines, b"")):
@@ -55,15 +55,15 @@ class Journal:
         return data[:cut]
 
     def _read(self, stream: Readable, file: IO[bytes] | None) -> Iterator[bytes]:
-        with _on_disk(stream, file) as journal, tempfile.TemporaryFile() as errors:
+        with _open_on_disk(stream, file) as journal, tempfile.TemporaryFile() as errors:
             for fields in ([f"--output-fields={','.join(OPTIONAL_FIELDS)}"], []):
                 try:
-                    yield from _records(journal, fields, errors)
+                    yield from _read_records(journal, fields, errors)
                 except FileNotFoundError:
                     self.failure = MISSING
                     return
                 errors.seek(0)
-                said = errors.read(CHUNK).decode("utf-8", "replace").strip()
+                said = errors.read(CHUNK_BYTES).decode("utf-8", "replace").strip()
                 # systemd before 236 has no such option.
                 if "unrecognized option" not in said:
                     break
@@ -74,25 +74,25 @@ class Journal:
 
 
 def is_journal(head: bytes) -> bool:
-    """Whether a binary journal begins so."""
+    """Return whether these are the first bytes of a binary journal."""
     return head.startswith(JOURNAL)
 
 
 @contextmanager
-def _on_disk(stream: Readable, file: IO[bytes] | None) -> Iterator[IO[bytes]]:
-    """The journal as a file, which journalctl wants; what comes out of an archive is copied aside."""
+def _open_on_disk(stream: Readable, file: IO[bytes] | None) -> Iterator[IO[bytes]]:
+    """Yield the journal as a file, which journalctl wants; what comes out of an archive is copied aside."""
     if file is not None:
         yield file
         return
     with tempfile.NamedTemporaryFile() as copy:  # journalctl refuses what has no name any more
-        while copy.tell() < LARGEST and (part := stream.read(CHUNK)):
+        while copy.tell() < MAX_JOURNAL_BYTES and (part := stream.read(CHUNK_BYTES)):
             copy.write(part)
         copy.flush()
         yield copy
 
 
-def _records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Iterator[bytes]:
-    """Blocks of lines.  The journal is named by its descriptor: journalctl takes a path for a pattern."""
+def _read_records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Iterator[bytes]:
+    """Yield blocks of lines.  The journal is named by its descriptor: journalctl takes a path for a pattern."""
     descriptor = journal.fileno()
     errors.seek(0)
     errors.truncate()
@@ -103,8 +103,8 @@ def _records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Iterat
     ) as process:  # fmt: skip
         output = cast("IO[bytes]", process.stdout)
         try:
-            for block in export.apply(iter(lambda: output.read(CHUNK), b""), Context()):
-                if text := EMPTY.sub(b"\n", block).lstrip(b"\n"):
+            for block in export.apply(iter(lambda: output.read(CHUNK_BYTES), b""), Context()):
+                if text := EMPTY_LINES.sub(b"\n", block).lstrip(b"\n"):
                     yield text
         finally:
             process.kill()

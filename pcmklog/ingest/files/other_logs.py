@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.ingest.files.glance import has_daemon_header
+from pcmklog.ingest.files.cluster_lines import has_daemon_header
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import Format, daemons, formats
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets

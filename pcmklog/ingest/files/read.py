@@ -14,10 +14,10 @@ from pcmklog.bundle.limits import LimitNote, format_size
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
-from pcmklog.ingest.files.journal import Journal, is_journal
-from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.files.journal import JournalStream, is_journal
+from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
-from pcmklog.ingest.scanner.scan import LARGE, Scanner, Summary
+from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
 from pcmklog.model import STATUS_FORMAT, ConfigResult, Member, Note, PcmklogError, Setting
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
@@ -49,7 +49,7 @@ NOTES = {
 Progress = Callable[[int, int], None]
 
 
-def read(
+def read_bundle(
     bundle: Bundle,
     store: Store,
     catalog: Catalog,
@@ -68,7 +68,7 @@ def read(
         if progress is not None:
             progress(bundle.bytes_read, bundle.bytes_total)
 
-    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE)
+    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES)
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _reduced_gc():
         for member in bundle:
@@ -116,7 +116,7 @@ class _Reader:
     def _read_journal(self, member: Member, head: bytes) -> None:
         """Read a binary journal through journalctl, or list it as a binary file if that gives nothing."""
         binary = PeekableStream(head, member.stream)
-        journal = Journal(binary, member.file)
+        journal = JournalStream(binary, member.file)
         first = journal.read(HEAD_BYTES)
         self._read_source(Source(member, PeekableStream(first or head, journal), self.scanner))
         if journal.failure:
@@ -136,7 +136,9 @@ class _Reader:
         """Store a source as what it is; `note` is shown beside it in the list of files."""
         self.count += 1
         kind = classify_source(source)
-        summary = Summary(when=source.member.mtime, quoted=kind is SourceKind.QUOTED_MESSAGES, by_hand=source.by_hand)
+        summary = SourceSummary(
+            written_at=source.member.mtime, quoted=kind is SourceKind.QUOTED_MESSAGES, by_hand=source.by_hand
+        )
         configuration = source.pasted_config or source.file_config
         self.cibs.add(self.count, source)
         if configuration is not None:
@@ -159,7 +161,7 @@ class _Reader:
         self._note_damage(source.path, summary, source.cib.last + 1 - source.cib.first if source.cib else 0)
         self._add_row(source.member, kind.role, summary, NOTES.get(kind, note))
 
-    def _store_log(self, source: Source, summary: Summary) -> None:
+    def _store_log(self, source: Source, summary: SourceSummary) -> None:
         stream, layout = source.stream, source.layout
         if summary.quoted:
             stream.read(len(source.head))
@@ -170,26 +172,26 @@ class _Reader:
             before = summary.last
             late_signs |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
             self.tick()
-        if late_signs & Sign.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
+        if late_signs & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
             self._note_limit(
                 source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
             )
 
     def _store_scheduler_input(self, source: Source) -> None:
         self._store_settings(_parse_scheduler_attributes(source.head))
-        summary = Summary()
-        for block in self.scanner.text(cast("IO[bytes]", source.stream), summary):
+        summary = SourceSummary()
+        for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary):
             if summary.bytes > cib.MAX_CIB_BYTES:
                 break
             self.store.add_block(self.count, block)
         self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
 
-    def _store_text(self, source: Source, kind: SourceKind, summary: Summary) -> None:
+    def _store_text(self, source: Source, kind: SourceKind, summary: SourceSummary) -> None:
         limit = MAX_CONFIG_BYTES if kind is SourceKind.CONFIG else MAX_TEXT_BYTES
         if source.cib is not None and source.cib.xml:
             limit += cib.MAX_CIB_BYTES
         is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
-        for block in self.scanner.text(cast("IO[bytes]", source.stream), summary):
+        for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary):
             if is_log or summary.bytes <= limit:
                 self.store.add_block(self.count, block)
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
@@ -213,7 +215,7 @@ class _Reader:
     def _note_limit(self, path: str, size: int, what: str) -> None:
         self.notes.append(LimitNote("", path, f"Only its first {format_size(size)} {what}."))
 
-    def _note_damage(self, path: str, summary: Summary, cib_lines: int) -> None:
+    def _note_damage(self, path: str, summary: SourceSummary, cib_lines: int) -> None:
         """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
         self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
         if n := summary.cut_lines:
@@ -227,9 +229,9 @@ class _Reader:
             told = f"{summary.unknown} of {summary.lines} lines have no known header"
             self.notes.append(Note("", path, f"{told}; the first is line {summary.first_unknown}."))
 
-    def _add_row(self, member: Member, role: str, summary: Summary, note: str) -> None:
+    def _add_row(self, member: Member, role: str, summary: SourceSummary, note: str) -> None:
         """Add the row of the table `source`."""
-        source, note = self.count, " ".join(filter(None, (note, *summary.told))).rstrip(".")
+        source, note = self.count, " ".join(filter(None, (note, *summary.remarks))).rstrip(".")
         same_as = self.digests.setdefault(summary.digest, source) if summary.digest and summary.bytes else source
         first, last = summary.first or (None, None, None), summary.last or (None, None, None)
         row = {

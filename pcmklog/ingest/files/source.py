@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, what
 from pcmklog.bundle.text import is_text
-from pcmklog.ingest.files.blocks import BLOCK, plain
-from pcmklog.ingest.files.glance import has_cluster_line
+from pcmklog.ingest.files.blocks import BLOCK_BYTES, plain
+from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
@@ -225,7 +225,7 @@ class Source:
     def _peek_blocks(self) -> Iterator[bytes]:
         """Yield the first MAX_TEXT_BYTES as blocks of whole lines, without consuming them."""
         start = 0
-        for size in range(BLOCK, MAX_TEXT_BYTES + 1, BLOCK):
+        for size in range(BLOCK_BYTES, MAX_TEXT_BYTES + 1, BLOCK_BYTES):
             data = self._peek_beside_cib(size)
             if len(data) < size or size == MAX_TEXT_BYTES:
                 yield data[start:].removesuffix(b"\n") + b"\n"

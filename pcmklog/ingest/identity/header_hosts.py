@@ -7,7 +7,7 @@ from collections import Counter
 
 from pcmklog.database.speakers import speakers
 from pcmklog.ingest.files.blocks import plain
-from pcmklog.ingest.scanner.headers import Heads
+from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import daemons, formats, unwrap_blocks
 from pcmklog.store import Store
 
@@ -20,23 +20,23 @@ def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
     found: dict[int, Counter[str]] = {}
     known = {row.source for row in speakers(store)}
     sources = [row for row in store.table("source") if row.role == "log" and row.host is None and row.id not in known]
-    heads = Heads(formats()) if sources else None
+    heads = HeadParser(formats()) if sources else None
     for row in sources:
         if heads is not None and (counted := _count_hosts(heads, store.raw_lines(row.id, 1, MAX_LINES))):
             found[row.id] = counted
     return found
 
 
-def _count_hosts(heads: Heads, lines: list[str]) -> Counter[str]:
+def _count_hosts(heads: HeadParser, lines: list[str]) -> Counter[str]:
     data = "".join(f"{line}\n" for line in lines).encode("utf-8", "replace")
     counted: Counter[str] = Counter()
     for _, text in unwrap_blocks([data], plain):
-        heads.afresh()
+        heads.reset_order()
         start = 0
         while (end := text.find(b"\n", start)) >= 0:
-            parts = heads.parts(text, start, end)
+            parts = heads.split_line(text, start, end)
             if parts.header is not None and parts.found is not None:
-                head, _ = parts.header.head(parts.found, parts.lead)
+                head, _ = parts.header.build_head(parts.found, parts.lead)
                 if head.host and (daemons.family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)):
                     counted[head.host] += 1
             start = end + 1

@@ -14,7 +14,7 @@ from functools import cache, cached_property, lru_cache
 from typing import NamedTuple
 
 from pcmklog.ingest.catalog import HOLE, Catalog, Template
-from pcmklog.ingest.scanner.headers import UNNAMED, UNSTAMPED, Heads
+from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, UNNAMED, HeadParser
 from pcmklog.parsers import daemons
 from pcmklog.parsers.pasted.chopped import CUT
 
@@ -50,7 +50,7 @@ class Begun(NamedTuple):
 class Completer:
     """Knows the templates by their first letters."""
 
-    def __init__(self, catalog: Catalog, heads: Heads) -> None:
+    def __init__(self, catalog: Catalog, heads: HeadParser) -> None:
         self.catalog = catalog
         self.heads = heads
         self.templates = _group_by_beginning(catalog)
@@ -60,9 +60,9 @@ class Completer:
         lines, are_few = block.split(b"\n"), block.count(CUT) <= MAX_FOREIGN_LINES
         for number, line in enumerate(lines):
             if line.endswith(CUT):
-                parts = self.heads.parts(line, 0, len(line))
+                parts = self.heads.split_line(line, 0, len(line))
                 text = line[parts.inner :].removesuffix(CUT).decode("utf-8", "surrogateescape")
-                if are_few or self._has_messages(self.heads.head(line, parts, (0, 0), UNSTAMPED)[0].daemon):
+                if are_few or self._has_messages(self.heads.get_head(line, parts, (0, 0), NO_TIMESTAMP)[0].daemon):
                     text = self.complete_message(text)
                 lines[number] = line[: parts.inner] + text.encode("utf-8", "surrogateescape")
         return b"\n".join(lines)
@@ -88,7 +88,7 @@ class Completer:
 
     def _is_known(self, line: bytes) -> bool:
         """Return whether it is a log line with a message of the catalogue."""
-        parts = self.heads.parts(line, 0, len(line))
+        parts = self.heads.split_line(line, 0, len(line))
         texts = (line[begin:].decode("utf-8", "replace") for begin in {parts.inner, parts.outer})
         return parts.header is not None and any(map(self.catalog.find, texts))
 
@@ -99,7 +99,7 @@ class Completer:
 
     def join_lines(self, above: bytes, below: bytes) -> bytes | None:
         """Join two lines, if only together they are a known message."""
-        if not above.strip() or not below.strip(CLOSING) or self.heads.parts(below, 0, len(below)).header:
+        if not above.strip() or not below.strip(CLOSING) or self.heads.split_line(below, 0, len(below)).header:
             return None
         joined = above.rstrip() + b" " + below.strip()
         return joined if self._is_known(joined) and not self._is_known(above) else None
@@ -108,7 +108,7 @@ class Completer:
         """Complete the last message of a text, if it was copied without its end."""
         end = len(block.rstrip(CLOSING))
         begin = block.rfind(b"\n", 0, end) + 1
-        parts = self.heads.parts(block, begin, end)
+        parts = self.heads.split_line(block, begin, end)
         text = block[parts.inner : end].decode("utf-8", "surrogateescape")
         whole = text if parts.header is None else self.complete_message(text)
         if whole == text or self.catalog.find(text):

@@ -92,7 +92,7 @@ class Edited:
         tokens = [*re.finditer(PIECE, re.sub(CUT, "", text))]
         words = dict.fromkeys(token[0].lower() for token in tokens)
         for word in words if len(tokens) <= MAX_TOKENS else ():
-            for template in filter(head.may_say, self._by_word.get(word, ())):
+            for template in filter(head.may_log, self._by_word.get(word, ())):
                 steps = _split_template(template.text)
                 if sum(name in words for name, _ in steps) >= WORDS and (reading := _Line(tokens, steps).read(0, 0)):
                     yield template, reading

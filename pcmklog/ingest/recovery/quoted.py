@@ -17,9 +17,9 @@ from itertools import islice
 from typing import NamedTuple
 
 from pcmklog.ingest.catalog import HOLE, Template
-from pcmklog.ingest.files.glance import SYSTEM, UNSIGNED
+from pcmklog.ingest.files.cluster_lines import SYSTEM_FAMILIES, UNSIGNED
 from pcmklog.ingest.recovery import inside
-from pcmklog.ingest.scanner.lines import Reader
+from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import explains
 from pcmklog.parsers.lead import LEAD
@@ -83,7 +83,7 @@ class Message(NamedTuple):
 class Quotes:
     """Finds messages of the catalogue in a text without log lines."""
 
-    def __init__(self, reader: Reader) -> None:
+    def __init__(self, reader: LineReader) -> None:
         self.reader = reader
 
     def split_messages(self, text: bytes) -> bytes | None:
@@ -154,7 +154,7 @@ class Quotes:
     def _parse_bare_message(self, text: bytes) -> Message | None:
         """Parse a message that follows nothing but its program."""
         program = PROGRAM.match(text)
-        if program and daemons.family(program["prog"].decode()) in SYSTEM:
+        if program and daemons.family(program["prog"].decode()) in SYSTEM_FAMILIES:
             program = None
         text = text[program.end() if program else 0 :]
         lead = LEAD.match(text)
@@ -188,7 +188,9 @@ class Quotes:
 
     def _find_candidates(self, text: bytes) -> Iterator[Template]:
         """Yield the templates whose words occur in a text."""
-        literals = {int(number) for number in self.reader.matcher.hits(text)[0] if number < self.reader.severe_from}
+        literals = {
+            int(number) for number in self.reader.matcher.find_hits(text)[0] if number < self.reader.severe_from
+        }
         tries = (one for number in literals for one in self.reader.templates[number])
         return (each for behind, before, _, each in tries if behind in text and before in text and not each.anywhere)
 
@@ -209,5 +211,5 @@ def _guess_program(template: Template | None, text: bytes) -> bytes:
     if template is None:
         return b""
     spoken_of = OF_CLUSTER.search(text) or template.kind.startswith(UNSIGNED)
-    fits = (name for name in template.emitter if spoken_of or daemons.family(name) not in SYSTEM)
+    fits = (name for name in template.emitter if spoken_of or daemons.family(name) not in SYSTEM_FAMILIES)
     return next(fits, "").encode()

@@ -1,7 +1,7 @@
-"""One block of lines -> rows: the automaton finds literals, only lines that have one are looked at.
+"""Turn one block of lines into rows; only the lines in which the automaton finds a literal are parsed.
 
 What a block gives depends on the block alone, so that blocks can be read by several processes; what runs on from block
-to block (the year, the last stamp, line numbers) is put right where they come together (`scan.py`).
+to block (the year, the last timestamp, line numbers) is put right where they come together (`scan.py`).
 """
 
 from __future__ import annotations
@@ -15,23 +15,31 @@ import numpy as np
 
 from pcmklog.ingest.catalog import Catalog, Template, is_plain
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.ingest.files.signs import CASELESS, EXACT, HARMLESS, PIECE, REPEATED, SIGNS, Seen
+from pcmklog.ingest.files.markers import CASELESS, EXACT, HARMLESS, MARKER_BITS, PIECE_BYTES, REPEATED, SeenLines
 from pcmklog.ingest.recovery import plain_words
 from pcmklog.ingest.recovery.edited import Edited
-from pcmklog.ingest.scanner.fits import Fit, Groups, Placed, rank_fit
-from pcmklog.ingest.scanner.headers import Head, Heads, Moment, Parts, Said, classify_stamps, find_stamp_ends
-from pcmklog.ingest.scanner.matcher import Hits, matcher
-from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, Found, Place, Row, decode_message, fill_columns
+from pcmklog.ingest.scanner.headers import (
+    Head,
+    HeadParser,
+    HeadWithPid,
+    LineParts,
+    LineTime,
+    classify_timestamps,
+    find_timestamp_ends,
+)
+from pcmklog.ingest.scanner.matcher import Hits, build_matcher
+from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
+from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
 from pcmklog.parsers import clean_block, daemons, formats
 from pcmklog.parsers.chain import list_cleaning_marks
 
 SAMPLED_LINES = 16  # lines of a block that are parsed to see where its messages begin
 BEFORE_MESSAGE = (b": ", b"] ", b") ", b"  ")
 # A line that carries one of these is worth a look even if no template knows it: errors and warnings not recognised.
-WORDS = (b"emerg", b"alert", b"crit", b"error", b"warning")
-SEVERE = tuple(word + b": " for word in (*WORDS, b"EMERG", b"ALERT", b"CRIT", b"ERROR", b"WARN", b"WARNING"))
-SEVERE += tuple(b"corosync" + gap + word for gap in (b" ", b"") for word in WORDS)
-SEVERE += tuple(b"<%s> " % word for word in (*WORDS[:3], b"err", b"warning"))  # rgmanager until RHEL 5
+LEVEL_WORDS = (b"emerg", b"alert", b"crit", b"error", b"warning")
+SEVERE = tuple(word + b": " for word in (*LEVEL_WORDS, b"EMERG", b"ALERT", b"CRIT", b"ERROR", b"WARN", b"WARNING"))
+SEVERE += tuple(b"corosync" + gap + word for gap in (b" ", b"") for word in LEVEL_WORDS)
+SEVERE += tuple(b"<%s> " % word for word in (*LEVEL_WORDS[:3], b"err", b"warning"))  # rgmanager until RHEL 5
 SEVERE += (b":emerg :", b":alert :", b":crit  :", b":err   :")  # `dmesg -x`
 SEVERE_LEVELS = frozenset({"emerg", "alert", "crit", "error", "warning"})
 AGENT = re.compile(r"(?P<agent>[\w.-]+)\((?P<rsc>[^()\s]+)\)")  # how a resource agent logs: `apache(web)`
@@ -39,46 +47,54 @@ COMPLAINT = "agent.complained"
 UNEXPLAINED = "log.unexplained"
 # Agents name their functions after operations: `ERROR: pgsql_promote: ...`
 TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
-LONGEST_FUNCTION = 60
+MAX_FUNCTION_BYTES = 60
 MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before
-Told = tuple[Head, int | None, str, int, str, str, str] | None  # a row behind its place, if a template gives one
+RowValues = tuple[Head, int | None, str, int, str, str, str] | None  # a row behind its place, if a template gives one
 
 
-class Reader:
+class LineReader:
     """Reads blocks with one automaton, which is made once."""
 
     def __init__(self, catalog: Catalog, engine: str = "") -> None:
         literals, numbers, leading, words = catalog.index
         self.severe_from = len(literals)
         self.marks_from = self.severe_from + len(SEVERE)
-        self.templates = Groups(catalog.templates, numbers)
+        self.templates = TemplatesByLiteral(catalog.templates, numbers)
         # Where a message begins with its literal, it is not looked for in the middle of others.
         self.only_leading = np.array(leading, bool)
         # A word that is followed by a blank in all its templates is not looked at inside a longer word.
         self.words = np.array(words, bool)
         self.lengths = np.array([len(literal) for literal in (*literals, *SEVERE)])
         self.signs_from = self.marks_from + len(list_cleaning_marks())
-        self.matcher = matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS)
-        self.heads = Heads(formats())
-        self.seen = Seen()
+        self.matcher = build_matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS)
+        self.heads = HeadParser(formats())
+        self.seen = SeenLines()
         self.edited = Edited(catalog.templates)
-        self.known: dict[tuple[int, bytes], list[Fit]] = {}  # by the number of a literal, and the text from it on
-        self.told: dict[tuple[int, int, bytes], Told] = {}  # by face, number of fits, and the line behind its stamp
+        self.known: dict[
+            tuple[int, bytes], list[TemplateMatch]
+        ] = {}  # by the number of a literal, and the text from it on
+        self.cached_rows: dict[
+            tuple[int, int, bytes], RowValues
+        ] = {}  # by face, number of fits, and the line behind its timestamp
 
-    def tidied(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
-        """Clean a block; return it with the hits of the automaton and its signs."""
-        hits = self.matcher.hits(block)
+    def clean(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
+        """Clean a block; return it with the hits of the automaton and its markers."""
+        hits = self.matcher.find_hits(block)
         literals = hits[0]
         marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
         clean = clean_block(block, marked=marked)
-        return clean, hits if clean is block or clean == block else self.matcher.hits(clean), self.signs(block, hits)
+        return (
+            clean,
+            hits if clean is block or clean == block else self.matcher.find_hits(clean),
+            self.find_markers(block, hits),
+        )
 
-    def learn(self, literal: int, text: bytes) -> list[Fit]:
+    def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
         found, plain = [], is_plain(text)
         for behind, before, near, template in self.templates[literal]:
             if text.find(behind) >= 0 and (match := (template.plain if plain else template.tail).match(text)):
-                found.append(Fit(template, match, before, near=near))
+                found.append(TemplateMatch(template, match, before, near=near))
                 if not before:  # what is less specific is not asked any more
                     break
         if len(self.known) >= MAX_CACHED_TEXTS:
@@ -86,22 +102,24 @@ class Reader:
         self.known[literal, text] = found
         return found
 
-    def signs(self, block: bytes, hits: Hits) -> Mapping[int, int]:
-        """Return what later stages have to look for, by the number of the PIECE of the block."""
+    def find_markers(self, block: bytes, hits: Hits) -> Mapping[int, int]:
+        """Return what later stages have to look for, by the number of the PIECE_BYTES of the block."""
         found: dict[int, int] = {}
         numbers = hits[0] - self.signs_from
         ours = numbers >= 0
         for number, end in zip(numbers[ours].tolist(), hits[1][ours].tolist(), strict=True):
             if block.startswith(HARMLESS, end):
                 continue
-            piece, sign = (end - 1) // PIECE, SIGNS[number]
+            piece, marker = (end - 1) // PIECE_BYTES, MARKER_BITS[number]
             known = found.get(piece, 0)
-            if not known & sign and (number not in REPEATED or self.seen.is_new(block, end)):
-                found[piece] = known | sign
+            if not known & marker and (number not in REPEATED or self.seen.is_new(block, end)):
+                found[piece] = known | marker
         return found
 
-    def read(self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False) -> Found:
-        """The rows of a tidied block whose lines stand at `starts` to `ends`; in an `excerpt` plain words count."""
+    def read(
+        self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False
+    ) -> BlockRows:
+        """Return the rows of a clean block, whose lines stand at `starts` to `ends`; an `excerpt` is read leniently."""
         failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
         return _BlockReader(self, block, starts, ends).read(hits, failing)
 
@@ -109,44 +127,44 @@ class Reader:
 class _BlockReader:
     """The state of one block while it is read."""
 
-    def __init__(self, reader: Reader, block: bytes, starts: np.ndarray, ends: np.ndarray) -> None:
+    def __init__(self, reader: LineReader, block: bytes, starts: np.ndarray, ends: np.ndarray) -> None:
         self.reader = reader
         self.heads = reader.heads
         self.block = block
         self.data = np.frombuffer(block, np.uint8)
         self.starts = starts
         self.ends = ends
-        self.found = Found()
+        self.found = BlockRows()
         self.rows: list[Row] = []
         self.severe: dict[int, list[int]] = {}  # by line: where words end that say that it is severe
         self.failing: frozenset[int] = frozenset()
 
-    def read(self, hits: Hits, failing: frozenset[int]) -> Found:
-        """The rows; `failing` are lines that may speak of a failure in words that no template has."""
+    def read(self, hits: Hits, failing: frozenset[int]) -> BlockRows:
+        """Return the rows; `failing` are lines that may speak of a failure in words that no template has."""
         found = self.found
         self.failing = failing
-        self.heads.afresh()
+        self.heads.reset_order()
         literals, offsets = hits
-        told = literals < self.reader.marks_from
-        found.see(self.moment(0))
-        if told.any() or failing:
-            self._read_hits(literals[told], offsets[told])
+        row_values = literals < self.reader.marks_from
+        found.add_time(self.read_time(0))
+        if row_values.any() or failing:
+            self._read_hits(literals[row_values], offsets[row_values])
         fill_columns(found, self.rows, self)
         if not self.rows and (host := self._find_host()):
             found.hosts[host] += 1
-        found.see(self.heads.last(self.block, self.starts, self.ends))
+        found.add_time(self.heads.find_last_time(self.block, self.starts, self.ends))
         return found
 
     def _find_host(self) -> str:
         """Return the host of the first line if a cluster program wrote it; used for a block without events."""
         start, end = int(self.starts[0]), int(self.ends[0])
-        head, _ = self.heads.head(self.block, self.heads.parts(self.block, start, end), (start, start), 0)
+        head, _ = self.heads.get_head(self.block, self.heads.split_line(self.block, start, end), (start, start), 0)
         ours = AGENT.fullmatch(head.daemon) or daemons.family(head.daemon) not in ("", "system")
         return head.host if ours else ""
 
-    def moment(self, line: int) -> Moment | None:
-        """The stamp of a line, whatever its format."""
-        return self.heads.parts(self.block, int(self.starts[line]), int(self.ends[line])).moment
+    def read_time(self, line: int) -> LineTime | None:
+        """Return the timestamp of a line, whatever its format."""
+        return self.heads.split_line(self.block, int(self.starts[line]), int(self.ends[line])).time
 
     def _read_hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
         """Try the templates whose literals were found, and read the matching lines in order."""
@@ -154,17 +172,17 @@ class _BlockReader:
         severe = np.sort(offsets[is_severe])
         for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
             self.severe.setdefault(line, []).append(end)
-        fits = self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
-        lines = np.array(sorted(fits.keys() | self.severe.keys() | self.failing), int)
+        candidates = self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
+        lines = np.array(sorted(candidates.keys() | self.severe.keys() | self.failing), int)
         starts = self.starts[lines]
-        kinds = classify_stamps(self.data, starts)
-        columns = lines, starts, find_stamp_ends(self.data, starts, kinds), self._find_stops(lines), kinds
-        if len(self.reader.told) >= MAX_CACHED_TEXTS:
-            self.reader.told.clear()
+        kinds = classify_timestamps(self.data, starts)
+        columns = lines, starts, find_timestamp_ends(self.data, starts, kinds), self._find_stops(lines), kinds
+        if len(self.reader.cached_rows) >= MAX_CACHED_TEXTS:
+            self.reader.cached_rows.clear()
         for place in zip(*map(np.ndarray.tolist, columns), strict=True):
             line = place[0]
-            if line in fits and (told := self._read_line(place, fits[line])):
-                self.rows.append((place, *told))
+            if line in candidates and (row_values := self._read_line(place, candidates[line])):
+                self.rows.append((place, *row_values))
             elif line in self.failing:
                 self._read_excerpt_line(place)
             elif line in self.severe:
@@ -187,7 +205,7 @@ class _BlockReader:
         stops: np.ndarray = ends - (self.data[np.maximum(ends - 1, self.starts[lines])] == ord("\r"))
         return stops
 
-    def _match_literals(self, literals: np.ndarray, begins: np.ndarray) -> dict[int, list[Placed]]:
+    def _match_literals(self, literals: np.ndarray, begins: np.ndarray) -> dict[int, list[PlacedMatch]]:
         """Return by line the most specific template that matches from each of its literals on.
 
         Most literals stand in messages of others, which this tells at the least cost: no header is parsed for them.
@@ -196,25 +214,25 @@ class _BlockReader:
         order = np.lexsort((begins, literals, lines))
         lines = lines[order]
         columns = lines, literals[order], self.starts[lines], begins[order], self._find_stops(lines)
-        block, known, learn = self.block, self.reader.known, self.reader.learn
-        fits: dict[int, list[Placed]] = {}
+        block, known, learn = self.block, self.reader.known, self.reader.match_templates
+        candidates: dict[int, list[PlacedMatch]] = {}
         for line, literal, start, begin, end in zip(*map(np.ndarray.tolist, columns), strict=True):
             text = block[begin:end]
             found = known.get((literal, text))
-            for fit in learn(literal, text) if found is None else found:
-                if before := fit.before:
+            for candidate in learn(literal, text) if found is None else found:
+                if before := candidate.before:
                     at = block.rfind(before, start, begin)
-                    if at < 0 or (fit.near and b" " in block[at:begin].rstrip()):
+                    if at < 0 or (candidate.near and b" " in block[at:begin].rstrip()):
                         continue
-                fits.setdefault(line, []).append((fit, begin))
+                candidates.setdefault(line, []).append((candidate, begin))
                 break
-        return fits
+        return candidates
 
-    def _try_next_template(self, fit: Fit, begin: int, end: int) -> list[Placed]:
+    def _try_next_template(self, candidate: TemplateMatch, begin: int, end: int) -> list[PlacedMatch]:
         """Match the next template of the same literal, after the first one was rejected."""
-        for other in self.reader.templates.less[fit.template.id]:
+        for other in self.reader.templates.less[candidate.template.id]:
             if found := other.tail.match(self.block, begin, end):
-                return [(Fit(other, found), begin)]
+                return [(TemplateMatch(other, found), begin)]
         return []
 
     def _has_usual_headers(self) -> bool:
@@ -226,7 +244,7 @@ class _BlockReader:
         filled = np.flatnonzero(self.ends > self.starts)  # an exported journal leaves one line in twenty
         for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:
             start, end = int(self.starts[line]), int(self.ends[line])
-            parts = self.heads.parts(self.block, start, end)
+            parts = self.heads.split_line(self.block, start, end)
             before = self.block[max(0, parts.outer - 2) : parts.outer]
             usual = before in BEFORE_MESSAGE or before[-1:] == b"\t"
             if parts.header is not None:
@@ -244,37 +262,45 @@ class _BlockReader:
         placed: np.ndarray = (begins < 2) | (gap == 10) | (gap == 9) | (gap == 58) | ((gap == 32) & colon)
         return placed
 
-    def _read_line(self, place: Place, fits: list[Placed]) -> Told:
+    def _read_line(self, place: LineBounds, candidates: list[PlacedMatch]) -> RowValues:
         """Return the row of a line by the most specific template that matches."""
-        _, start, stop, end, face = place
-        key, known = (face, len(fits), self.block[stop:end]), self.reader.told
+        _, start, stop, end, style = place
+        key, known = (style, len(candidates), self.block[stop:end]), self.reader.cached_rows
         if key in known:
             return known[key]
-        parts, told, usual = None, None, end - stop <= MAX_MESSAGE_BYTES
-        fits.reverse()  # of equals the first is meant
-        while fits and not told:
-            if len(fits) > 1:
-                fits.sort(key=rank_fit)
-            fit, begin = fits.pop()
-            template = fit.template
+        parts, row_values, usual = None, None, end - stop <= MAX_MESSAGE_BYTES
+        candidates.reverse()  # of equals the first is meant
+        while candidates and not row_values:
+            if len(candidates) > 1:
+                candidates.sort(key=rank_match)
+            candidate, begin = candidates.pop()
+            template = candidate.template
             if template.leads:
-                said = self.heads.before(self.block, (start, stop, begin, end), face) if begin >= stop else None
-                meant = fit if said and said[0].may_say(template) else None
+                parsed = (
+                    self.heads.parse_before(self.block, (start, stop, begin, end), style) if begin >= stop else None
+                )
+                meant = candidate if parsed and parsed[0].may_log(template) else None
             else:
-                parts = parts or self.heads.parts(self.block, start, end)
-                said = self.heads.head(self.block, parts, (start, stop), face)
-                whole = self._match_whole(template, parts, end) if said[0].may_say(template) else None
-                meant = Fit(template, whole) if whole else None
-            usual = usual and said is not None and said[0].usual
-            if said and meant:
-                told = *said, template.kind, template.id, said[0].level or template.level, *meant.told
+                parts = parts or self.heads.split_line(self.block, start, end)
+                parsed = self.heads.get_head(self.block, parts, (start, stop), style)
+                whole = self._match_whole(template, parts, end) if parsed[0].may_log(template) else None
+                meant = TemplateMatch(template, whole) if whole else None
+            usual = usual and parsed is not None and parsed[0].usual
+            if parsed and meant:
+                row_values = (
+                    *parsed,
+                    template.kind,
+                    template.id,
+                    parsed[0].level or template.level,
+                    *meant.message_and_fields,
+                )
             else:
-                fits += self._try_next_template(fit, begin, end)
-        if usual:  # with another stamp it tells the same
-            known[key] = told
-        return told
+                candidates += self._try_next_template(candidate, begin, end)
+        if usual:  # with another timestamp it tells the same
+            known[key] = row_values
+        return row_values
 
-    def _match_whole(self, template: Template, parts: Parts, end: int) -> re.Match[bytes] | None:
+    def _match_whole(self, template: Template, parts: LineParts, end: int) -> re.Match[bytes] | None:
         """Match a template that does not begin with its literal."""
         block, pattern = self.block, template.pattern
         if template.anywhere:
@@ -286,7 +312,7 @@ class _BlockReader:
             match = pattern.match(block, parts.bare, end)
         return match
 
-    def _read_excerpt_line(self, place: Place) -> None:
+    def _read_excerpt_line(self, place: LineBounds) -> None:
         """Add the row of an excerpt's line that no template matches; `error: ` in it may be no level."""
         rows = len(self.rows)
         if not self._read_edited(place) and place[0] in self.severe:
@@ -294,54 +320,60 @@ class _BlockReader:
         if len(self.rows) == rows:
             self._read_plain_words(place)
 
-    def _read_edited(self, place: Place) -> bool:
+    def _read_edited(self, place: LineBounds) -> bool:
         """Add the row of a message that somebody shortened or retyped; its wording proves no release."""
-        _, start, stop, end, face = place
-        parts = self.heads.parts(self.block, start, end)
-        said = self.heads.head(self.block, parts, (start, stop), face)
+        _, start, stop, end, style = place
+        parts = self.heads.split_line(self.block, start, end)
+        parsed = self.heads.get_head(self.block, parts, (start, stop), style)
         texts = (decode_message(self.block, begin, end) for begin in sorted({parts.inner, parts.outer}))
-        if found := self.reader.edited.find(said[0], texts):
+        if found := self.reader.edited.find(parsed[0], texts):
             known, text, fields = found
-            self.rows.append((place, *said, known.kind, -1, said[0].level or known.level, text, json.dumps(fields)))
+            self.rows.append((place, *parsed, known.kind, -1, parsed[0].level or known.level, text, json.dumps(fields)))
         return found is not None
 
-    def _read_unexplained(self, place: Place) -> None:
+    def _read_unexplained(self, place: LineBounds) -> None:
         """Add the row of a severe line that no template matches."""
-        _, start, stop, end, face = place
+        _, start, stop, end, style = place
         found = self._parse_up_to_level(place)
         if found is not None:
-            said, begin = found
+            parsed, begin = found
         else:
-            parts = self.heads.parts(self.block, start, end)
-            said, begin = self.heads.head(self.block, parts, (start, stop), face), parts.inner
-        head, _ = said
+            parts = self.heads.split_line(self.block, start, end)
+            parsed, begin = self.heads.get_head(self.block, parts, (start, stop), style), parts.inner
+        head, _ = parsed
         complaint = _classify_complaint(head.daemon) if head.level in SEVERE_LEVELS and head.known else None
         if complaint is not None:
             kind, fields = complaint
-            if kind == COMPLAINT and (task := TASK.search(self.block[max(start, begin - LONGEST_FUNCTION) : begin])):
+            if kind == COMPLAINT and (task := TASK.search(self.block[max(start, begin - MAX_FUNCTION_BYTES) : begin])):
                 fields = json.dumps({**json.loads(fields), "task": task[1].decode()})
-            self.rows.append((place, *said, kind, -1, head.level, decode_message(self.block, begin, end), fields))
+            self.rows.append((place, *parsed, kind, -1, head.level, decode_message(self.block, begin, end), fields))
 
-    def _read_plain_words(self, place: Place) -> None:
+    def _read_plain_words(self, place: LineBounds) -> None:
         """Add the row of an unknown line that reports a failure without a severe level."""
-        _, start, stop, end, face = place
-        parts = self.heads.parts(self.block, start, end)
-        said = self.heads.head(self.block, parts, (start, stop), face)
-        head, agent = said[0], AGENT.fullmatch(said[0].daemon)
+        _, start, stop, end, style = place
+        parts = self.heads.split_line(self.block, start, end)
+        parsed = self.heads.get_head(self.block, parts, (start, stop), style)
+        head, agent = parsed[0], AGENT.fullmatch(parsed[0].daemon)
         begin = parts.inner if agent else parts.outer  # `INFO:` looks like a function
         if head.known and plain_words.is_failure(head.daemon, head.level, self.block[begin:end]):
             kind, fields = _classify_complaint(head.daemon) or (UNEXPLAINED, "{}")
             level = head.level or ("info" if agent else "warning")
-            self.rows.append((place, *said, kind, -1, level, decode_message(self.block, begin, end), fields))
+            self.rows.append((place, *parsed, kind, -1, level, decode_message(self.block, begin, end), fields))
 
-    def _parse_up_to_level(self, place: Place) -> tuple[Said, int] | None:
+    def _parse_up_to_level(self, place: LineBounds) -> tuple[HeadWithPid, int] | None:
         """Return the head of a severe line and its message's offset, if its level comes last."""
-        line, start, stop, end, face = place
+        line, start, stop, end, style = place
         for begin in self.severe[line]:
-            said = self.heads.before(self.block, (start, stop, begin, end), face) if face and begin >= stop else None
-            more = said[0].more.match(self.block, begin, end) if said and said[0].usual and said[0].more else None
-            if said and more and not any(more.groupdict().get(part) for part in ("subsys", "sev")):
-                return said, more.end()
+            parsed = (
+                self.heads.parse_before(self.block, (start, stop, begin, end), style)
+                if style and begin >= stop
+                else None
+            )
+            more = (
+                parsed[0].more.match(self.block, begin, end) if parsed and parsed[0].usual and parsed[0].more else None
+            )
+            if parsed and more and not any(more.groupdict().get(part) for part in ("subsys", "sev")):
+                return parsed, more.end()
         return None
 
 

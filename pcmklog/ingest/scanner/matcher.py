@@ -1,4 +1,4 @@
-"""Finds literals in blocks of bytes: one automaton over the whole block, so that Python sees only the lines with one.
+"""Find literals in blocks of bytes with one automaton, so that Python sees only the lines that have one.
 
 Two engines behind one interface: hyperscan (measured 2.3 CPU-seconds for a GB of logs with 400 literals) and
 ahocorasick_rs (4.9), which has wheels wherever hyperscan lacks them.
@@ -13,18 +13,18 @@ from typing import Protocol
 import ahocorasick_rs
 import numpy as np
 
-from pcmklog.ingest.files.rare import beginnings
+from pcmklog.ingest.scanner.rare_windows import cut_after_rarest_window
 
 Hits = tuple[np.ndarray, np.ndarray]
-LEARNT = 1 << 24  # bytes from which it pays to make the automaton anew for such text
-SHARE = 64  # of so many bytes one is taken as a sample of it
+MIN_TUNING_BYTES = 1 << 24  # bytes from which it pays to make the automaton anew for such text
+SAMPLE_STEP = 64  # of so many bytes one is taken as a sample of it
 
 
 class Matcher(Protocol):
     """An automaton over a fixed list of literals."""
 
-    def hits(self, block: bytes) -> Hits:
-        """The numbers of the literals that occur in the block, and the offset behind each occurrence."""
+    def find_hits(self, block: bytes) -> Hits:
+        """Return the numbers of the literals that occur in the block, and the offset behind each occurrence."""
         ...
 
 
@@ -54,13 +54,13 @@ class HyperscanMatcher:
 
     def _learn(self, block: bytes) -> None:
         if self._sample is not None:
-            for begin in range(0, len(block), SHARE * 256):
+            for begin in range(0, len(block), SAMPLE_STEP * 256):
                 self._sample += block[begin : begin + 256]
-            if len(self._sample) * SHARE >= LEARNT:
-                self._look_for(beginnings(self._literals, bytes(self._sample)))
+            if len(self._sample) * SAMPLE_STEP >= MIN_TUNING_BYTES:
+                self._look_for(cut_after_rarest_window(self._literals, bytes(self._sample)))
                 self._sample = None
 
-    def hits(self, block: bytes) -> Hits:
+    def find_hits(self, block: bytes) -> Hits:
         self._learn(block)
         numbers: list[int] = []
         ends: list[int] = []
@@ -86,7 +86,7 @@ class AhoCorasickMatcher:
         self._caseless = _build_automaton(tuple(caseless))
         self._first = len(literals)  # number of those that are caseless
 
-    def hits(self, block: bytes) -> Hits:
+    def find_hits(self, block: bytes) -> Hits:
         found = self._exact.find_matches_as_indexes(block, overlapping=True) if self._exact else []
         if self._caseless:
             others = self._caseless.find_matches_as_indexes(block.lower(), overlapping=True)
@@ -99,8 +99,8 @@ def _build_automaton(literals: tuple[bytes, ...]) -> ahocorasick_rs.BytesAhoCora
     return ahocorasick_rs.BytesAhoCorasick(literals) if literals else None
 
 
-def matcher(literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = ()) -> Matcher:
-    """The best engine that is installed; `engine` asks for one by name (`hyperscan`, `ahocorasick`).
+def build_matcher(literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = ()) -> Matcher:
+    """Return the best engine that is installed; `engine` asks for one by name (`hyperscan`, `ahocorasick`).
 
     `caseless` are literals in lower case that are found in any case; their numbers go on behind the others.
     """

@@ -1,7 +1,7 @@
 """Collect the rows of a block, give them their timestamps, and turn them into columns.
 
-Years turn and lines without a stamp take that of the line before, so moments are seen in the order of the lines; all
-else is made for all rows at once.
+Years turn and lines without a timestamp take that of the line before, so moments are seen in the order of the lines;
+all else is made for all rows at once.
 """
 
 from __future__ import annotations
@@ -15,60 +15,62 @@ from typing import Protocol
 import numpy as np
 
 from pcmklog.ingest.catalog import Template
-from pcmklog.ingest.scanner.headers import Head, Moment, parse_bsd_stamps, parse_moment
+from pcmklog.ingest.scanner.headers import Head, LineTime, parse_bsd_timestamps, parse_line_time
 from pcmklog.model import COLUMNS, Columns
 from pcmklog.words import WESTERN
 
 MAX_MESSAGE_BYTES = 4000
-SOLID = bytes(set(range(33, 127)) - set(b'"\\'))
-NO_MOMENT = (0, 0, None, None, -1)
-Stamps = tuple[list[object], list[object], list[object], list[object]]  # the columns year, local, zone, digits
-Place = tuple[int, int, int, int, int]  # of a line: its number in the block, start, end of its stamp, end, and its face
-Row = tuple[Place, Head, int | None, str, int, str, str, str]  # up to the message and its holes, as COLUMNS says
+PLAIN_BYTES = bytes(set(range(33, 127)) - set(b'"\\'))
+NO_TIME = (0, 0, None, None, -1)
+TimeColumns = tuple[list[object], list[object], list[object], list[object]]  # the columns year, local, zone, digits
+LineBounds = tuple[
+    int, int, int, int, int
+]  # of a line: its number in the block, start, end of its timestamp, end, and its style
+Row = tuple[LineBounds, Head, int | None, str, int, str, str, str]  # up to the message and its fields, as COLUMNS says
 
 
 @dataclass
-class Found:
-    """What one block gave.
+class BlockRows:
+    """The rows of one block, and what else was seen in it.
 
-    `columns` are as COLUMNS says (none without rows), with lines counted from 0 in the block and years, where stamps
-    have none, in turns since its first stamp; `first` and `last` are the first and the last moment seen, if any;
-    `impossible` is how many rows have a stamp that no clock shows.
+    `columns` are as COLUMNS says (none without rows), with lines counted from 0 in the block and years, where
+    timestamps have none, in turns since its first timestamp; `first` and `last` are the first and the last time seen,
+    if any; `impossible` is how many rows have a timestamp that no clock shows.
     """
 
     columns: Columns = field(default_factory=dict)
     formats: Counter[str] = field(default_factory=Counter)
     sampled: Counter[str] = field(default_factory=Counter)
     hosts: Counter[str] = field(default_factory=Counter)
-    first: Moment | None = None
-    last: Moment | None = None
+    first: LineTime | None = None
+    last: LineTime | None = None
     months: tuple[int, int] = (0, 0)
     turns: int = 0
     impossible: int = 0
 
-    def see(self, moment: Moment | None) -> None:
+    def add_time(self, line_time: LineTime | None) -> None:
         """Record the next timestamp."""
-        if moment is None:
+        if line_time is None:
             return
-        if not moment.year:
+        if not line_time.year:
             first, last = self.months
-            self.turns += count_year_turns(last, moment.month)
-            self.months = first or moment.month, moment.month
-        self.last = moment
-        self.first = self.first or moment
+            self.turns += count_year_turns(last, line_time.month)
+            self.months = first or line_time.month, line_time.month
+        self.last = line_time
+        self.first = self.first or line_time
 
 
-class Text(Protocol):
-    """A block whose lines the rows are of."""
+class BlockText(Protocol):
+    """The block that rows were read from."""
 
     block: bytes
     data: np.ndarray
 
-    def moment(self, line: int) -> Moment | None:
-        """The stamp of a line."""
+    def read_time(self, line: int) -> LineTime | None:
+        """Return the timestamp of a line."""
 
 
-def fill_columns(found: Found, rows: list[Row], text: Text) -> None:
+def fill_columns(found: BlockRows, rows: list[Row], text: BlockText) -> None:
     """Turn rows, in the order of their lines, into the columns of `found`."""
     if not rows:
         return
@@ -80,41 +82,43 @@ def fill_columns(found: Found, rows: list[Row], text: Text) -> None:
             found.hosts[head.host] += count
     columns = (
         [place[0] for place in places],
-        *(_parse_stamps_at_once(found, places, heads, text) or _parse_stamps_singly(found, rows, text)),
+        *(_parse_timestamps_at_once(found, places, heads, text) or _parse_timestamps_singly(found, rows, text)),
         [head.host for head in heads], [head.daemon for head in heads], [head.subsystem for head in heads],
         pids, kinds, templates, levels, said, fields,
     )  # fmt: skip
     found.columns = dict(zip(COLUMNS, columns, strict=True))
 
 
-def _parse_stamps_at_once(found: Found, places: list[Place], heads: list[Head], text: Text) -> Stamps | None:
-    """Parse the timestamps with numpy, if all are syslog stamps of the current month."""
-    if not all(head.face == "bsd" and head.usual for head in set(heads)):
+def _parse_timestamps_at_once(
+    found: BlockRows, places: list[LineBounds], heads: list[Head], text: BlockText
+) -> TimeColumns | None:
+    """Parse the timestamps with numpy, if all are syslog timestamps of the current month."""
+    if not all(head.style == "bsd" and head.usual for head in set(heads)):
         return None
     starts, stops = np.array([place[1] for place in places]), np.array([place[2] for place in places])
-    month, local, digits = parse_bsd_stamps(text.data, starts, stops)
+    month, local, digits = parse_bsd_timestamps(text.data, starts, stops)
     if not month or month != found.months[1]:
         return None
-    found.see(Moment(0, month, float(local[-1]), None, int(digits[-1])))
+    found.add_time(LineTime(0, month, float(local[-1]), None, int(digits[-1])))
     return [found.turns] * len(places), local.tolist(), [None] * len(places), digits.tolist()
 
 
-def _parse_stamps_singly(found: Found, rows: list[Row], text: Text) -> Stamps:
-    stamps = []
-    looked_at = 0  # before this line no stamp is looked for again
+def _parse_timestamps_singly(found: BlockRows, rows: list[Row], text: BlockText) -> TimeColumns:
+    timestamps = []
+    looked_at = 0  # before this line no timestamp is looked for again
     for (line, start, stop, *_), head, *_ in rows:
         if not head.stamped:
-            found.see(next((seen for at in range(line - 1, looked_at, -1) if (seen := text.moment(at))), None))
+            found.add_time(next((seen for at in range(line - 1, looked_at, -1) if (seen := text.read_time(at))), None))
             looked_at = line
             told = False
         else:
-            own = parse_moment(head.face, text.block[start:stop]) if head.usual else text.moment(line)
-            found.see(own)
+            own = parse_line_time(head.style, text.block[start:stop]) if head.usual else text.read_time(line)
+            found.add_time(own)
             told = own is not None
             found.impossible += not told
-        year, _, local, zone, digits = found.last or NO_MOMENT
-        stamps.append((year or found.turns, local, zone, digits if told else -1))
-    years, locals_, zones, decimals = map(list, zip(*stamps, strict=True))
+        year, _, local, zone, digits = found.last or NO_TIME
+        timestamps.append((year or found.turns, local, zone, digits if told else -1))
+    years, locals_, zones, decimals = map(list, zip(*timestamps, strict=True))
     return years, locals_, zones, decimals
 
 
@@ -134,12 +138,12 @@ def decode_message(text: bytes, begin: int, end: int) -> str:
 
 
 def format_fields(template: Template, match: re.Match[bytes]) -> str:
-    """Format the values of the holes as a JSON object; most are plain words, which need no escapes."""
+    """Format the values of the fields as a JSON object; most are plain words, which need no escapes."""
     values = match.groups()
     if not values:
         return "{}"
     if None not in values:
-        odd = b"".join(values).translate(None, SOLID)
+        odd = b"".join(values).translate(None, PLAIN_BYTES)
         if not odd:
             return (template.object % values).decode()
         if not odd.strip(b" "):

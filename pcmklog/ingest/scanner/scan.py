@@ -1,4 +1,4 @@
-"""Turns one source into events: blocks of bytes -> hits of the automaton -> header and template of a line -> columns.
+"""Turn one source into events: blocks of bytes -> hits of the automaton -> header and template -> columns.
 
 Lines are not objects.  A block is 1 to 3 MB of whole lines; the automaton finds the literals of all templates in it,
 and only the lines with a hit are looked at.  What leaves is columns (lists of equal length), and the block's raw text,
@@ -20,17 +20,17 @@ import numpy as np
 import zstandard
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.blocks import BLOCK, blocks, plain
+from pcmklog.ingest.files.blocks import BLOCK_BYTES, plain, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
+from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
-from pcmklog.ingest.files.signs import ANY, Sign
-from pcmklog.ingest.files.workers import Workers, forks, processors, threads
+from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
 from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, Completer
-from pcmklog.ingest.scanner.frames import choose_cuts, combine_signs
-from pcmklog.ingest.scanner.headers import Moment
-from pcmklog.ingest.scanner.lines import Reader
-from pcmklog.ingest.scanner.rows import Found, count_year_turns
+from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
+from pcmklog.ingest.scanner.headers import LineTime
+from pcmklog.ingest.scanner.lines import LineReader
+from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
@@ -47,13 +47,13 @@ FIRST_YEAR = 1000  # what is below counts turns of the year
 MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
-LARGE = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
-SINGLE, JOINED = 12, 3  # behind so many blocks of a source, so many are read as one
-WORKERS_FROM = 12  # blocks that are read before other processes are worth their start
+LARGE_BUNDLE_BYTES = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
+SINGLE_BLOCKS, JOINED_BLOCKS = 12, 3  # behind so many blocks of a source, so many are read as one
+MIN_BLOCKS_FOR_WORKERS = 12  # blocks that are read before other processes are worth their start
 
 
 @dataclass
-class Summary:
+class SourceSummary:
     """What is known of a source in the end; `first` and `last` are (year or its turns, local seconds, zone)."""
 
     bytes: int = 0
@@ -63,13 +63,13 @@ class Summary:
     unknown: int = 0
     first_unknown: int = 0
     layout: str = ""
-    when: float | None = None  # the file was written, in seconds since 1970
+    written_at: float | None = None  # the file was written, in seconds since 1970
     quoted: bool = False  # whether it has messages without any header
     by_hand: bool = False  # whether somebody may have copied its lines
-    told: tuple[str, ...] = ()  # what was taken off around its lines, in sentences
+    remarks: tuple[str, ...] = ()  # what was taken off around its lines, in sentences
     limits: list[str] = field(default_factory=list)  # a sentence for each that a transform reached
     cut_lines: int = 0
-    impossible: int = 0  # lines that became rows, and whose stamp no clock shows
+    impossible: int = 0  # lines that became rows, and whose timestamp no clock shows
     digest: str = ""  # of the compressed blocks: equal files are cut and compressed alike, and they are far shorter
     formats: Counter[str] = field(default_factory=Counter)  # of the lines that became rows
     sampled: Counter[str] = field(default_factory=Counter)  # of some lines of each block
@@ -92,20 +92,20 @@ class _Task(NamedTuple):
 
 
 class _Part(NamedTuple):
-    """Some lines of a block: their text as they are in the file, compressed, and the last stamp in them, if any."""
+    """Some lines of a block: their text as they are in the file, compressed, and the last timestamp in them, if any."""
 
     lines: int
     frame: bytes
-    signs: int
-    last: Moment | None
+    markers: int
+    last: LineTime | None
 
 
-class _Done(NamedTuple):
+class _TaskResult(NamedTuple):
     """What was made of a block."""
 
     parts: list[_Part]
     sorts: Sorts
-    found: Found
+    found: BlockRows
 
 
 class Scanner:
@@ -115,14 +115,14 @@ class Scanner:
     or never: only while this process has one thread.  `size` is that of the bundle, in bytes.
     """
 
-    def __init__(self, catalog: Catalog, engine: str = "", jobs: int = 1, size: int = LARGE) -> None:
+    def __init__(self, catalog: Catalog, engine: str = "", jobs: int = 1, size: int = LARGE_BUNDLE_BYTES) -> None:
         # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
-        self.reader = Reader(catalog, engine or ("" if size >= LARGE else "ahocorasick"))
+        self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
         self.compress = zstandard.ZstdCompressor(level=1).compress
-        self.jobs = jobs if jobs and forks() else min(MAX_JOBS, processors())
-        several = size >= LARGE and self.jobs > 1 and threads() == 1
-        self._workers: Workers[_Task, _Done] | None = Workers(self.read_task, self.jobs) if several else None
+        self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
+        several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
+        self._workers: Workers[_Task, _TaskResult] | None = Workers(self.read_task, self.jobs) if several else None
         self._blocks = 0
 
     @cached_property
@@ -142,21 +142,23 @@ class Scanner:
         first = clean_block(b"\n".join([*text.split(b"\n", FIRST_LINES)[:FIRST_LINES], b""]))
         lines = [line for line in first.split(b"\n") if line.strip()]
         lines = lines[:: max(1, len(lines) // SAMPLED_LINES)]
-        known = sum(self.reader.heads.knows(line, 0, len(line)) and not only_resembles_syslog(line) for line in lines)
+        known = sum(
+            self.reader.heads.has_header(line, 0, len(line)) and not only_resembles_syslog(line) for line in lines
+        )
         return known > 0 and known * 10 >= len(lines)
 
-    def scan(self, stream: IO[bytes], summary: Summary, layout: Layout | None = None) -> Iterator[Block]:
+    def scan(self, stream: IO[bytes], summary: SourceSummary, layout: Layout | None = None) -> Iterator[Block]:
         """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
         return _SourceScan(self, summary, layout).blocks(stream)
 
-    def text(self, stream: IO[bytes], summary: Summary) -> Iterator[Block]:
-        """The blocks of a file that is no log: raw text only."""
+    def scan_text(self, stream: IO[bytes], summary: SourceSummary) -> Iterator[Block]:
+        """Yield the blocks of a file that is no log: raw text only."""
         digest = sha256()
-        for block in blocks(stream, summary):
+        for block in read_blocks(stream, summary):
             lines, frame = block.count(b"\n"), self.compress(block)
             digest.update(frame)
-            signs = self.reader.signs(block, self.reader.matcher.hits(block))
-            yield Block(summary.lines + 1, lines, frame, {}, combine_signs(signs, 0, len(block)))
+            markers = self.reader.find_markers(block, self.reader.matcher.find_hits(block))
+            yield Block(summary.lines + 1, lines, frame, {}, combine_markers(markers, 0, len(block)))
             summary.lines += lines
         summary.digest = digest.hexdigest()
 
@@ -166,55 +168,57 @@ class Scanner:
             self._workers.close()
             self._workers = None
 
-    def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_Done]:
+    def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_TaskResult]:
         """Read blocks in order; the workers join in once there is enough to be worth their start."""
         for task in tasks:
-            if self._workers is not None and task.begun and self._blocks >= WORKERS_FROM:
+            if self._workers is not None and task.begun and self._blocks >= MIN_BLOCKS_FOR_WORKERS:
                 yield from self._workers.map(chain([task], tasks))
                 return
             self._blocks += 1
             yield self.read_task(task)
 
-    def read_task(self, task: _Task) -> _Done:
+    def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
         raw, text, begun = task
-        block, hits, signs = self.reader.tidied(raw if text is None else text)
+        block, hits, markers = self.reader.clean(raw if text is None else text)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
         starts = np.concatenate(([0], ends[:-1] + 1))
-        self.reader.heads.afresh()
-        sorts = sort(block, starts, ends, self.reader.heads.knows, begun=begun)
+        self.reader.heads.reset_order()
+        sorts = sort(block, starts, ends, self.reader.heads.has_header, begun=begun)
         found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
-        headerless = sorts.headerless if begun or len(raw) > BLOCK // 2 else []  # a small log is searched whole
+        headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
         def join_headerless(first: int, stop: int) -> bytes:
             lines = headerless[bisect_left(headerless, first) : bisect_left(headerless, stop)]
             return b"".join(block[starts[line] : ends[line] + 1] for line in lines)
 
-        if text is not None:  # what was rewritten may have lost a sign
-            others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK // 2 else b""
+        if text is not None:  # what was rewritten may have lost a marker
+            others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK_BYTES // 2 else b""
             pasted = _find_pasted(join_headerless(0, len(ends)) + others)
-            return _Done([_Part(len(ends), self.compress(raw), int(ANY) | pasted, found.last)], sorts, found)
+            return _TaskResult(
+                [_Part(len(ends), self.compress(raw), int(ALL_MARKERS) | pasted, found.last)], sorts, found
+            )
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, view, begin, before = [], memoryview(raw), 0, 0
-        for line in (*choose_cuts(stops, signs), len(stops)):
+        for line in (*choose_cuts(stops, markers), len(stops)):
             end = int(stops[line - 1]) + 1
-            last = self.reader.heads.last(block, starts[before:line], ends[before:line])
-            part_signs = combine_signs(signs, begin, end) | _find_pasted(join_headerless(before, line))
+            last = self.reader.heads.find_last_time(block, starts[before:line], ends[before:line])
+            part_signs = combine_markers(markers, begin, end) | _find_pasted(join_headerless(before, line))
             parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs, last))
             begin, before = end, line
-        return _Done(parts, sorts, found)
+        return _TaskResult(parts, sorts, found)
 
 
 class _SourceScan:
     """The state of one source while it is read: what runs on from block to block."""
 
-    def __init__(self, scanner: Scanner, summary: Summary, layout: Layout | None) -> None:
+    def __init__(self, scanner: Scanner, summary: SourceSummary, layout: Layout | None) -> None:
         self.layout = layout
         self.scanner = scanner
         self.summary = summary
         self.month = 0
         self.year = 0
-        self.moment: tuple[int, float, int | None] | None = None
+        self.last_time: tuple[int, float, int | None] | None = None
 
     def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
         summary = self.summary
@@ -230,12 +234,12 @@ class _SourceScan:
                 digest.update(part.frame)
                 if number == len(parts):
                     summary.last = last
-                elif stamp := part.last:
-                    turned = turns + count_year_turns(found.months[0], stamp.month)
-                    before = summary.last = stamp.year or turned, stamp.local, stamp.zone
+                elif timestamp := part.last:
+                    turned = turns + count_year_turns(found.months[0], timestamp.month)
+                    before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
                 else:
                     summary.last = before or summary.first
-                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.signs)
+                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers)
                 columns = {}
                 summary.lines += part.lines
         summary.digest = digest.hexdigest()
@@ -244,19 +248,21 @@ class _SourceScan:
         begun, size = False, 0
         summary = self.summary
         if summary.quoted:
-            for raw in blocks(stream, summary):
-                yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.when), begun=True)
+            for raw in read_blocks(stream, summary):
+                yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.written_at), begun=True)
             return
-        rest = blocks(stream, summary)
+        rest = read_blocks(stream, summary)
         first = take_lookahead(rest) if self.layout is None else []
-        layout = detect_layout(b"".join(first), plain, summary.when) if self.layout is None else self.layout
-        summary.layout, summary.told = next(iter(layout.names), ""), layout.notes
-        for raw, text in apply_layout(layout, chain(first, rest), plain, Context(summary.when, limits=summary.limits)):
+        layout = detect_layout(b"".join(first), plain, summary.written_at) if self.layout is None else self.layout
+        summary.layout, summary.remarks = next(iter(layout.names), ""), layout.notes
+        for raw, text in apply_layout(
+            layout, chain(first, rest), plain, Context(summary.written_at, limits=summary.limits)
+        ):
             size += len(text)
             if "chopped" in layout.names:
                 text = self.scanner.completer.complete_cut_lines(text)  # noqa: PLW2901
             elif size < MAX_RESTORED_BYTES and (whole := self.scanner.completer.restore_messages(text)) != text:
-                text, summary.told = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
+                text, summary.remarks = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
             if summary.by_hand and not begun:
                 summary.limits += skipped.find_damaged_lines(text, self.scanner.completer)
             yield _Task(raw, None if text == raw else text, begun)
@@ -271,19 +277,19 @@ class _SourceScan:
         summary.continued += sorts.continued
         summary.unknown += len(sorts.unknown)
 
-    def _continue_columns(self, found: Found, first_line: int, turns: int) -> Columns:
+    def _continue_columns(self, found: BlockRows, first_line: int, turns: int) -> Columns:
         """Return the columns of a block with line numbers, years and timestamps continued from the last."""
         summary = self.summary
         summary.formats += found.formats
         summary.sampled += found.sampled
         summary.hosts += found.hosts
         summary.impossible += found.impossible
-        before = self.moment
-        for moment in (found.first, found.last):
-            if moment is not None:
-                self.moment = moment.year or self.year, moment.local, moment.zone
-                summary.first = summary.first or (moment.year or turns, moment.local, moment.zone)
-                summary.last = self.moment
+        before = self.last_time
+        for line_time in (found.first, found.last):
+            if line_time is not None:
+                self.last_time = line_time.year or self.year, line_time.local, line_time.zone
+                summary.first = summary.first or (line_time.year or turns, line_time.local, line_time.zone)
+                summary.last = self.last_time
         columns = found.columns
         if not columns:
             return {}
@@ -291,10 +297,10 @@ class _SourceScan:
         columns["line"] = (np.array(columns["line"]) + first_line).tolist()
         columns["year"] = np.where(years < FIRST_YEAR, years + turns, years).tolist()
         if before is not None and columns["local"][0] is None:
-            _carry_stamp(columns, before)
+            _carry_timestamp(columns, before)
         return columns
 
-    def _count_turns(self, found: Found) -> int:
+    def _count_turns(self, found: BlockRows) -> int:
         """Return how often the year had turned at the block's first timestamp, and advance to its last."""
         first, last = found.months
         turns = self.year
@@ -316,25 +322,25 @@ def _join_other_lines(raw: bytes, emptied: np.ndarray, headerless: list[int]) ->
 
 
 def _find_pasted(lines: bytes) -> int:
-    """Return the signs of status output and of configuration in lines that are no log records."""
+    """Return the markers of status output and of configuration in lines that are no log records."""
     if not lines:
         return 0
     from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 
-    return int(Sign.STATUS) * status.begins_output(lines) | int(Sign.CONFIG) * config.begins_in(lines)
+    return int(Marker.STATUS) * status.begins_output(lines) | int(Marker.CONFIG) * config.begins_in(lines)
 
 
 def _merge_tasks(tasks: Iterator[_Task]) -> Iterator[_Task]:
     """Merge the blocks of a large log to save per-block work; a transformed block is one frame and stays small."""
-    yield from islice(tasks, SINGLE)
+    yield from islice(tasks, SINGLE_BLOCKS)
     for as_written, run in groupby(tasks, lambda task: task.text is None):
-        while some := [*islice(run, JOINED if as_written else 1)]:
+        while some := [*islice(run, JOINED_BLOCKS if as_written else 1)]:
             yield some[0]._replace(raw=b"".join(task.raw for task in some))
 
 
-def _carry_stamp(columns: Columns, before: tuple[int, float, int | None]) -> None:
+def _carry_timestamp(columns: Columns, before: tuple[int, float, int | None]) -> None:
     """Give the first lines of a block that have no timestamp that of the previous line."""
-    stamps = columns["local"]
-    bare = next((row for row, stamp in enumerate(stamps) if stamp is not None), len(stamps))
+    timestamps = columns["local"]
+    bare = next((row for row, timestamp in enumerate(timestamps) if timestamp is not None), len(timestamps))
     for name, value in zip(("year", "local", "zone"), before, strict=True):
         columns[name][:bare] = [value] * bare

@@ -97,10 +97,10 @@ class NodeClock:
         if offset is None and (offsets := list_utc_offsets(timestamp.zone_name)):
             chosen = self.named_zones.get(timestamp.zone_name)
             if self.zone is None:
-                return self.convert(timestamp.face - (chosen or 0.0))
-            if self.get_utc_offset(timestamp.face) not in offsets:
+                return self.convert(timestamp.local_time - (chosen or 0.0))
+            if self.get_utc_offset(timestamp.local_time) not in offsets:
                 offset = offsets[0] if chosen is None else chosen
-        return self.convert(timestamp.face, offset)
+        return self.convert(timestamp.local_time, offset)
 
     def convert(self, local_time: float, utc_offset: float | None = None) -> float:
         """Return the cluster's time for a time as written, with the offset from UTC that it names."""

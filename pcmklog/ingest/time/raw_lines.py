@@ -16,7 +16,7 @@ import numpy as np
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import ordered
 from pcmklog.ingest.files.blocks import plain
-from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
@@ -156,7 +156,7 @@ def find_first_and_last(
     return (first, last) if first and last else None
 
 
-def read_marked_parts(store: Store, marker: Sign, parts: FindRanges) -> Iterator[ChunkLines]:
+def read_marked_parts(store: Store, marker: Marker, parts: FindRanges) -> Iterator[ChunkLines]:
     """Yield the parts of all chunks that have a marker, source by source in the order of the text.
 
     `parts` says from where to where the lines of a chunk are wanted: times are read of these only.

@@ -18,7 +18,7 @@ from pcmklog.parsers import formats
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
-    from pcmklog.ingest.scanner.headers import Heads
+    from pcmklog.ingest.scanner.headers import HeadParser
 
 PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
 MAX_NAME_BYTES = 64  # bytes of a name
@@ -48,20 +48,20 @@ def read_line_hosts(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[
 
     What stands behind the timestamp is parsed once for each spelling.
     """
-    from pcmklog.ingest.scanner.headers import Heads, classify_stamps, find_stamp_ends  # noqa: PLC0415 - few bundles have such a log
+    from pcmklog.ingest.scanner.headers import HeadParser, classify_timestamps, find_timestamp_ends  # noqa: PLC0415 - few bundles have such a log
 
     block = np.frombuffer(text, np.uint8)
     timestamps = starts.copy()
     for index in np.flatnonzero(block[starts] == ord("<")).tolist():  # as in a converted journal
         if priority := PRIORITY.match(text, starts[index]):
             timestamps[index] = priority.end()
-    begins = np.minimum(find_stamp_ends(block, timestamps, classify_stamps(block, timestamps)) + 1, ends)
+    begins = np.minimum(find_timestamp_ends(block, timestamps, classify_timestamps(block, timestamps)) + 1, ends)
     reach = np.arange(MAX_NAME_BYTES)
     words = block[np.minimum(begins[:, None] + reach, len(block) - 1)]
     over = np.maximum.accumulate((words <= ord(" ")) | (reach >= (ends - begins)[:, None]), axis=1)
     spelled = np.where(over, 0, words).astype(np.uint8).view(f"S{MAX_NAME_BYTES}").ravel()
     _, first, which = np.unique(spelled, return_index=True, return_inverse=True)
-    heads = Heads(formats())
+    heads = HeadParser(formats())
     parsed = [_parse_host(heads, text, int(starts[index]), int(ends[index])) for index in first.tolist()]
     names = [*dict.fromkeys(filter(None, parsed))]
     numbers = np.array([names.index(name) if name else -1 for name in parsed])[which.ravel()]
@@ -69,9 +69,9 @@ def read_line_hosts(text: bytes, starts: np.ndarray, ends: np.ndarray) -> tuple[
     return names, np.where(known >= 0, numbers[known], -1)
 
 
-def _parse_host(heads: Heads, text: bytes, start: int, end: int) -> str:
-    parts = heads.parts(text, start, end)
-    return heads.head(text, parts, (start, start), 0)[0].host if parts.header else ""
+def _parse_host(heads: HeadParser, text: bytes, start: int, end: int) -> str:
+    parts = heads.split_line(text, start, end)
+    return heads.get_head(text, parts, (start, start), 0)[0].host if parts.header else ""
 
 
 def measure_clock_spread(store: Store) -> float:

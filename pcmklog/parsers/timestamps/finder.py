@@ -54,14 +54,14 @@ DAY_S = 86400.0
 class Timestamp(NamedTuple):
     """Where a timestamp stands in its line, and what it says.
 
-    `face` is the date and time as written, in seconds since 1970.  `utc_offset` is None unless it has an offset or
-    says UTC; `zone_name` is the name that it has in place of an offset.  `date` is there if the order of its day and
+    `local_time` is the date and time as written, in seconds since 1970.  `utc_offset` is None unless it has an offset
+    or says UTC; `zone_name` is the name that it has in place of an offset.  `date` is there if the order of its day and
     month is a matter of custom.
     """
 
     start: int
     end: int
-    face: float
+    local_time: float
     utc_offset: float | None
     zone_name: str = ""
     date: Time | None = None
@@ -81,31 +81,31 @@ def find_timestamp(line: str, latest: float, order: str = "") -> Timestamp | Non
     >>> find_timestamp("7:M 02 Jan 1970 00:00:01.500 * Ready", 0)[:4]
     (4, 28, 86401.5, None)
     """
-    if not line.startswith("{") and (stamp := _find_leading(line, latest, order)):
-        return stamp
+    if not line.startswith("{") and (timestamp := _find_leading(line, latest, order)):
+        return timestamp
     for at in find_time_values(line):
         value = line[at : at + MAX_LENGTH]
         if epoch := EPOCH_VALUE.match(value):
             return Timestamp(at, at + epoch.end(), float(f"{epoch[1]}.{epoch[2]}"), 0.0)
-        if stamp := _find_leading(value.partition('"')[0], latest, order):
-            return stamp._replace(start=at + stamp.start, end=at + stamp.end)
+        if timestamp := _find_leading(value.partition('"')[0], latest, order):
+            return timestamp._replace(start=at + timestamp.start, end=at + timestamp.end)
     return _find_leading(line, latest, order) if line.startswith("{") else None
 
 
 def _find_leading(line: str, latest: float, order: str) -> Timestamp | None:
-    stamp, position = None, 0
-    while stamp is None and (clock := CLOCK.search(line, position, MAX_PREFIX + MAX_LENGTH)):
+    timestamp, position = None, 0
+    while timestamp is None and (clock := CLOCK.search(line, position, MAX_PREFIX + MAX_LENGTH)):
         position = clock.start() + 1
         # No date has a bracket, and what stands before one, such as a client or a thread, would spoil the cache.
         at = max(line.rfind("[", 0, position), line.rfind("]", 0, position)) + 1
         hour = _parse_hour(line[at : clock.start()], clock["tail"], latest, order)
         if hour and _is_header(line[: at + hour.start]):
             seconds = int(clock["minute"]) * 60 + float(f"{clock['second']}.{clock['fraction'] or 0}")
-            stamp = Timestamp(at + hour.start, clock.start("tail") + hour.end, hour.face + seconds, *hour[3:])
-    if stamp is not None and stamp.start <= 1:
-        return stamp
-    epoch = EPOCH.search(line, 0, stamp.start if stamp else MAX_PREFIX + MAX_LENGTH)
-    return Timestamp(*epoch.span(), float(epoch[0]), 0.0) if epoch and _is_header(line[: epoch.start()]) else stamp
+            timestamp = Timestamp(at + hour.start, clock.start("tail") + hour.end, hour.local_time + seconds, *hour[3:])
+    if timestamp is not None and timestamp.start <= 1:
+        return timestamp
+    epoch = EPOCH.search(line, 0, timestamp.start if timestamp else MAX_PREFIX + MAX_LENGTH)
+    return Timestamp(*epoch.span(), float(epoch[0]), 0.0) if epoch and _is_header(line[: epoch.start()]) else timestamp
 
 
 @lru_cache(maxsize=1024)

@@ -17,7 +17,7 @@ from duckdb import DuckDBPyRelation, Expression
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import topics
-from pcmklog.state.config.changes import changes
+from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone
@@ -185,7 +185,7 @@ def _prepare(store: Store, findings: Sequence[Finding]) -> None:
 
 def _insert_changes(store: Store) -> None:
     """The changes of the configuration that people made."""
-    by_hand = [change for change in changes(store) if change.by_hand and change.node]
+    by_hand = [change for change in read_changes(store) if change.by_hand and change.node]
     columns = {name: [getattr(change, name) for change in by_hand] for name in ("ts", "node", "tool")}
     columns |= {name: [getattr(change.proof, name) for change in by_hand] for name in ("source", "line")}
     columns["text"] = [f"{'; '.join(each.edits)} (changed by {each.user or each.tool})" for each in by_hand]

@@ -13,7 +13,7 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import Expression
 
-from pcmklog.ingest.scanner.headers import UNSTAMPED, Head, Heads
+from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, Head, HeadParser
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.parsers import formats
 from pcmklog.query.timeline import fields
@@ -56,7 +56,7 @@ def condition(wanted: Wanted) -> Expression | None:
 
 def fitting(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterator[RawLine]:
     """The lines for which the condition is true, in the same order."""
-    rest, heads = iter(lines), Heads(formats())
+    rest, heads = iter(lines), HeadParser(formats())
     before: dict[str, tuple[Head, int | None]] = {}
     while some := list(islice(rest, SOME)):
         store.execute(TABLE)
@@ -66,7 +66,7 @@ def fitting(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterat
 
 
 def _columns(
-    store: Store, lines: Sequence[RawLine], heads: Heads, before: dict[str, tuple[Head, int | None]]
+    store: Store, lines: Sequence[RawLine], heads: HeadParser, before: dict[str, tuple[Head, int | None]]
 ) -> dict[str, Sequence[object]]:
     """The lines with what stands before their messages; `before` has the last such of each file."""
     said = []
@@ -76,8 +76,8 @@ def _columns(
         if log := services.get(line.file):
             if stamped := log.split(line.text):
                 before[line.file] = Head(daemon=log.program, level=stamped[1].level), stamped[1].pid
-        elif (parts := heads.parts(text, 0, len(text))).header:
-            before[line.file] = heads.head(text, parts, (0, 0), UNSTAMPED)
+        elif (parts := heads.split_line(text, 0, len(text))).header:
+            before[line.file] = heads.get_head(text, parts, (0, 0), NO_TIMESTAMP)
         said.append(before.get(line.file) or (Head(), None))
     return {
         "n": range(len(lines)),

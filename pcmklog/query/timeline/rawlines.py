@@ -10,7 +10,7 @@ from itertools import islice
 from math import inf
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.origins import with_origins
+from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import Wanted, stretch
@@ -36,7 +36,7 @@ def chosen(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterato
         found, wanted = _about(found, wanted.about), replace(wanted, about=())
     if (asked := condition(wanted)) is not None:
         found = fitting(store, found, asked)
-    return with_origins(store, Catalog.load(), found) if wanted.origins else found
+    return add_origins(store, Catalog.load(), found) if wanted.origins else found
 
 
 def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:

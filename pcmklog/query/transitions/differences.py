@@ -11,7 +11,7 @@ from pcmklog.model import Finding, PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.scores import scores
 from pcmklog.query.transitions.select import Plan, Step, named, plans
-from pcmklog.state.config.changes import changes
+from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -69,7 +69,7 @@ def about(store: Store, every: Sequence[Plan], names: Sequence[str]) -> list[Pla
 def _between(store: Store, every: Sequence[Plan], first: Plan, last: Plan) -> list[Step]:
     found = [
         Step(each.ts, f"{edit} (changed by {each.user or each.tool or 'an unknown user'})")
-        for each in changes(store)
+        for each in read_changes(store)
         if first.ts < each.ts <= last.ts
         for edit in each.edits
     ]

@@ -18,7 +18,7 @@ from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_l
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.origins import origins
+from pcmklog.ingest.origins import find_origins
 from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
@@ -151,7 +151,7 @@ def collect_page_data(
 def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
     """By the id of a finding where the message of each of its proofs comes from, for the page."""
     lines = {(line["file"], line["line"]): line["text"] for finding in findings for line in finding["evidence"]}
-    known = origins(store, Catalog.load(), lines)
+    known = find_origins(store, Catalog.load(), lines)
     return {
         finding["id"]: [known.get((line["file"], line["line"]), "") for line in finding["evidence"]]
         for finding in findings

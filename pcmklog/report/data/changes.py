@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pcmklog.incidents.evidence import build_evidence_row
-from pcmklog.state.config.changes import changes
+from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
@@ -14,7 +14,7 @@ MOST = 500
 
 def told_changes(store: Store) -> list[dict[str, Any]]:
     """The changes in order of time; of very many the last."""
-    found = changes(store)[-MOST:]
+    found = read_changes(store)[-MOST:]
     proofs = store.evidences([change.proof for change in found], most=1)
     return [
         {

@@ -20,7 +20,7 @@ import zstandard
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text
 from pcmklog.database import atomic_write
-from pcmklog.ingest.files.journal import Journal, Readable, is_journal
+from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
@@ -128,7 +128,7 @@ def _read_text(member: Member) -> Iterator[bytes] | None:
     """Return the text of a member in blocks of whole lines, or None if it is binary."""
     head = member.stream.read(BLOCK)
     if is_journal(head):
-        journal = Journal(_Joined(head, member.stream), member.file)
+        journal = JournalStream(_Joined(head, member.stream), member.file)
         return _split_blocks(journal.read(BLOCK), journal)
     if head.startswith(ZONE):
         return iter([head])

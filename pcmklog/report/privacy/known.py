@@ -11,7 +11,7 @@ from importlib.resources.abc import Traversable
 from urllib.parse import quote
 
 from pcmklog.database.rawtext import unpacked
-from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.files.markers import Marker
 from pcmklog.report.privacy.known_values import STRONG
 from pcmklog.report.privacy.masking import is_secret
 from pcmklog.report.privacy.search import TextSearch
@@ -51,7 +51,7 @@ def known_secrets(store: Store) -> frozenset[str]:
 def mark(store: Store) -> None:
     """Takes the sign from the blocks that add no secret, for a kept database to be opened without a look at them."""
     if store.one("select 1 from duckdb_tables() where table_name = 'chunk' and database_name = 'memory'"):
-        secret, places = int(Sign.SECRET), sorted(_known(store)[1])
+        secret, places = int(Marker.SECRET), sorted(_known(store)[1])
         store.execute(UNSIGNED, secret, secret, places)
 
 
@@ -132,7 +132,7 @@ def _spellings(value: str) -> set[str]:
 
 def _search_text(store: Store) -> Iterator[tuple[list[int], set[str]]]:
     """Yield what each block of text shows as secrets, with the places of the blocks that it takes to see them."""
-    chunks = store.rows(CHUNKS, int(Sign.SECRET))
+    chunks = store.rows(CHUNKS, int(Marker.SECRET))
     search = TextSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
     for before, chunk in zip([None, *chunks], chunks, strict=False):
         text = unpacked(store.frames.read(chunk.place, chunk.size))

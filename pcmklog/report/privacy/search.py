@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.ingest.files.signs import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, Seen
-from pcmklog.ingest.scanner.matcher import matcher
+from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, SeenLines
+from pcmklog.ingest.scanner.matcher import build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.privacy import multiline
 from pcmklog.report.privacy.masking import secrets
@@ -29,8 +29,8 @@ class TextSearch:
     """The search through the blocks of a bundle, in their order."""
 
     def __init__(self, *, is_small: bool) -> None:
-        self._finder = matcher(CAPITALS, "ahocorasick" if is_small else "", CASELESS)
-        self._seen = Seen()
+        self._finder = build_matcher(CAPITALS, "ahocorasick" if is_small else "", CASELESS)
+        self._seen = SeenLines()
         self._tail = b""  # what the next block may continue
 
     def find(self, text: bytes) -> set[str]:
@@ -55,11 +55,11 @@ class TextSearch:
 
     def _find_in_lines(self, text: bytes) -> set[str]:
         found: set[str] = set()
-        numbers, ends = self._finder.hits(text)
+        numbers, ends = self._finder.find_hits(text)
         if len(ends) > MANY_HITS and (parameters := IN_QUERY.findall(text)):
             found.update(value.decode() for name, value in parameters if name or is_random(value.decode()))
             text = IN_QUERY.sub(b"?", text)
-            numbers, ends = self._finder.hits(text)
+            numbers, ends = self._finder.find_hits(text)
         for end in ends[numbers >= FIRST_ABOVE].tolist():
             if text[end - 1 : end] == b"\n":
                 found |= multiline.find_in_next_line(*_read_pair(text, end - 1))

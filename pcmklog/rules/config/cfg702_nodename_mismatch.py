@@ -108,7 +108,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """What the logs of CMAN show of a `nodename` that was copied, where the file is not in the bundle."""
     cman = {row.name for row in store.rows("select name from node where stack = 'cman'")}
     for row in store.rows(CALLED):
-        if row.node not in told and config_files.short(row.name) != config_files.short(row.node):
+        if row.node not in told and config_files.shorten_name(row.name) != config_files.shorten_name(row.node):
             told.add(row.node)
             yield Finding(
                 row.node,
@@ -154,21 +154,21 @@ def _loopback(store: Store) -> Iterator[Finding]:
 
 def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
     """Hosts whose own file names others only, or gives them the name of another."""
-    for file in (*config_files.files(store, "cluster.conf"), *config_files.files(store, "corosync.conf")):
+    for file in (*config_files.read_files(store, "cluster.conf"), *config_files.read_files(store, "corosync.conf")):
         if file.node not in hosts:
             continue
         nodename = file.get("cluster.cman.nodename")
-        if nodename and config_files.short(nodename) != config_files.short(file.node or ""):
+        if nodename and config_files.shorten_name(nodename) != config_files.shorten_name(file.node or ""):
             yield Finding(
                 file.node,
                 f"nodename in the configuration of {file.node} is {nodename}, not the name of the host.",
-                evidence=tuple(file.lines("cluster.cman.nodename")),
+                evidence=tuple(file.locate("cluster.cman.nodename")),
             )
             continue
-        named = [entry for entry in config_files.entries(file) if entry.name]
+        named = [entry for entry in config_files.list_nodes(file) if entry.name]
         if not named or any(path.startswith("nodelist.") for path in file.values):
             continue
-        if config_files.short(file.node or "") not in {config_files.short(entry.name) for entry in named}:
+        if config_files.shorten_name(file.node or "") not in {config_files.shorten_name(entry.name) for entry in named}:
             yield Finding(
                 file.node,
                 f"cluster.conf of {file.node} has no entry for this host, only for "
@@ -181,13 +181,13 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
 
 
 def _ran_otherwise(store: Store) -> Iterator[Finding]:
-    configured = config_files.files(store, "corosync.conf")
+    configured = config_files.read_files(store, "corosync.conf")
     for life in _alone(store):
         expected = [
             (file, entry)
             for file in configured
-            for entry in config_files.entries(file)
-            if entry.name and config_files.short(entry.name) == config_files.short(life.node)
+            for entry in config_files.list_nodes(file)
+            if entry.name and config_files.shorten_name(entry.name) == config_files.shorten_name(life.node)
         ]
         if not expected:
             continue
@@ -204,7 +204,7 @@ def _ran_otherwise(store: Store) -> Iterator[Finding]:
         )
 
 
-Expected = list[tuple[config_files.File, config_files.Entry]]
+Expected = list[tuple[config_files.ConfigFile, config_files.NodeEntry]]
 Wrong = tuple[str, tuple[Line, ...], int]
 
 
@@ -214,7 +214,9 @@ def _wrong_id(life: Row, expected: Expected) -> Wrong | None:
         return None
     event, own = life.nodeid.values() if isinstance(life.nodeid, dict) else life.nodeid
     others = [(file, entry) for file, entry in expected if entry.nodeid and entry.nodeid != own]
-    taken = any(e.nodeid == own for file, entry in others for e in config_files.entries(file) if e.name != entry.name)
+    taken = any(
+        e.nodeid == own for file, entry in others for e in config_files.list_nodes(file) if e.name != entry.name
+    )
     if taken or 2 * len(others) <= len(expected):
         return None
     whose = listing(file.node or "the cluster" for file, _ in others)

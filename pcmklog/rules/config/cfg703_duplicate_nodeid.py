@@ -132,17 +132,17 @@ def _listed(store: Store, nodeid: str, node: str | None = None) -> Iterator[Line
 def _by_id(store: Store) -> dict[str, list[tuple[str | None, Line]]]:
     """By node id: the lines of the files that give it, and whose file each is in."""
     found: dict[str, list[tuple[str | None, Line]]] = {}
-    for file in config_files.files(store, "corosync.conf"):
-        for entry in config_files.entries(file):
+    for file in config_files.read_files(store, "corosync.conf"):
+        for entry in config_files.list_nodes(file):
             found.setdefault(entry.nodeid, []).extend((file.node, line) for line in entry.lines[:1])
     return found
 
 
 def _files_only(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """An id that stands twice in one file."""
-    for file in (*config_files.files(store, "corosync.conf"), *config_files.files(store, "cluster.conf")):
-        seen: dict[str, list[config_files.Entry]] = {}
-        for entry in config_files.entries(file):
+    for file in (*config_files.read_files(store, "corosync.conf"), *config_files.read_files(store, "cluster.conf")):
+        seen: dict[str, list[config_files.NodeEntry]] = {}
+        for entry in config_files.list_nodes(file):
             if entry.nodeid:
                 seen.setdefault(entry.nodeid, []).append(entry)
         for nodeid, entries in seen.items():

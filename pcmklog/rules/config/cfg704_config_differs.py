@@ -100,7 +100,7 @@ Facts = dict[str, tuple[str, tuple[Line, ...]]]
 def config_differs(store: Store) -> Iterator[Finding]:
     """The files of one kind, compared setting by setting."""
     for kind in ("corosync.conf", "cluster.conf"):
-        own = {file.node: _facts(file) for file in config_files.files(store, kind) if file.node is not None}
+        own = {file.node: _facts(file) for file in config_files.read_files(store, kind) if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
         different = [key for key in keys if len({_value(facts, key) for facts in own.values()}) > 1]
         if len(own) > 1 and different:
@@ -183,21 +183,21 @@ def _value(facts: Facts, key: str) -> str:
     return facts[key][0] if key in facts else DEFAULTS.get(key.rpartition(".")[2], "")
 
 
-def _facts(file: config_files.File) -> Facts:
+def _facts(file: config_files.ConfigFile) -> Facts:
     """What has to be equal, by keys that do not depend on the order of blocks."""
     facts: Facts = {}
     for path, row in file.values.items():
         if MATTERS.fullmatch(path) and not path.startswith("cluster.clusternodes"):
             facts[_key(file, path)] = (_plain(row.value), (Line(file.source, row.line),))
-    for entry in config_files.entries(file):
-        who = config_files.short(entry.name) if entry.name else entry.nodeid
+    for entry in config_files.list_nodes(file):
+        who = config_files.shorten_name(entry.name) if entry.name else entry.nodeid
         facts[f"node {who} nodeid"] = (entry.nodeid, entry.lines[:1])
         if entry.addresses:
             facts[f"node {who} addresses"] = (", ".join(entry.addresses), entry.lines[-len(entry.addresses) :])
     return facts
 
 
-def _key(file: config_files.File, path: str) -> str:
+def _key(file: config_files.ConfigFile, path: str) -> str:
     """Service blocks go by their names, interfaces by their numbers."""
     section, _, last = path.rpartition(".")
     if section.startswith("service["):

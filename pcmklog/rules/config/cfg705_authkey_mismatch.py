@@ -128,9 +128,9 @@ def _secauth(store: Store) -> Secauth:
     found = {
         file.node: (
             file.get("totem.secauth", "on").lower() not in OFF,
-            tuple(file.lines("totem.secauth")),
+            tuple(file.locate("totem.secauth")),
         )
-        for file in config_files.files(store, "corosync.conf")
+        for file in config_files.read_files(store, "corosync.conf")
         if file.node is not None
     }
     for node in (row.name for row in store.rows(STACKS) if row.stack == "cman"):  # it reads cluster.conf only
@@ -147,6 +147,6 @@ def _mutual(store: Store, unread: list[Row], secauth: Secauth) -> bool:
         return False
     if any(row.old for row in unread):
         return True  # without `secauth` Corosync 1.x says nothing of what it cannot read
-    files = [file for file in config_files.files(store, "corosync.conf") if file.node is not None]
+    files = [file for file in config_files.read_files(store, "corosync.conf") if file.node is not None]
     settings = {tuple(file.get(path, "none").lower() for path in CRYPTO) for file in files}
     return len(settings) < 2 and not secauth and (len(unread) > 1 or len(logged) < 2)

@@ -52,7 +52,7 @@ LIKENESS = 0.84  # `tokn` and `token` have 0.89
 @rule("CFG707", "unknown-option", "warning", reads=("corosync.started", "corosync.config_read"))
 def unknown_option(store: Store) -> Iterator[Finding]:
     """Keys that nearly are a known one."""
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         for path in file.values:
             match = re.fullmatch(r"(totem|quorum|logging)\.([^.\[]+)", path)
             if match is None or match[2] in NAMES[match[1]]:
@@ -63,6 +63,6 @@ def unknown_option(store: Store) -> Iterator[Finding]:
                     file.node,
                     f"corosync.conf of {file.node or 'the cluster'} has an unknown option, {path} (probably "
                     f"{match[1]}.{near[0]}): Corosync ignores it.",
-                    evidence=tuple(file.lines(path)),
+                    evidence=tuple(file.locate(path)),
                     confidence=0.8,
                 )

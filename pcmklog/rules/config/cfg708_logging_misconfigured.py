@@ -59,18 +59,18 @@ def logging_misconfigured(store: Store) -> Iterator[Finding]:
                 at=row.ts,
                 evidence=(row.id,),
             )
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         fault = _fault(file)
         if fault and file.node not in told:
             words, paths = fault
             yield Finding(
                 file.node,
                 f"corosync.conf of {file.node or 'the cluster'} {words}.",
-                evidence=tuple(file.lines(*paths)),
+                evidence=tuple(file.locate(*paths)),
             )
 
 
-def _fault(file: config_files.File) -> tuple[str, tuple[str, ...]] | None:
+def _fault(file: config_files.ConfigFile) -> tuple[str, tuple[str, ...]] | None:
     """The first thing that is wrong, and the settings that show it."""
     to_file = any(file.get(path, "no").lower() not in OFF for path in TO_FILE)
     syslog = file.get("logging.to_syslog", "yes").lower() not in OFF

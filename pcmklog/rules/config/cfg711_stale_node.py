@@ -47,12 +47,12 @@ def stale_node(store: Store) -> Iterator[Finding]:
     """Left-overs in the files, then changes in the logs; each name once."""
     told: set[str] = set()
     members = _members(store)
-    for file in config_files.files(store, "cib.xml"):
+    for file in config_files.read_files(store, "cib.xml"):
         listed = _listed(file)
         for name, rows in listed.items():
             if name in told:
                 continue
-            ids = config_files.plain(file.get(f"{section}.id") for section, _ in rows)
+            ids = config_files.drop_empty_and_repeated(file.get(f"{section}.id") for section, _ in rows)
             lines = tuple(Line(file.source, row.line) for _, row in rows)
             if len(ids) > 1:
                 told.add(name)
@@ -63,7 +63,7 @@ def stale_node(store: Store) -> Iterator[Finding]:
                     nodes=(name,),
                     advice=TWO_IDS,
                 )
-            elif members and config_files.short(name) not in members:
+            elif members and config_files.shorten_name(name) not in members:
                 told.add(name)
                 yield Finding(
                     name,
@@ -85,17 +85,17 @@ def stale_node(store: Store) -> Iterator[Finding]:
 
 def _members(store: Store) -> set[str]:
     """All names that the messaging layer's files give; empty where a file leaves names to the system."""
-    names = {config_files.short(row.name) for row in store.rows(KNOWN)}
+    names = {config_files.shorten_name(row.name) for row in store.rows(KNOWN)}
     given: set[str] = set()
-    for file in (*config_files.files(store, "corosync.conf"), *config_files.files(store, "cluster.conf")):
-        entries = config_files.entries(file)
+    for file in (*config_files.read_files(store, "corosync.conf"), *config_files.read_files(store, "cluster.conf")):
+        entries = config_files.list_nodes(file)
         if any(not entry.name for entry in entries):
             return set()
-        given |= {config_files.short(entry.name) for entry in entries}
+        given |= {config_files.shorten_name(entry.name) for entry in entries}
     return given | names if given else set()
 
 
-def _listed(file: config_files.File) -> dict[str, list[tuple[str, Row]]]:
+def _listed(file: config_files.ConfigFile) -> dict[str, list[tuple[str, Row]]]:
     """The cluster nodes of a CIB by their names, each with its section and the row of its name."""
     found: dict[str, list[tuple[str, Row]]] = {}
     for path, row in file.values.items():

@@ -86,7 +86,7 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
     for row in store.rows(SAID):
         names.setdefault(row.name, []).append(row)
     for name, rows in names.items():
-        nodes = tuple(config_files.plain(row.node for row in rows))
+        nodes = tuple(config_files.drop_empty_and_repeated(row.node for row in rows))
         finding = Finding(
             name,
             f"Two nodes use the name {name} according to {listing(nodes) or 'the log'} ({clock(rows[0].ts)}).",
@@ -101,9 +101,12 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
 def _called(store: Store) -> Iterator[tuple[Finding, str]]:
     """A host that CMAN calls by the name of another host of the bundle."""
     rows = store.rows(CALLED)
-    hosts = {config_files.short(row.name) for row in store.rows("select name from node where has_logs")}
+    hosts = {config_files.shorten_name(row.name) for row in store.rows("select name from node where has_logs")}
     for row in rows:
-        if config_files.short(row.name) == config_files.short(row.node) or config_files.short(row.name) not in hosts:
+        if (
+            config_files.shorten_name(row.name) == config_files.shorten_name(row.node)
+            or config_files.shorten_name(row.name) not in hosts
+        ):
             continue
         flips = store.rows(FLIPPED, row.node, row.name)
         finding = Finding(
@@ -136,6 +139,6 @@ def _flipped(store: Store) -> Iterator[tuple[Finding, str]]:
             at=row.began,
             until=events[-1].ts,
             evidence=tuple(event.id for event in events[:12]),
-            nodes=tuple(config_files.plain((row.name, row.node))),
+            nodes=tuple(config_files.drop_empty_and_repeated((row.name, row.node))),
         )
         yield finding, row.name

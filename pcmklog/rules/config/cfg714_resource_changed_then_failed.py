@@ -24,7 +24,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.resources._operations import READS
-from pcmklog.state.config.changes import Change, changes
+from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
@@ -47,7 +47,7 @@ select 1 from event where kind = 'resource.ok' and ts < ?
 @rule("CFG714", "resource-changed-then-failed", "warning", reads=READS)
 def resource_changed_then_failed(store: Store) -> Iterator[Finding]:
     """Each change that a resource did not survive."""
-    by_hand = [change for change in changes(store) if change.by_hand]
+    by_hand = [change for change in read_changes(store) if change.by_hand]
     if not by_hand:
         return
     failed: dict[str, Failure] = {}  # the first failure of each resource

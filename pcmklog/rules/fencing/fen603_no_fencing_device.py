@@ -35,7 +35,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.rules.resources._operations import episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import down
-from pcmklog.state.config.properties import fencing_disabled, was_fencing_ever_disabled
+from pcmklog.state.config.properties import prove_fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.nodes.departures import judge_losses
 from pcmklog.state.nodes.member_losses import list_unexpected_losses
 from pcmklog.state.status.status_facts import by_snapshot
@@ -200,7 +200,7 @@ def _nothing_started(store: Store) -> Iterator[Finding]:
     excerpt = is_excerpt(store)
     if (said.last is not None and store.one(RESUMED, said.last)) or not (excerpt or store.one(RESOURCES)):
         return
-    if fencing_disabled(store, None):  # that, too, ends the wait
+    if prove_fencing_disabled(store, None):  # that, too, ends the wait
         return
     when = f" at {clock(said.ts)}" if said.ts is not None else ""
     yield Finding(
@@ -232,7 +232,7 @@ def _distinct(needs: list[Need]) -> list[Need]:
 
 def _without_fencing(store: Store, ts: float) -> tuple[str, list[int | Line]]:
     """Why there was no fencing at a time, and the lines that prove it; no lines if there was, or if nothing tells."""
-    disabled, complaints = fencing_disabled(store, ts), _list_complaints(store)
+    disabled, complaints = prove_fencing_disabled(store, ts), _list_complaints(store)
     if disabled or (complaints and not _has_devices(store)):
         why = "fencing is disabled" if disabled else "no fencing device is configured"
         return why, [*disabled, *complaints]

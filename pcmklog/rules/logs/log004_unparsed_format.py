@@ -19,7 +19,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
-from pcmklog.ingest.files.glance import has_daemon_header
+from pcmklog.ingest.files.cluster_lines import has_daemon_header
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.config.properties import is_on, property_settings
+from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
 
@@ -67,7 +67,7 @@ def two_node_misuse(store: Store) -> Iterator[Finding]:
 
 def _disabled(store: Store) -> list[Row]:
     """The settings that switch fencing off, if no file has it on."""
-    rows = property_settings(store, "fencing-enabled")
+    rows = list_property_settings(store, "fencing-enabled")
     return [] if any(is_on(row) for row in rows) else rows
 
 

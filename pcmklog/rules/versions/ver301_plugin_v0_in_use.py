@@ -65,7 +65,7 @@ limit 12
 @rule("VER301", "plugin-v0-in-use", "warning", reads=("plugin.started", "plugin.option", "child.forked"))
 def plugin_v0_in_use(store: Store) -> Iterator[Finding]:
     """Nodes whose logs show the plugin with `ver: 0`."""
-    configured = config_files.files(store, "corosync.conf")
+    configured = config_files.read_files(store, "corosync.conf")
     for row in store.rows(NODES):
         own = [file for file in configured if file.node == row.node] or [f for f in configured if f.node is None]
         release = f" (Pacemaker {row.pacemaker})" if row.pacemaker else ""
@@ -81,8 +81,8 @@ def plugin_v0_in_use(store: Store) -> Iterator[Finding]:
         )
 
 
-def _block(files: list[config_files.File]) -> Iterator[Line]:
+def _block(files: list[config_files.ConfigFile]) -> Iterator[Line]:
     for file in files:
-        for section, name, ver in config_files.services(file):
+        for section, name, ver in config_files.list_services(file):
             if name == "pacemaker" and ver != "1":
-                yield from file.lines(f"{section}.ver", f"{section}.name")
+                yield from file.locate(f"{section}.ver", f"{section}.name")

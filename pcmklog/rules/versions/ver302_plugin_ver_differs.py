@@ -75,7 +75,10 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
     pairs = store.rows(PAIRS)
     if not pairs:
         return
-    old, new = config_files.plain(pair.old for pair in pairs), config_files.plain(pair.new for pair in pairs)
+    old, new = (
+        config_files.drop_empty_and_repeated(pair.old for pair in pairs),
+        config_files.drop_empty_and_repeated(pair.new for pair in pairs),
+    )
     skipped = [event for pair in pairs for event in store.rows(SKIPPED, pair.old, pair.new, pair.began)]
     looped = [event for pair in pairs for event in store.rows(LOOPED, pair.new, pair.began)]
     shows = _again(skipped) or _again(looped)
@@ -109,8 +112,8 @@ def _effect(new: list[str], skipped: list[Row], looped: list[Row], *, shows: boo
 
 
 def _blocks(store: Store, nodes: tuple[str, ...]) -> Iterator[Line]:
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         if file.node is None or file.node in nodes:
-            for section, name, _ in config_files.services(file):
+            for section, name, _ in config_files.list_services(file):
                 if name == "pacemaker":
-                    yield from file.lines(f"{section}.ver", f"{section}.name")
+                    yield from file.locate(f"{section}.ver", f"{section}.name")

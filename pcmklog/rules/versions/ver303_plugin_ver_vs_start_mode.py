@@ -107,8 +107,8 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
 
 
 def _block(store: Store, node: str) -> Iterator[Line]:
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         if file.node in (node, None):
-            for section, name, _ in config_files.services(file):
+            for section, name, _ in config_files.list_services(file):
                 if name == "pacemaker":
-                    yield from file.lines(f"{section}.ver", f"{section}.name")
+                    yield from file.locate(f"{section}.ver", f"{section}.name")

@@ -42,7 +42,7 @@ order by ts nulls first, id
 @rule("VER308", "plugin-load-failed", "critical", reads=("corosync.engine_failed", "corosync.engine_loaded"))
 def plugin_load_failed(store: Store) -> Iterator[Finding]:
     """Engines that were asked for and could not be loaded."""
-    configured = config_files.files(store, "corosync.conf")
+    configured = config_files.read_files(store, "corosync.conf")
     for row in store.rows(FAILED):
         block = _block(configured, row)
         ver = block[1] if block else ""
@@ -58,10 +58,10 @@ def plugin_load_failed(store: Store) -> Iterator[Finding]:
         )
 
 
-def _block(files: list[config_files.File], failed: Row) -> tuple[tuple[Line, ...], str] | None:
+def _block(files: list[config_files.ConfigFile], failed: Row) -> tuple[tuple[Line, ...], str] | None:
     for file in files:
         if file.node in (failed.node, None):
-            for section, name, ver in config_files.services(file):
+            for section, name, ver in config_files.list_services(file):
                 if name == failed.name:
-                    return tuple(file.lines(f"{section}.ver", f"{section}.name")), ver
+                    return tuple(file.locate(f"{section}.ver", f"{section}.name")), ver
     return None

@@ -45,9 +45,9 @@ order by 2, p.node
 def plugin_unsupported(store: Store) -> Iterator[Finding]:
     """One finding for each node whose own file has the block, or one for the file of the cluster."""
     nodes = store.rows(NODES)
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         without = [node for node in nodes if file.node in (node.name, None) and _no_plugins(node)]
-        for section, name, _ in config_files.services(file):
+        for section, name, _ in config_files.list_services(file):
             if name != "pacemaker" or not without:
                 continue
             release = without[0].corosync or "2 or later"
@@ -56,7 +56,7 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
                 file.node,
                 f"corosync.conf of {whose} has a service block for the Pacemaker plugin, which Corosync "
                 f"{release} ignores.",
-                evidence=tuple(file.lines(f"{section}.name", f"{section}.ver")),
+                evidence=tuple(file.locate(f"{section}.name", f"{section}.ver")),
                 nodes=tuple(node.name for node in without),
             )
     for row in store.rows(BESIDE_CMAN):

@@ -91,7 +91,7 @@ def _need(pacemaker: list[Row], peers: list[str]) -> str:
 
 
 def _peer_blocks(store: Store, peers: list[str]) -> Iterator[Line]:
-    for file in config_files.files(store, "corosync.conf"):
+    for file in config_files.read_files(store, "corosync.conf"):
         if file.node in peers:
-            for section, _, _ in config_files.services(file):
-                yield from file.lines(f"{section}.name", f"{section}.ver")
+            for section, _, _ in config_files.list_services(file):
+                yield from file.locate(f"{section}.name", f"{section}.ver")

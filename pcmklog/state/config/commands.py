@@ -8,18 +8,18 @@ from collections.abc import Iterable, Iterator
 from pcmklog.state.host.commands import CONFIGURE, Command, changes_cluster, read_commands
 from pcmklog.store import Store
 
-__all__ = ["Command", "commands"]
+__all__ = ["Command", "list_changing_commands"]
 
 COMMITS = frozenset({"commit", "commit force", "end", "up", "back", "exit", "quit", "bye", "cd", "cd .."})
 
 
-def commands(store: Store) -> list[Command]:
-    """All of them in order of time."""
-    return [*_committed(command for command in read_commands(store) if changes_cluster(command.text))]
+def list_changing_commands(store: Store) -> list[Command]:
+    """Return the commands that change the cluster, in order of time."""
+    return [*_move_to_commit(command for command in read_commands(store) if changes_cluster(command.text))]
 
 
-def _committed(found: Iterable[Command]) -> Iterator[Command]:
-    """The commands when they take effect: crmsh keeps what is typed at its level `configure` until that is left."""
+def _move_to_commit(found: Iterable[Command]) -> Iterator[Command]:
+    """Yield the commands when they take effect: crmsh holds back those of its level `configure` until that is left."""
     typed: dict[str | None, list[str]] = defaultdict(list)
     for each in found:
         if not each.text.startswith(CONFIGURE):

@@ -1,4 +1,4 @@
-"""The configuration files of the nodes side by side: what several rules ask of them.
+"""Read the configuration files of the nodes side by side, for the rules that compare them.
 
 A node may have its file twice in a bundle (in `/etc` and in a crm_report); the fullest one counts.  A file that
 belongs to no node is that of the whole cluster.
@@ -18,7 +18,7 @@ from pcmklog.store import Row, Store, once
 SECTION = re.compile(r"^(.*\b(?:nodelist\.node|clusternodes\.clusternode)\[\d+\])\.([^.]+)$")
 
 
-class File(NamedTuple):
+class ConfigFile(NamedTuple):
     """One configuration file: whose it is, and its settings by their paths."""
 
     node: str | None
@@ -26,18 +26,18 @@ class File(NamedTuple):
     values: dict[str, Row]
 
     def get(self, path: str, default: str = "") -> str:
-        """The value of a setting."""
+        """Return the value of a setting."""
         row = self.values.get(path)
         return row.value.strip() if row is not None else default
 
-    def lines(self, *paths: str) -> Iterator[Line]:
-        """Where the settings stand, those that there are."""
+    def locate(self, *paths: str) -> Iterator[Line]:
+        """Yield the lines of those of these settings that the file has."""
         for path in paths:
             if path in self.values:
                 yield Line(self.source, self.values[path].line)
 
 
-class Entry(NamedTuple):
+class NodeEntry(NamedTuple):
     """A node as a configuration names it: with its name, its id, its addresses and the line where it begins."""
 
     name: str
@@ -47,42 +47,42 @@ class Entry(NamedTuple):
 
 
 @once
-def _read(_store: Store) -> dict[str, list[File]]:
-    """What `files` found, by the kind of file."""
+def _get_cache(_store: Store) -> dict[str, list[ConfigFile]]:
+    """Return what `files` found, by the kind of file."""
     return {}
 
 
-def files(store: Store, kind: str) -> list[File]:
-    """One file for each node that has one, or that of the cluster."""
-    known = _read(store)
+def read_files(store: Store, kind: str) -> list[ConfigFile]:
+    """Return one file of a kind for each node that has one, or else that of the cluster."""
+    known = _get_cache(store)
     if kind not in known:
-        known[kind] = _files(store, kind)
+        known[kind] = _read_files(store, kind)
     return known[kind]
 
 
-def _files(store: Store, kind: str) -> list[File]:
+def _read_files(store: Store, kind: str) -> list[ConfigFile]:
     paths = {source.id: f"/{source.path}" for source in store.table("source")}
     found = []
     for node, rows in grouped(store.settings(kind), "node").items():
         best = max(grouped(rows, "source").values(), key=lambda own: ("/etc/" in paths[own[0].source], len(own)))
-        found.append(File(node, best[0].source, {row.path: row for row in best}))
+        found.append(ConfigFile(node, best[0].source, {row.path: row for row in best}))
     return found
 
 
-def entries(file: File) -> list[Entry]:
-    """The nodes that a corosync.conf or cluster.conf names."""
+def list_nodes(file: ConfigFile) -> list[NodeEntry]:
+    """Return the nodes that a corosync.conf or cluster.conf names."""
     found: dict[str, dict[str, Row]] = {}
     for path, row in file.values.items():
         if match := SECTION.match(path):
             found.setdefault(match[1], {})[match[2]] = row
-    return [_entry(file, keys) for keys in found.values()]
+    return [_make_entry(file, keys) for keys in found.values()]
 
 
-def _entry(file: File, keys: dict[str, Row]) -> Entry:
+def _make_entry(file: ConfigFile, keys: dict[str, Row]) -> NodeEntry:
     name = keys["name"].value.strip() if "name" in keys else ""
     rings = [keys[key].value.strip() for key in sorted(keys) if re.fullmatch(r"ring\d+_addr", key)]
     shown = [keys[key] for key in ("nodeid", "name", *sorted(k for k in keys if k.startswith("ring"))) if key in keys]
-    return Entry(
+    return NodeEntry(
         name or (rings[0] if rings and not is_address(rings[0]) else ""),
         keys["nodeid"].value.strip() if "nodeid" in keys else "",
         tuple(rings),
@@ -90,8 +90,8 @@ def _entry(file: File, keys: dict[str, Row]) -> Entry:
     )
 
 
-def services(file: File) -> Iterator[tuple[str, str, str]]:
-    """The `service` blocks: their path, their name and their `ver` (`0` when it is not there)."""
+def list_services(file: ConfigFile) -> Iterator[tuple[str, str, str]]:
+    """Yield the `service` blocks: their path, their name and their `ver` (`0` when it is not there)."""
     for path, row in file.values.items():
         if re.fullmatch(r"service\[\d+\]\.name", path):
             section = path.removesuffix(".name")
@@ -99,7 +99,7 @@ def services(file: File) -> Iterator[tuple[str, str, str]]:
 
 
 def is_address(text: str) -> bool:
-    """Whether the text is an IP address."""
+    """Return whether the text is an IP address."""
     try:
         ipaddress.ip_address(text)
     except ValueError:
@@ -107,11 +107,11 @@ def is_address(text: str) -> bool:
     return True
 
 
-def short(name: str) -> str:
-    """A host name without its domain, as names are compared."""
+def shorten_name(name: str) -> str:
+    """Return a host name without its domain, as names are compared."""
     return name.lower() if is_address(name) else name.partition(".")[0].lower()
 
 
-def plain(values: Iterable[str | None]) -> list[str]:
-    """The values that are there, each once, in order."""
+def drop_empty_and_repeated(values: Iterable[str | None]) -> list[str]:
+    """Return the values that are not empty, each once, in order."""
     return list(dict.fromkeys(value for value in values if value))

@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from pcmklog.state.config.changes import SLACK, Change, changes
+from pcmklog.state.config.changes import SLACK_S, Change, read_changes
 from pcmklog.store import Store, once
 
 
 def find_origin(store: Store, ids: Iterable[str], before: float | None = None) -> Change | None:
     """Return the last change, up to `before`, that added or set one of these CIB ids; None if the bundle has none."""
     index = _index_changes(store)
-    found = (each for name in ids for each in index.get(name, ()) if before is None or each.ts <= before + SLACK)
+    found = (each for name in ids for each in index.get(name, ()) if before is None or each.ts <= before + SLACK_S)
     return max(found, key=lambda each: each.ts, default=None)
 
 
 @once
 def _index_changes(store: Store) -> dict[str, list[Change]]:
     index = defaultdict(list)
-    for change in changes(store):
+    for change in read_changes(store):
         for name in change.ids:
             index[name].append(change)
     return dict(index)

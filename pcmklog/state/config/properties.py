@@ -1,4 +1,4 @@
-"""Cluster properties as cib.xml sets them and as they were at a time, whichever of their names it uses.
+"""Read cluster properties as cib.xml sets them and as they were at a time, under their present or former names.
 
 Pacemaker 3.0.2 renamed the properties of fencing: `stonith-enabled` is `fencing-enabled` now.  The old names are still
 read; where a configuration has both, the new one wins.
@@ -39,8 +39,8 @@ SLACK_S = 2.0
 MAX_PROOFS = 4
 
 
-def property_settings(store: Store, name: str) -> list[Row]:
-    """The settings of a property by its present name that count: one name for each cib.xml of the bundle."""
+def list_property_settings(store: Store, name: str) -> list[Row]:
+    """Return the settings of a property, given by its present name: for each cib.xml those that count."""
     paths = [f"property.{known}" for known in list_property_names(name)]
     return store.rows(SETTINGS, paths, paths)
 
@@ -62,8 +62,8 @@ def find_change(store: Store, name: str, ts: float) -> PropertyChange | None:
     return changes[place - 1] if place else None
 
 
-def fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
-    """The events and lines that say that fencing was disabled at a time; none if it was not, or if nothing tells.
+def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
+    """Return the evidence that fencing was disabled at a time; none if it was not, or if that is not known.
 
     cib.xml has the value after the last change.  Logs may lack changes, so a value does not reach across a fencing that
     the scheduler planned.  Without a time it is the end of the logs.
@@ -72,15 +72,15 @@ def fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
     place = bisect_right(changes, at, key=attrgetter("ts"))
     following = changes[place].ts if place < len(changes) else inf
     until, plans = min(at + REACTION_S, following - SLACK_S), _index_fencing_plans(store)
-    said = [*takewhile(is_off, (changes[n] for n in range(place)[::-1]))]
-    if said and plans.has("", said[0].ts + SLACK_S, until):
-        said = []
+    disabling = [*takewhile(is_off, (changes[n] for n in range(place)[::-1]))]
+    if disabling and plans.has("", disabling[0].ts + SLACK_S, until):
+        disabling = []
     version, lines = _read_disabling_lines(store)
-    is_outdated = place < len(changes) or (not said and bool(changes) and changes[-1].version > version)
-    if is_outdated or (not said and plans.has("", at - SLACK_S, inf)):
+    is_outdated = place < len(changes) or (not disabling and bool(changes) and changes[-1].version > version)
+    if is_outdated or (not disabling and plans.has("", at - SLACK_S, inf)):
         lines = []
-    events: list[int | Line] = [change.proof for change in reversed(said) if isinstance(change.proof, int)]
-    return [*lines, *(events[:MAX_PROOFS] or [change.proof for change in said[-1:]])]
+    events: list[int | Line] = [change.proof for change in reversed(disabling) if isinstance(change.proof, int)]
+    return [*lines, *(events[:MAX_PROOFS] or [change.proof for change in disabling[-1:]])]
 
 
 def was_fencing_ever_disabled(store: Store) -> bool:
@@ -105,7 +105,7 @@ def _get_cache(_store: Store) -> dict[str, list[PropertyChange]]:
 def _read_disabling_lines(store: Store) -> tuple[tuple[int, ...], list[Line]]:
     """Return the version of the newest cib.xml, and the lines in which its copies disable fencing."""
     newest = {row.source: tuple(row.version) for row in store.rows(NEWEST_CIB)}
-    off = [row for row in property_settings(store, "fencing-enabled") if row.source in newest and is_off(row)]
+    off = [row for row in list_property_settings(store, "fencing-enabled") if row.source in newest and is_off(row)]
     return max(newest.values(), default=()), [Line(row.source, row.line) for row in off[:MAX_PROOFS]]
 
 

@@ -1,4 +1,4 @@
-"""When a cluster property was set or deleted: by the updates of the CIB, and the transitions that they aborted."""
+"""Find when a cluster property was set or deleted: by the updates of the CIB, and the transitions that they aborted."""
 
 from __future__ import annotations
 

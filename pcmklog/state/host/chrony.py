@@ -51,8 +51,8 @@ def _read_errors(store: Store) -> dict[str | None, list[tuple[float, float, Line
                 time, error = reference, float(entry[1])
             else:
                 continue
-            if stamp := clock.find_timestamp(time):
+            if timestamp := clock.find_timestamp(time):
                 found.setdefault(source.node, []).append(
-                    (error, clock.convert(stamp.face, 0.0), Line(source.id, number))
+                    (error, clock.convert(timestamp.local_time, 0.0), Line(source.id, number))
                 )
     return found

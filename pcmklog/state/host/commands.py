@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.ingest.files.signs import COMMANDS, Sign
+from pcmklog.ingest.files.markers import COMMANDS, Marker
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
@@ -64,14 +64,14 @@ def changes_cluster(text: str) -> bool:
 
 
 def _search(store: Store) -> Iterator[Hit]:
-    signed = (chunk for chunk in find_chunks(store, -inf, inf) if chunk.signs & Sign.COMMAND)
+    signed = (chunk for chunk in find_chunks(store, -inf, inf) if chunk.signs & Marker.COMMAND)
     yield from search_system_logs(store, signed, COMMANDS)
     for source in store.table("source"):
         chunks = get_chunks(store, source.id)
         if "pcsd.log" in source.path:
             yield from search_text(store, source, chunks, [b" : Running: "])
         elif source.role == "text" and source.same_as is None:
-            yield from search_text(store, source, (chunk for chunk in chunks if chunk.signs & Sign.COMMAND), COMMANDS)
+            yield from search_text(store, source, (chunk for chunk in chunks if chunk.signs & Marker.COMMAND), COMMANDS)
 
 
 def _parse_command(hit: Hit) -> Command | None:

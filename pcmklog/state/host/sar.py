@@ -101,8 +101,8 @@ def _parse_report(store: Store, source: Row, lines: list[str]) -> Iterator[tuple
     is_wanted, cpus = False, 1
     for number, line in enumerate(lines, 1):
         if title := TITLE.match(line):
-            stamp = clock.find_timestamp(f"{_parse_date(title, source.path)} 00:00:00")
-            midnight, header = stamp.face if stamp else None, []
+            timestamp = clock.find_timestamp(f"{_parse_date(title, source.path)} 00:00:00")
+            midnight, header = timestamp.local_time if timestamp else None, []
         cpus = int(count[1]) if "CPU)" in line and (count := CPU_COUNT.search(line)) else cpus  # also at a restart
         is_header = number > 1 and not lines[number - 2].strip()
         if midnight is None or not (is_header or is_wanted) or (row := ROW.match(line)) is None:
@@ -115,14 +115,14 @@ def _parse_report(store: Store, source: Row, lines: list[str]) -> Iterator[tuple
         if day is None or len(cells) != len(header) or (header[:1] == ["CPU"] and cells[0] not in ("CPU", "all")):
             continue
         hour = int(row[1]) % 12 + 12 * (row[4] == "P") if row[4] else int(row[1])
-        face = day + hour * 3600 + int(row[2]) * 60 + int(row[3])
-        if previous is not None and face < previous - DAY_S / 2:
-            day, face = day + DAY_S, face + DAY_S
+        local_time = day + hour * 3600 + int(row[2]) * 60 + int(row[3])
+        if previous is not None and local_time < previous - DAY_S / 2:
+            day, local_time = day + DAY_S, local_time + DAY_S
         if previous is not None and not is_header:
-            interval = clock.convert(previous), clock.convert(face)
+            interval = clock.convert(previous), clock.convert(local_time)
             for name, value in _add_columns(dict(zip(header, cells, strict=True))):
                 yield name, Sample(*interval, value, Line(source.id, number), cpus * (header[0] == "CPU"))
-        previous = face
+        previous = local_time
 
 
 def _add_columns(cells: dict[str, str]) -> Iterator[tuple[str, float]]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.model import Line
-from pcmklog.state.config.properties import fencing_disabled
+from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import describe_return, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
@@ -222,7 +222,7 @@ def _answer_scheduled(store: Store, lost: _Loss, plans: list[Transition], plan: 
         proofs = tuple(plan.events[:4]) if planned and plan is not None else tuple(lost.fencing[0].events[-2:])
         return Answer(question, YES, f"Yes{f', because {_trim_reason(reason)}' if reason else ''}.", proofs)
     blocked = store.rows(BLOCKED, lost.ts - SLACK_S, lost.ts + REACTION_S, lost.node, lost.node)  # fmt: skip
-    off = fencing_disabled(store, lost.ts)[:2]
+    off = prove_fencing_disabled(store, lost.ts)[:2]
     if lost.fencing and plans:
         text = f"{lost.fencing[0].client or 'A client'} requested it, not a transition in this bundle."
         return Answer(question, NO, text, tuple(lost.fencing[0].events[-2:]))
@@ -253,7 +253,7 @@ def _answer_attempted(store: Store, lost: _Loss, plan: Transition | None) -> Ans
         times = f", {len(tried)} requests in all" if len(tried) > 1 else ""
         at = clock(first.tried if first.tried is not None else first.ended)
         return Answer(question, YES, f"{who} requested it at {at}{with_}{times}.", tuple(first.events[-3:]))
-    if off := fencing_disabled(store, lost.ts)[:2]:
+    if off := prove_fencing_disabled(store, lost.ts)[:2]:
         return Answer(question, NO, "No. Fencing is disabled.", tuple(off))
     fencers = store.one("select count(distinct node) as n from event where role in ('fencer', 'fenced') and node <> ?",
                         lost.node)  # fmt: skip

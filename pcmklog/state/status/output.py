@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from pcmklog.bundle.limits import format_size
 from pcmklog.database.rawtext import unpacked
 from pcmklog.ingest.files.blocks import plain
-from pcmklog.ingest.files.signs import Sign
+from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
 from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
 from pcmklog.parsers.sorting import STAMPED
@@ -111,7 +111,7 @@ def _find_unrepaired_status(text: bytes) -> int:
 
 def _select_marked_runs(chunks: Sequence[Row]) -> Iterator[Sequence[Row]]:
     """Yield each run of marked chunks with its neighbours, which may hold the prompt or the end of an output."""
-    near = {number + step for number, chunk in enumerate(chunks) if chunk.signs & Sign.STATUS for step in (-1, 0, 1)}
+    near = {number + step for number, chunk in enumerate(chunks) if chunk.signs & Marker.STATUS for step in (-1, 0, 1)}
     for wanted, run in groupby(enumerate(chunks), lambda pair: pair[0] in near):
         if wanted:
             yield [chunk for _, chunk in run]

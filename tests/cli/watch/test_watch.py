@@ -21,7 +21,7 @@ from pcmklog.cli.watch.analysis import DetectedIncident, Mark
 from pcmklog.cli.watch.folders import list_machine_folders
 from pcmklog.cli.watch.history import History
 from pcmklog.cli.watch.recent import RecentLines, Urgency
-from pcmklog.ingest.scanner.lines import Reader
+from pcmklog.ingest.scanner.lines import LineReader
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs"
@@ -219,7 +219,7 @@ def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path)
 
 def test_only_telling_lines_ask_for_an_analysis():
     recent = RecentLines(
-        Reader(load_messages(), "ahocorasick"), frozenset(kind for rule in load_rules() for kind in rule.reads)
+        LineReader(load_messages(), "ahocorasick"), frozenset(kind for rule in load_rules() for kind in rule.reads)
     )
     ordinary = b"""\
 Nov 22 10:00:00 node1 systemd[1]: Started session-0.scope - Session 0 of User root.

@@ -8,12 +8,12 @@ import pytest
 
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.blocks import LONGEST_LINE
-from pcmklog.ingest.files.read import read
-from pcmklog.ingest.files.signs import Sign
-from pcmklog.ingest.scanner.lines import Reader
-from pcmklog.ingest.scanner.matcher import LEARNT, matcher
-from pcmklog.ingest.scanner.scan import Scanner, Summary
+from pcmklog.ingest.files.blocks import MAX_LINE_BYTES
+from pcmklog.ingest.files.markers import Marker
+from pcmklog.ingest.files.read import read_bundle
+from pcmklog.ingest.scanner.lines import LineReader
+from pcmklog.ingest.scanner.matcher import MIN_TUNING_BYTES, build_matcher
+from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from pcmklog.store import Store
 from tests.support.paths import ROOT
 
@@ -24,7 +24,7 @@ def scanner(request):
 
 
 def scan(scanner, data):
-    summary = Summary()
+    summary = SourceSummary()
     rows = [
         dict(zip(block.columns, values, strict=True))
         for block in scanner.scan(io.BytesIO(data), summary)
@@ -110,7 +110,7 @@ def test_a_log_ends_with_its_last_stamp_whatever_stands_below_it(scanner):
 
 
 def test_a_line_beyond_the_limit_is_cut_and_counted(scanner):
-    rows, summary = scan(scanner, FORK % (1, 5) + b"x" * (3 * LONGEST_LINE) + b"\n" + FORK % (2, 6))
+    rows, summary = scan(scanner, FORK % (1, 5) + b"x" * (3 * MAX_LINE_BYTES) + b"\n" + FORK % (2, 6))
     assert summary.cut_lines == 1
     assert [row["line"] for row in rows] == [1, 3]
 
@@ -134,7 +134,7 @@ def test_both_engines_find_the_same_occurrences():
     block = bytes(random.choices(b"abc\n", k=20000))
     found = []
     for engine in ("hyperscan", "ahocorasick"):
-        numbers, ends = matcher(list(dict.fromkeys(words)), engine).hits(block)
+        numbers, ends = build_matcher(list(dict.fromkeys(words)), engine).find_hits(block)
         found.append(sorted(zip(np.asarray(numbers).tolist(), np.asarray(ends).tolist(), strict=True)))
     assert found[0] == found[1]
     assert found[0]
@@ -150,7 +150,7 @@ def test_the_second_engine_gives_the_same_rows(bundle):
     found = []
     for engine in ("hyperscan", "ahocorasick"):
         store = Store()
-        read(open_bundle([bundle]), store, Catalog.load(), engine=engine)
+        read_bundle(open_bundle([bundle]), store, Catalog.load(), engine=engine)
         found.append([store.rows(f"from {table} order by all") for table in ("raw_event", "chunk", "source", "note")])
     assert found[0] == found[1]
     assert all(found[0][:3])
@@ -173,19 +173,19 @@ def test_commands_log_in_the_words_of_daemons(scanner):
 @pytest.mark.parametrize("engine", ["hyperscan", "ahocorasick"])
 def test_a_block_says_what_later_stages_have_to_look_for(engine):
     """Else they would unpack the whole text again; what was there before tells no new secret."""
-    reader = Reader(Catalog.load(), engine)
+    reader = LineReader(Catalog.load(), engine)
     lines = {
-        b"Nov  2 10:15:01 node1 backup[7]: Login with PassWord=abc\n": Sign.SECRET,
+        b"Nov  2 10:15:01 node1 backup[7]: Login with PassWord=abc\n": Marker.SECRET,
         b"Nov  2 10:15:09 node1 backup[9]: Login with PassWord=abc\n": 0,
-        b"Nov  2 10:15:10 node1 backup[9]: Login with PassWord=xyz\n": Sign.SECRET,
+        b"Nov  2 10:15:10 node1 backup[9]: Login with PassWord=xyz\n": Marker.SECRET,
         b'Nov  2 10:15:11 node1 cib[3]: trace: <lrm_rsc_op op-secure-params="  passwd  " op-secure-digest="1f"/>\n': 0,
-        b"-----BEGIN PRIVATE KEY-----\nabc\n": Sign.SECRET,
-        b"-----BEGIN PRIVATE KEY-----\nxyz\n": Sign.SECRET,
-        b"Nov  2 10:15:12 node1 cib[3]: info: +  /cib/configuration/nodes/node[@id='1']:  @uname=b\n": Sign.EDIT,
+        b"-----BEGIN PRIVATE KEY-----\nabc\n": Marker.SECRET,
+        b"-----BEGIN PRIVATE KEY-----\nxyz\n": Marker.SECRET,
+        b"Nov  2 10:15:12 node1 cib[3]: info: +  /cib/configuration/nodes/node[@id='1']:  @uname=b\n": Marker.EDIT,
         b"Nov  2 10:15:12 node1 cib[3]: trace: query: /cib/configuration/nodes/node[@id='1']\n": 0,
-        b"Nov  2 10:15:13 node1 sudo: anna : TTY=pts/0 ; COMMAND=/usr/sbin/pcs resource disable web\n": Sign.COMMAND,
+        b"Nov  2 10:15:13 node1 sudo: anna : TTY=pts/0 ; COMMAND=/usr/sbin/pcs resource disable web\n": Marker.COMMAND,
     }
-    assert {line: reader.signs(line, reader.matcher.hits(line)).get(0, 0) for line in lines} == lines
+    assert {line: reader.find_markers(line, reader.matcher.find_hits(line)).get(0, 0) for line in lines} == lines
 
 
 def test_a_message_behind_a_function_whose_tab_was_lost(scanner):
@@ -223,9 +223,9 @@ def test_plain_words_count_in_excerpts_only(scanner):
 def test_the_automaton_that_has_seen_much_text_finds_the_same():
     literals, random = Catalog.load().index[0], Random(7)
     text = b" ".join(part for one in literals for part in (one[: random.randrange(len(one))], one, one[:-1]))
-    learnt = matcher(literals, "hyperscan", [b"failed"])
-    learnt.hits(FORK * (LEARNT // len(FORK) + 1))
-    ours, theirs = (one.hits(text) for one in (learnt, matcher(literals, "ahocorasick", [b"failed"])))
+    learnt = build_matcher(literals, "hyperscan", [b"failed"])
+    learnt.find_hits(FORK * (MIN_TUNING_BYTES // len(FORK) + 1))
+    ours, theirs = (one.find_hits(text) for one in (learnt, build_matcher(literals, "ahocorasick", [b"failed"])))
     assert sorted(zip(*ours, strict=True)) == sorted(zip(*theirs, strict=True))
 
 

@@ -57,7 +57,7 @@ def test_json_beyond_the_limit_gets_a_note(monkeypatch):
 
 @pytest.mark.needs("journalctl")
 def test_a_binary_journal_beyond_the_limit_gets_a_note(monkeypatch):
-    monkeypatch.setattr(journal, "LARGEST", journal.CHUNK)
-    stream = journal.Journal(io.BytesIO(journal.JOURNAL + bytes(journal.CHUNK)), None)
+    monkeypatch.setattr(journal, "MAX_JOURNAL_BYTES", journal.CHUNK_BYTES)
+    stream = journal.JournalStream(io.BytesIO(journal.JOURNAL + bytes(journal.CHUNK_BYTES)), None)
     stream.read()
     assert stream.failure == journal.TOO_LARGE

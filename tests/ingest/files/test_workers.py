@@ -8,9 +8,9 @@ import time
 import pytest
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.workers import ROOM, Workers
+from pcmklog.ingest.files.workers import SLOT_BYTES, Workers
 from pcmklog.ingest.scanner import scan
-from pcmklog.ingest.scanner.scan import Scanner, Summary
+from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 
 
 def slow_double(number):
@@ -62,14 +62,14 @@ def test_the_work_of_a_killed_process_is_done_by_the_others(workers):
     assert set(made.map(range(6))) == {os.getpid()}
 
 
-@pytest.mark.parametrize("size", [0, 100, ROOM - 100, ROOM, 3 * ROOM])
+@pytest.mark.parametrize("size", [0, 100, SLOT_BYTES - 100, SLOT_BYTES, 3 * SLOT_BYTES])
 def test_large_tasks_and_large_results_come_whole(workers, size):
     assert list(workers(bytes, 2).map([size] * 6)) == [bytes(size)] * 6
     assert list(workers(len, 2).map([bytes(size)] * 6)) == [size] * 6
 
 
 def columns(jobs, data):
-    scanner, summary = Scanner(Catalog.load(), jobs=jobs), Summary()
+    scanner, summary = Scanner(Catalog.load(), jobs=jobs), SourceSummary()
     try:
         return [(b.first_line, b.lines, b.z, b.columns) for b in scanner.scan(io.BytesIO(data), summary)], summary
     finally:
@@ -80,7 +80,7 @@ def test_a_log_reads_the_same_in_larger_blocks(monkeypatch):
     line = b"%s 10:15:01 node1 pacemakerd[51]:  notice: Forked child 7 for process cib\n" + b"x" * 90000 + b"\n"
     data = b"".join(line % (b"%s %02d" % (month, day)) for month in (b"Nov", b"Dec", b"Jan") for day in range(1, 29))
     small = [found for *_, found in columns(1, data)[0] if found]
-    monkeypatch.setattr(scan, "SINGLE", 1)
+    monkeypatch.setattr(scan, "SINGLE_BLOCKS", 1)
     large = [found for *_, found in columns(1, data)[0] if found]
     assert len(large) < len(small)
     for name in small[0]:
@@ -90,8 +90,8 @@ def test_a_log_reads_the_same_in_larger_blocks(monkeypatch):
 
 
 def test_a_log_reads_the_same_with_several_processes(monkeypatch):
-    monkeypatch.setattr(scan, "WORKERS_FROM", 1)
-    monkeypatch.setattr(scan, "threads", lambda: 1)  # those of the test runner hold no lock that matters here
+    monkeypatch.setattr(scan, "MIN_BLOCKS_FOR_WORKERS", 1)
+    monkeypatch.setattr(scan, "count_threads", lambda: 1)  # those of the test runner hold no lock that matters here
     months = ("Oct", "Nov", "Dec", "Jan", "Feb", "Nov", "Jan")
     data = b"".join(
         b"%s %02d 10:15:01 node1 pacemakerd[51]:  notice: Forked child %d for process cib\n"

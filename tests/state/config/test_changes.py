@@ -7,7 +7,7 @@ import pytest
 from pcmklog.analyze import analyze, answers, load, timeline
 from pcmklog.query.timeline import Wanted
 from pcmklog.query.timeline.columns import render
-from pcmklog.state.config.changes import changes
+from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from tests.support.paths import ROOT
 
@@ -61,7 +61,7 @@ PCSD = f"I, [2026-11-22T07:12:01.180235 #371]  INFO -- : Running: /usr/sbin/{TYP
 def found(folder):
     store = Store()
     load([folder], store)
-    return changes(store)
+    return read_changes(store)
 
 
 def log(folder, *extra):

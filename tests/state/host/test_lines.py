@@ -44,7 +44,7 @@ from tests.support.surroundings import NODES, NOON
 )
 def test_a_line_is_split_without_knowing_its_program(line, offset, pid, level):
     stamp = find_timestamp(line, NOON + 20 * 86400)
-    assert (stamp.face, stamp.utc_offset) == (NOON + 1, offset)
+    assert (stamp.local_time, stamp.utc_offset) == (NOON + 1, offset)
     assert split_after_timestamp(line, stamp, "x")[:4] == ("x", pid, level, "it failed")
 
 

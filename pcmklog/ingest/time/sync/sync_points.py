@@ -26,7 +26,7 @@ from pcmklog.store import Row, Store
 PROVING_EVENTS = """
 select node, kind = 'attrd.set' as stop,
   case when kind = 'attrd.set' then 'shutdown ' || (fields->>'node') || ' ' || (fields->>'new')
-       else fields->>'ring' end || coalesce(' of ' || cluster, '') as moment,
+       else fields->>'ring' end || coalesce(' of ' || cluster, '') as occasion,
   min(logged) as logged, min(digits) as digits, min(id) as event
 from event left join node_cluster using (node)
 where logged is not null and node is not null and digits >= 0
@@ -34,11 +34,11 @@ where logged is not null and node is not null and digits >= 0
         and coalesce(fields->>'count', '2') <> '1' and id not in (select event from lonely_ring))
        or (kind = 'attrd.set' and fields->>'name' = 'shutdown' and length(fields->>'new') > 8))
 group by all having count(*) = 1
-order by moment, node
+order by occasion, node
 """
 # Measured on labelled bundles: nine of ten are within 30 ms on all nodes.
 SHARED_MESSAGES = """
-select role || ' ' || kind || ' ' || text || coalesce(' of ' || cluster, '') as moment, node, logged, digits,
+select role || ' ' || kind || ' ' || text || coalesce(' of ' || cluster, '') as occasion, node, logged, digits,
   id as event
 from event left join node_cluster using (node)
 where kind in (
@@ -47,7 +47,7 @@ where kind in (
     'election.lost', 'election.passed', 'cpg.downlist_chosen'
   ) and logged is not null and node is not null and digits >= 0
 qualify count(*) over (partition by moment, node) <= 12
-order by moment, node, logged, event
+order by occasion, node, logged, event
 """
 MANY_NODES = 8  # nodes; fewer are compared each with each
 HUB_NODES = 4  # of more, that the others are compared with
@@ -181,15 +181,15 @@ def _list_outer_nodes(rows: Sequence[Row]) -> set[str]:
     if len(messages) <= MANY_NODES:
         return set()
     middle = {node for node, _ in sorted(messages.items(), key=lambda item: (-item[1], item[0]))[:HUB_NODES]}
-    theirs = {row.moment for row in rows if row.node in middle}
-    return {row.node for row in rows if row.moment in theirs} - middle
+    theirs = {row.occasion for row in rows if row.node in middle}
+    return {row.node for row in rows if row.occasion in theirs} - middle
 
 
 def _pair_nodes(rows: Iterable[Row], apart: Collection[str] = ()) -> SyncPoints:
     """Return the sync points of each two nodes, but for those that are both kept `apart`."""
     seen: dict[str, list[Row]] = defaultdict(list)
     for row in rows:
-        seen[row.moment].append(row)
+        seen[row.occasion].append(row)
     pairs: SyncPoints = defaultdict(list)
     for moment in seen.values():
         middle = [row for row in moment if row.node not in apart]

@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from bisect import bisect_left
 
-from pcmklog.state.config.updates.inputs import between_inputs
-from pcmklog.state.config.updates.logged import Logged, logged
+from pcmklog.state.config.updates.inputs import compare_inputs
+from pcmklog.state.config.updates.logged import CibUpdate, read_logged_updates
 from pcmklog.store import Store, once
 
 SLACK_S = 2.0  # timestamps of whole seconds
 
 
 @once
-def list_updates(store: Store) -> list[Logged]:
+def list_updates(store: Store) -> list[CibUpdate]:
     """Return those of the logs, and between two inputs of the scheduler those that no log has, in order of time."""
-    known = [*logged(store)]
+    known = [*read_logged_updates(store)]
     times = sorted(change.ts for change in known)
 
     def is_logged(since: float, until: float) -> bool:
         near = bisect_left(times, since - SLACK_S)
         return near < len(times) and times[near] <= until + SLACK_S
 
-    known += [change for _, change in between_inputs(store, is_logged)]
+    known += [change for _, change in compare_inputs(store, is_logged)]
     return sorted(known, key=lambda change: change.ts)

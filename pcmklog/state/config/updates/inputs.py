@@ -1,4 +1,4 @@
-"""Changes of the configuration between the inputs of the scheduler, each of which holds a whole CIB.
+"""Find changes of the configuration by comparing the inputs of the scheduler, each of which holds a whole CIB.
 
 They tell of changes that no log has: the CIB's daemon logs its differences at level info only.
 """
@@ -12,10 +12,10 @@ from itertools import pairwise
 from pcmklog.parsers.cib import tree
 from pcmklog.parsers.pasted.cib import CibText
 from pcmklog.state.config.updates.edit import Edit, Element
-from pcmklog.state.config.updates.logged import Logged
+from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.store import Query, Store
 
-ALL = 1 << 40  # lines
+ALL_LINES = 1 << 40  # lines
 # The first run with each configuration, by the clock of the cluster.
 INPUTS = Query(
     requires="setting:scheduler input",
@@ -41,48 +41,48 @@ group by i.admin, i.epoch having source is not null order by ts, try_cast(i.epoc
 Elements = dict[str, Element]
 
 
-def between_inputs(
+def compare_inputs(
     store: Store, is_known: Callable[[float, float], bool] = lambda *_: False
-) -> Iterator[tuple[float, Logged]]:
+) -> Iterator[tuple[float, CibUpdate]]:
     """Yield each change with the time of the input before it: it was made between the two.
 
     Two inputs are not parsed if `is_known` says that the change between their times is known from elsewhere.
     """
-    parse = lru_cache(2)(partial(_configuration, store))
+    parse = lru_cache(2)(partial(_read_configuration, store))
     for old, new in pairwise(store.rows(INPUTS)):
         if is_known(old.ts, new.ts):
             continue
         before, now = parse(old.source), parse(new.source)
-        edits = [*_edits(before, now)] if before and now else []
+        edits = [*_list_edits(before, now)] if before and now else []
         if edits:
-            yield old.ts, Logged(
+            yield old.ts, CibUpdate(
                 f"{new.version}.0", new.ts, new.node, new.source, 1, edits,
                 new.origin or "", new.client or "", new.user or "",
             )  # fmt: skip
 
 
-def _configuration(store: Store, source: int) -> Elements:
+def _read_configuration(store: Store, source: int) -> Elements:
     """Return the elements of an input's configuration by their paths; none if it is damaged."""
-    text = "\n".join(store.raw_lines(source, 1, ALL)).lstrip("\0")
+    text = "\n".join(store.raw_lines(source, 1, ALL_LINES)).lstrip("\0")
     root, errors = tree.read_elements(CibText(text.encode("utf-8", "replace")))
     sections = [] if errors else root.find_all("configuration")
-    return {path: element for one in sections for path, element in _walk(one, f"{_name(root)}/configuration")}
+    return {path: element for one in sections for path, element in _walk(one, f"{_format_segment(root)}/configuration")}
 
 
 def _walk(parent: tree.Element, path: str) -> Iterator[tuple[str, Element]]:
     for child in parent.children:
-        yield path + _name(child), (child.tag, child.attributes)
-        yield from _walk(child, path + _name(child))
+        yield path + _format_segment(child), (child.tag, child.attributes)
+        yield from _walk(child, path + _format_segment(child))
 
 
-def _name(element: tree.Element) -> str:
+def _format_segment(element: tree.Element) -> str:
     return f"/{element.tag}[@id='{element.id}']" if element.id else f"/{element.tag}"
 
 
-def _edits(before: Elements, now: Elements) -> Iterator[Edit]:
-    for path, inside in _wholes([path for path in before if path not in now]):
+def _list_edits(before: Elements, now: Elements) -> Iterator[Edit]:
+    for path, inside in _group_subtrees([path for path in before if path not in now]):
         yield Edit("removed", path, before[path][1], tuple(before[each] for each in inside))
-    for path, inside in _wholes([path for path in now if path not in before]):
+    for path, inside in _group_subtrees([path for path in now if path not in before]):
         yield Edit("added", path, now[path][1], tuple(now[each] for each in inside))
     for path in (path for path in now if path in before):
         changed = {name: value for name, value in now[path][1].items() if before[path][1].get(name) != value}
@@ -91,7 +91,7 @@ def _edits(before: Elements, now: Elements) -> Iterator[Edit]:
             yield Edit("set", path, kept | changed)
 
 
-def _wholes(paths: Sequence[str]) -> list[tuple[str, list[str]]]:
+def _group_subtrees(paths: Sequence[str]) -> list[tuple[str, list[str]]]:
     """Elements that stand in none of the others, each with those in it, which come right behind it."""
     found: list[tuple[str, list[str]]] = []
     for path in paths:

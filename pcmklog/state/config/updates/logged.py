@@ -1,4 +1,4 @@
-"""Changes of the CIB as its daemon logs them at level info, in the two forms that releases have.
+"""Parse the changes of the CIB that its daemon logs at level info, in the two forms that releases have.
 
 Since Pacemaker 1.1.12 (xml_log_patchset):
 
@@ -29,7 +29,7 @@ from itertools import islice
 
 import numpy as np
 
-from pcmklog.ingest.files.signs import NEW_EDITS, OLD_EDIT, Sign, places
+from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDIT, Marker, find_offsets
 from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
 from pcmklog.state.config.updates.edit import Edit, Element
 from pcmklog.store import Store
@@ -37,11 +37,11 @@ from pcmklog.store import Store
 MARKS = ((NEW_EDITS, 3, b"Diff: +++ "), ((OLD_EDIT,), 0, b"<cib "))
 """What shows a change of the configuration in each form, the letters in which these differ, and what begins the new
 version before it."""
-NEAR = 1 << 16  # bytes within which the lines of a change stand
+MAX_CHANGE_BYTES = 1 << 16  # bytes within which the lines of a change stand
 FINISHED = re.compile(  # a fixed beginning is found faster than one of two
     rb"cib_(?:(?<=Completed cib_)\w+ operation|(?<=Operation complete: op cib_))[^\n]*"
 )
-MOST_FINISHED = 3  # updates whose end may be logged before that of this one
+MAX_FINISHED = 3  # updates whose end may be logged before that of this one
 HINTS = (b" /cib", b"Diff: +", b"++ ", b"cib:diff:", b" cib_")  # one of them is in each interesting line
 INTERESTING = re.compile(
     rb"Diff: \+\+\+ \d|[+-][+~ -]? +/cib|\+\+  +<|cib:diff: ?[+-]"
@@ -61,7 +61,7 @@ MARKER = "__crm_diff_marker__"
 
 
 @dataclass
-class Logged:
+class CibUpdate:
     """A new version of the CIB with what was edited; `origin` and `client` are who asked for it."""
 
     version: str
@@ -75,10 +75,10 @@ class Logged:
     user: str = ""
 
 
-def logged(store: Store) -> Iterator[Logged]:
-    """Each change as each node logged it."""
+def read_logged_updates(store: Store) -> Iterator[CibUpdate]:
+    """Yield each update of the CIB, once for each node that logged it."""
     reader, source = _Reader(), None
-    for lines in read_marked_parts(store, Sign.EDIT, _parts):
+    for lines in read_marked_parts(store, Marker.EDIT, _find_change_ranges):
         if lines.chunk.source != source:
             yield from reader.finished()
             reader, source = _Reader(), lines.chunk.source
@@ -86,28 +86,30 @@ def logged(store: Store) -> Iterator[Logged]:
     yield from reader.finished()
 
 
-def _parts(text: bytes) -> Iterator[tuple[int, int]]:
-    """From where to where changes are logged: from the new version to the message that the update is done.
+def _find_change_ranges(text: bytes) -> Iterator[tuple[int, int]]:
+    """Yield from where to where changes are logged: from the new version to the message that the update is done.
 
     Updates of the status are far more frequent, and are not looked through.
     """
     end = 0
     for marks, ahead, first in MARKS:
-        for place in (at - ahead for at in places(text, marks[0][ahead:])):
+        for place in (at - ahead for at in find_offsets(text, marks[0][ahead:])):
             if place < end or not text.startswith(marks, place):
                 continue
-            begin = text.rfind(first, max(end, place - NEAR), place)
+            begin = text.rfind(first, max(end, place - MAX_CHANGE_BYTES), place)
             begin = text.rfind(b"\n", 0, place if begin < 0 else begin) + 1
-            done = [found.end() for found in islice(FINISHED.finditer(text, place, place + NEAR), MOST_FINISHED)]
-            end = done[-1] if done else min(place + NEAR, len(text))
+            done = [
+                found.end() for found in islice(FINISHED.finditer(text, place, place + MAX_CHANGE_BYTES), MAX_FINISHED)
+            ]
+            end = done[-1] if done else min(place + MAX_CHANGE_BYTES, len(text))
             yield begin, end
 
 
-def _hinted(lines: ChunkLines) -> Iterator[int]:
-    """The numbers of the lines that may be interesting."""
+def _find_hinted_lines(lines: ChunkLines) -> Iterator[int]:
+    """Yield the numbers of the lines that may be interesting."""
     if len(lines.starts):
         begin, end = int(lines.starts[0]), int(lines.ends[-1])
-        found = [at for hint in HINTS for at in places(lines.text, hint, begin, end)]
+        found = [at for hint in HINTS for at in find_offsets(lines.text, hint, begin, end)]
         yield from sorted(set(np.searchsorted(lines.ends, found).tolist()))
 
 
@@ -115,14 +117,14 @@ class _Reader:
     """Puts the lines of one log together; what one process logs of a change stands in one piece."""
 
     def __init__(self) -> None:
-        self.now: Logged | None = None
-        self.waiting: list[Logged] = []
+        self.now: CibUpdate | None = None
+        self.waiting: list[CibUpdate] = []
         self.is_status = True
         self.stack: list[Element] = []  # of the older form
         self.removed: list[Edit] = []  # of the older form, which logs them before the new version
 
-    def read(self, lines: ChunkLines) -> Iterator[Logged]:
-        for index in _hinted(lines):
+    def read(self, lines: ChunkLines) -> Iterator[CibUpdate]:
+        for index in _find_hinted_lines(lines):
             line = lines.text[int(lines.starts[index]) : int(lines.ends[index])]
             found = INTERESTING.search(line)
             if found is None:
@@ -139,18 +141,18 @@ class _Reader:
                 self.path(*path.groups())
             elif self.now and not self.is_status and (child := CHILD.match(text)) and self.now.edits:
                 edit = self.now.edits[-1]
-                self.now.edits[-1] = Edit(edit.how, edit.path, edit.values, (*edit.inside, *_elements(child[1])))
+                self.now.edits[-1] = Edit(edit.how, edit.path, edit.values, (*edit.inside, *_parse_elements(child[1])))
             if self.now and not known and self.now.edits:
                 self.now.line = lines.chunk.first_line + index  # the first difference is the proof
 
     def begin(self, version: str, lines: ChunkLines, index: int) -> None:
         chunk = lines.chunk
-        self.now = Logged(version, float(lines.ts[index]), chunk.node, chunk.source, chunk.first_line + index)
+        self.now = CibUpdate(version, float(lines.ts[index]), chunk.node, chunk.source, chunk.first_line + index)
         self.waiting = [*self.waiting[-3:], self.now]
         self.is_status = True
 
-    def done(self, origin: str, client: str, version: str, node: str | None) -> Iterator[Logged]:
-        """The daemon says who asked for the version."""
+    def done(self, origin: str, client: str, version: str, node: str | None) -> Iterator[CibUpdate]:
+        """Yield the daemon says who asked for the version."""
         for change in self.waiting:
             if change.version == version and change.edits:
                 # The attributes of the older form may still be those of the update before.
@@ -159,17 +161,17 @@ class _Reader:
                 yield change
         self.waiting = [change for change in self.waiting if change.version != version]
 
-    def finished(self) -> Iterator[Logged]:
+    def finished(self) -> Iterator[CibUpdate]:
         yield from (change for change in self.waiting if change.edits)
 
     def path(self, how: str, path: str, rest: str) -> None:
-        """A line of the newer form that names a place."""
+        """Return a line of the newer form that names a place."""
         assert self.now is not None
         self.is_status = not path.startswith("/cib/configuration")
         if self.is_status or how == "+~":
             return
         if how == "++":
-            for tag, values in _elements(rest)[:1]:
+            for tag, values in _parse_elements(rest)[:1]:
                 place = f"{path}/{tag}[@id='{values.get('id', '')}']"
                 self.now.edits.append(Edit("added", place, values))
         elif how == "--":
@@ -178,12 +180,12 @@ class _Reader:
             self.now.edits.append(Edit("set", path, dict(SET.findall(rest))))
 
     def old(self, sign: str, text: str, lines: ChunkLines, index: int) -> None:
-        """A line of the older form: an element of what was there, or of what is there now."""
+        """Return a line of the older form: an element of what was there, or of what is there now."""
         for end, tag, attributes, closed in TAG.findall(text):
             if end:
                 self.stack = self.stack[:-1]
                 continue
-            values = _attributes(attributes)
+            values = _parse_attributes(attributes)
             if tag == "cib":
                 self.stack = []
                 if sign == "+":
@@ -213,9 +215,9 @@ class _Reader:
             edits.append(Edit(how, f"{path}/{tag}[@id='{values.get('id', '')}']", values))
 
 
-def _elements(text: str) -> list[Element]:
-    return [(tag, _attributes(attributes)) for end, tag, attributes, _ in TAG.findall(text) if not end]
+def _parse_elements(text: str) -> list[Element]:
+    return [(tag, _parse_attributes(attributes)) for end, tag, attributes, _ in TAG.findall(text) if not end]
 
 
-def _attributes(text: str) -> dict[str, str]:
+def _parse_attributes(text: str) -> dict[str, str]:
     return {name: html.unescape(value) for name, value in ATTRIBUTE.findall(text)}

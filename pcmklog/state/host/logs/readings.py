@@ -24,33 +24,33 @@ CountLines = Callable[[NodeClock, Sequence[float]], int]
 """Counts the times near which the log has a line, if it is read by this clock."""
 
 
-def is_open_to_doubt(stamp: Timestamp) -> bool:
+def is_open_to_doubt(timestamp: Timestamp) -> bool:
     """Return whether a log that begins with this timestamp may have some that can be read in several ways."""
-    return stamp.date is not None or stamp.zone_name not in ("", "UTC")
+    return timestamp.date is not None or timestamp.zone_name not in ("", "UTC")
 
 
 def choose_order(clock: NodeClock, texts: Sequence[str]) -> NodeClock:
     """Return the clock with the order of day and month in which these lines of a log make most sense."""
     from pcmklog.parsers.timestamps.days import list_orders  # noqa: PLC0415 - as in `parsers/timestamps/finder.py`
 
-    dated = [(text, stamp.date) for text in texts if (stamp := clock.find_timestamp(text)) and stamp.date]
+    dated = [(text, timestamp.date) for text in texts if (timestamp := clock.find_timestamp(text)) and timestamp.date]
     readings: dict[tuple[float, ...], str] = {}
     for order in list_orders([date for _, date in dated], clock.span[1]) if dated else ():
-        stamps = map(replace(clock, order=order).find_timestamp, (text for text, _ in dated))
-        readings.setdefault(tuple(stamp.face for stamp in stamps if stamp), order)
+        timestamps = map(replace(clock, order=order).find_timestamp, (text for text, _ in dated))
+        readings.setdefault(tuple(timestamp.local_time for timestamp in timestamps if timestamp), order)
     readings.pop((), None)
     if not readings:
         return clock
-    order = readings[min(readings, key=lambda faces: _rate_dates(clock, faces))]
+    order = readings[min(readings, key=lambda local_times: _rate_dates(clock, local_times))]
     return replace(clock, order=order, order_note=f"its dates are read as {order}" * (len(readings) > 1))
 
 
-def _rate_dates(clock: NodeClock, faces: Sequence[float]) -> tuple[bool, bool, float, float]:
+def _rate_dates(clock: NodeClock, local_times: Sequence[float]) -> tuple[bool, bool, float, float]:
     """Return whether dates go back or lie in the future, their days from the cluster's logs, and how far they reach."""
     first, last = clock.span
-    goes_back = any(earlier - later > DAY_S for earlier, later in pairwise(faces))
-    distance = min(max(first - face, face - last, 0.0) for face in faces)
-    return goes_back, max(faces) > clock.latest, distance // DAY_S, max(faces) - min(faces)
+    goes_back = any(earlier - later > DAY_S for earlier, later in pairwise(local_times))
+    distance = min(max(first - local_time, local_time - last, 0.0) for local_time in local_times)
+    return goes_back, max(local_times) > clock.latest, distance // DAY_S, max(local_times) - min(local_times)
 
 
 def choose_zones(
@@ -61,10 +61,16 @@ def choose_zones(
     The choice is between the zones that have the name in its timestamps, unless the node's own is one of them.  A node
     whose zone is not known is in the zone of the log, unless only UTC puts lines beside its operations.
     """
-    named = {stamp.zone_name: stamp for text in texts if (stamp := clock.find_timestamp(text)) and stamp.zone_name}
-    for name, stamp in named.items():
+    named = {
+        timestamp.zone_name: timestamp
+        for text in texts
+        if (timestamp := clock.find_timestamp(text)) and timestamp.zone_name
+    }
+    for name, timestamp in named.items():
         offsets = list_utc_offsets(name)
-        is_known = clock.zone is not None and (len(offsets) == 1 or clock.get_utc_offset(stamp.face) in offsets)
+        is_known = clock.zone is not None and (
+            len(offsets) == 1 or clock.get_utc_offset(timestamp.local_time) in offsets
+        )
         if is_known or not any(offsets):
             continue
         times = [row.ts for row in _read_operations(store) if node in (row.node, None)]

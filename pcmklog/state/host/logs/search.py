@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rawtext import unpacked
 from pcmklog.database.rows import grouped
-from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import read_parts
 from pcmklog.model import Line
@@ -84,7 +84,7 @@ def _unpack(store: Store, chunk: Row) -> bytes:
 def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:
     """Yield where the lines with a mark begin and end, each line once."""
     end = -1
-    for place in sorted(place for mark in marks for place in places(text, mark)):
+    for place in sorted(place for mark in marks for place in find_offsets(text, mark)):
         if place > end:
             end = found if (found := text.find(b"\n", place)) >= 0 else len(text)
             yield text.rfind(b"\n", 0, place) + 1, end

@@ -119,8 +119,8 @@ class ServiceLog:
 
     def split(self, text: str) -> tuple[float, Record] | None:
         """Return the time and the record of a line; None if it has no timestamp."""
-        if stamp := self.clock.find_timestamp(text := remove_colours(text)):
-            return self.clock.place(stamp), split_after_timestamp(text, stamp, self.program)
+        if timestamp := self.clock.find_timestamp(text := remove_colours(text)):
+            return self.clock.place(timestamp), split_after_timestamp(text, timestamp, self.program)
         return None
 
     def has_lines(self, store: Store, since: float, until: float) -> bool:
@@ -140,8 +140,8 @@ def find_service_logs(store: Store) -> list[ServiceLog]:
     for row in texts:
         if (row.node, row.digest) not in distinct and (len(texts) <= MAX_UNNAMED or LOG_PATH.search(row.path)):
             log = ServiceLog(row, kept_lines[row.id], get_clock(store, row.node))
-            if stamp := _find_first_timestamp(store, log):
-                distinct[row.node, row.digest] = _settle_clock(store, log) if is_open_to_doubt(stamp) else log
+            if timestamp := _find_first_timestamp(store, log):
+                distinct[row.node, row.digest] = _settle_clock(store, log) if is_open_to_doubt(timestamp) else log
     return [*distinct.values()]
 
 
@@ -178,9 +178,9 @@ def _find_first_timestamp(store: Store, log: ServiceLog) -> Timestamp | None:
         texts = (text for page in sorted({0, log.pages[-1]}) for text in log.read_text(store, page))
         return next(filter(None, map(log.clock.find_timestamp, texts)), None)
     head = [line for line in store.raw_lines(log.source.id, 1, HEAD_LINES) if line.strip()]
-    stamps = [*filter(None, map(log.clock.find_timestamp, head))]
+    timestamps = [*filter(None, map(log.clock.find_timestamp, head))]
     is_document = len(head) == 1 and head[0].startswith("{")  # what a command prints as JSON
-    return stamps[0] if len(stamps) * 2 > len(head) and not is_document else None
+    return timestamps[0] if len(timestamps) * 2 > len(head) and not is_document else None
 
 
 def _settle_clock(store: Store, log: ServiceLog) -> ServiceLog:

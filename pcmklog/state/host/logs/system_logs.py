@@ -7,7 +7,7 @@ from functools import cached_property
 
 import numpy as np
 
-from pcmklog.ingest.files.signs import places
+from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
@@ -61,7 +61,9 @@ class SplitChunk:
     def _find_marked(self, marks: Sequence[bytes]) -> np.ndarray:
         """Return for each line whether it has one of the marks."""
         marked = np.zeros(len(self._ends), bool)
-        marked[np.searchsorted(self._ends, [at for mark in marks for at in places(self._lines.readable, mark)])] = True
+        marked[
+            np.searchsorted(self._ends, [at for mark in marks for at in find_offsets(self._lines.readable, mark)])
+        ] = True
         return marked
 
     def get_line(self, index: int) -> LogLine:

@@ -1,4 +1,4 @@
-"""Whether a text that is no log holds some lines of one: a letter, a ticket, the output of several commands."""
+"""Tell whether a text that is no log holds some lines of one: a letter, a ticket, the output of several commands."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from functools import cache
 
 import numpy as np
 
-from pcmklog.ingest.scanner.lines import Reader
+from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import CLUSTER
 
-SYSTEM = ("", "system")
+SYSTEM_FAMILIES = ("", "system")
 # What only the kernel, DLM or Proxmox VE say, whoever copied the line without its program.
 UNSIGNED = (
     "drbd.", "dlm.", "ha.", "pve.watchdog", "kernel.read_only", "kernel.filesystem_withdrawn", "kernel.nic_hung",
@@ -20,34 +20,38 @@ UNSIGNED = (
 )  # fmt: skip
 
 
-def has_cluster_line(reader: Reader, text: bytes) -> bool:
-    """Whether one of the lines is that of a cluster daemon, or what the kernel says of a fault.
+def has_cluster_line(reader: LineReader, text: bytes) -> bool:
+    """Return whether one of the lines is that of a cluster daemon, or what the kernel says of a fault.
 
     The automaton looks at all of them, Python at those with a hit.  A line that no message fits counts by its program.
     """
-    block, hits, _ = reader.tidied(text)
+    block, hits, _ = reader.clean(text)
     ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
     if len(ends) and len(hits[0]):
         columns = reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
         told = zip(columns.get("daemon", ()), columns.get("kind", ()), strict=True)
-        if any(daemons.family(str(name)) not in SYSTEM or str(kind).startswith(UNSIGNED) for name, kind in told):
+        if any(
+            daemons.family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED) for name, kind in told
+        ):
             return True
-    return _speaker().search(block) is not None
+    return _compile_daemon_with_pid().search(block) is not None
 
 
 def has_daemon_header(text: bytes) -> bool:
     """Return whether a cluster daemon is named with its process id or a subsystem of Corosync, in any format."""
-    return _daemon_header().search(text) is not None
+    return _compile_daemon_header().search(text) is not None
 
 
 @cache
-def _daemon_header() -> re.Pattern[bytes]:
+def _compile_daemon_header() -> re.Pattern[bytes]:
     return re.compile(rb"(?<![A-Za-z-])(?:%s)\[\d+\]|\[(?:TOTEM|QUORUM|KNET|MAIN) *\]" % CLUSTER)
 
 
 @cache
-def _speaker() -> re.Pattern[bytes]:
-    """A cluster daemon with its process, in the header of a line: `node1 pacemaker-controld[85]: `."""
-    names = sorted((name for name in daemons.names() if daemons.family(name) not in SYSTEM), key=len, reverse=True)
+def _compile_daemon_with_pid() -> re.Pattern[bytes]:
+    """Return a cluster daemon with its process, in the header of a line: `node1 pacemaker-controld[85]: `."""
+    names = sorted(
+        (name for name in daemons.names() if daemons.family(name) not in SYSTEM_FAMILIES), key=len, reverse=True
+    )
     spoken = b"|".join(re.escape(name.encode()) for name in names)
     return re.compile(rb"^(?:[^\n]{0,100}[ \t])?(?:" + spoken + rb")\[\d+\]: ", re.MULTILINE)

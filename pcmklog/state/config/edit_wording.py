@@ -1,4 +1,4 @@
-"""What an edit of the CIB means in words: `property stonith-enabled: true -> false`."""
+"""Describe an edit of the CIB in words: `property stonith-enabled: true -> false`."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ SECRET = re.compile(r"pass|pwd|secret|community|token|credential|key", re.IGNORE
 """Names of attributes whose values are told in no words."""
 
 
-def told(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) -> Iterator[str]:
-    """The edit in words; `before` has the values that are known from earlier edits, and is brought up to date.
+def describe_edit(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) -> Iterator[str]:
+    """Describe an edit; `before` has the values that are known from earlier edits, and is brought up to date.
 
     `nodes` are the names of nodes by their ids.
     """
@@ -32,15 +32,15 @@ def told(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) -> Iterat
     if tag in SETS:
         for inner, values in edit.inside:
             if inner in ("nvpair", "op"):
-                yield from _pair(edit.how, inner, values, steps, before)
+                yield from _describe_nvpair(edit.how, inner, values, steps, before)
         return
     if tag in ("nvpair", "op"):
-        yield from _pair(edit.how, tag, {"id": name, **edit.values}, above, before)
+        yield from _describe_nvpair(edit.how, tag, {"id": name, **edit.values}, above, before)
         return
-    what = f"{_noun(tag)} {edit.values.get('uname') or name}".strip()
+    what = f"{_name_element(tag)} {edit.values.get('uname') or name}".strip()
     if edit.how == "added":
-        _learn(edit, steps, before)
-        yield f"{what} added{_detail(tag, edit)}"
+        _remember_values(edit, steps, before)
+        yield f"{what} added{_describe_details(tag, edit)}"
     elif edit.how == "removed":
         yield f"{what} removed"
     elif tag not in ("cib", "configuration"):
@@ -48,18 +48,18 @@ def told(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) -> Iterat
         yield from [f"{what}: {', '.join(said)}"] if said else []
 
 
-def _pair(
+def _describe_nvpair(
     how: str, tag: str, values: Mapping[str, str], above: list[tuple[str, str]], before: dict[str, str]
 ) -> Iterator[str]:
-    """An attribute of the cluster, a resource or a node, or an operation of a resource."""
+    """Yield an attribute of the cluster, a resource or a node, or an operation of a resource."""
     key = values.get("id", "")
-    name = values.get("name") or before.get(f"name of {key}") or _name(key, above[-1][1] if above else "")
+    name = values.get("name") or before.get(f"name of {key}") or _guess_name(key, above[-1][1] if above else "")
     if tag == "op":
-        subject = f"{_scope(above)} operation {name}".strip()
+        subject = f"{_describe_scope(above)} operation {name}".strip()
         said = ", ".join(f"{each} = {value}" for each, value in values.items() if each not in ("id", "name"))
         yield f"{subject} removed" if how == "removed" else f"{subject}: {said}" if said else f"{subject} changed"
         return
-    subject = f"{_scope(above)} {name}"
+    subject = f"{_describe_scope(above)} {name}"
     old, new = before.get(key), values.get("value")
     before[f"name of {key}"] = name
     if SECRET.search(name):
@@ -73,12 +73,12 @@ def _pair(
         yield f"{subject}: {old} -> {new}" if old is not None else f"{subject} = {new}"
 
 
-def _name(key: str, parent: str) -> str:
-    """The name in an id that tools make: `cib-bootstrap-options-stonith-enabled`."""
+def _guess_name(key: str, parent: str) -> str:
+    """Return the name in an id that tools make: `cib-bootstrap-options-stonith-enabled`."""
     return key.removeprefix(f"{parent}-") if parent else key
 
 
-def _scope(above: list[tuple[str, str]]) -> str:
+def _describe_scope(above: list[tuple[str, str]]) -> str:
     for tag, name in reversed(above):
         if tag in RESOURCES:
             return f"resource {name}:"
@@ -89,11 +89,11 @@ def _scope(above: list[tuple[str, str]]) -> str:
     return ""
 
 
-def _noun(tag: str) -> str:
+def _name_element(tag: str) -> str:
     return "resource" if tag == "primitive" else CONSTRAINTS.get(tag, tag.replace("_", " "))
 
 
-def _detail(tag: str, edit: Edit) -> str:
+def _describe_details(tag: str, edit: Edit) -> str:
     if tag in ("primitive", "template"):
         parts = [edit.values[each] for each in ("class", "provider", "type") if edit.values.get(each)]
         return f" ({':'.join(parts)})" if parts else ""
@@ -104,9 +104,9 @@ def _detail(tag: str, edit: Edit) -> str:
     return f" ({', '.join(members)})" if members else ""
 
 
-def _learn(edit: Edit, steps: list[tuple[str, str]], before: dict[str, str]) -> None:
-    """Notes the values that come with a new element, for later edits."""
+def _remember_values(edit: Edit, steps: list[tuple[str, str]], before: dict[str, str]) -> None:
+    """Note the values that come with a new element, for later edits."""
     for tag, values in edit.inside:
         if tag == "nvpair":
-            for _ in _pair("added", tag, values, steps, before):
+            for _ in _describe_nvpair("added", tag, values, steps, before):
                 pass

@@ -1,4 +1,4 @@
-"""Words that later stages look for in the text of a bundle.
+"""Define the words that later stages search for, so that each chunk can be marked with those that it has.
 
 The scanner finds them by the way, and notes for each block which of them it has: a stage unpacks only the blocks that
 have something for it.
@@ -12,8 +12,8 @@ from enum import IntFlag
 from itertools import chain
 
 
-class Sign(IntFlag):
-    """What a block may have something of."""
+class Marker(IntFlag):
+    """What a chunk of text may contain."""
 
     SECRET = 1
     EDIT = 2
@@ -22,7 +22,7 @@ class Sign(IntFlag):
     CONFIG = 16  # configuration between them
 
 
-ANY = Sign.SECRET | Sign.EDIT | Sign.COMMAND
+ALL_MARKERS = Marker.SECRET | Marker.EDIT | Marker.COMMAND
 NEW_EDITS = tuple(how + b"/cib/configuration" for how in (b"+  ", b"++ ", b"+~ ", b"-- "))
 OLD_EDIT = b"cib:diff: +"
 """How the CIB's daemon logs a change of the configuration: since Pacemaker 1.1.12, and before."""
@@ -61,44 +61,44 @@ HARMLESS = (b"s authenticated (", b'd  " op-secure-', b'd " op-secure-', b"d  \n
 CAPITALS = (b"_KEY=",)
 """Beside secrets only in this spelling: in lower case it is in each operation that the CIB gets."""
 EXACT = (
-    dict.fromkeys((*NEW_EDITS, OLD_EDIT), Sign.EDIT)
-    | dict.fromkeys(COMMANDS, Sign.COMMAND)
-    | dict.fromkeys(CAPITALS, Sign.SECRET)
+    dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
+    | dict.fromkeys(COMMANDS, Marker.COMMAND)
+    | dict.fromkeys(CAPITALS, Marker.SECRET)
 )
 CASELESS = tuple(word.encode() for word in chain(BESIDE_SECRETS, ABOVE_SECRETS))
 REPEATED = range(len(EXACT), len(EXACT) + len(BESIDE_SECRETS) - 1)
 """Numbers of those that tell nothing new in a line that was there before; a private key stands on the next lines."""
-SIGNS = tuple(map(int, (*EXACT.values(), *(Sign.SECRET for _ in CASELESS))))
-PASSING = re.compile(rb"\[\d+\]|\d\d:\d\d:\d\d(?:\.\d+)?")  # processes and times in front of equal texts
-PIECE = 1 << 16  # bytes of a text for which signs are told
-BEFORE = 60  # bytes of a line up to a word that tell whether it was seen
-LONGEST = 1 << 16
-MOST_SEEN = 10_000
+MARKER_BITS = tuple(map(int, (*EXACT.values(), *(Marker.SECRET for _ in CASELESS))))
+PIDS_AND_TIMES = re.compile(rb"\[\d+\]|\d\d:\d\d:\d\d(?:\.\d+)?")  # processes and times in front of equal texts
+PIECE_BYTES = 1 << 16  # bytes of a text for which markers are told
+CONTEXT_BYTES = 60  # bytes of a line up to a word that tell whether it was seen
+MAX_LINE_BYTES = 1 << 16
+MAX_SEEN_LINES = 10_000
 
 
-def places(text: bytes, word: bytes, begin: int = 0, end: int | None = None) -> Iterator[int]:
-    """Where the word stands in the text, or between two places in it."""
+def find_offsets(text: bytes, word: bytes, begin: int = 0, end: int | None = None) -> Iterator[int]:
+    """Yield the offsets of a word in a text, or in a range of it."""
     place = text.find(word, begin, end)
     while place >= 0:
         yield place
         place = text.find(word, place + 1, end)
 
 
-class Seen:
+class SeenLines:
     """Lines with one of the words: the same command is logged again and again, with another time and process."""
 
     def __init__(self) -> None:
         self._texts: set[bytes] = set()
 
     def is_new(self, text: bytes, end: int) -> bool:
-        """Whether no line before had the same around the word that ends there."""
-        begin = max(text.rfind(b"\n", 0, end - 1) + 1, end - BEFORE)
-        stop = text.find(b"\n", end - 1, begin + LONGEST)
-        rest = text[begin : begin + LONGEST if stop < 0 else stop]
+        """Return whether no line before had the same around the word that ends there."""
+        begin = max(text.rfind(b"\n", 0, end - 1) + 1, end - CONTEXT_BYTES)
+        stop = text.find(b"\n", end - 1, begin + MAX_LINE_BYTES)
+        rest = text[begin : begin + MAX_LINE_BYTES if stop < 0 else stop]
         if rest in self._texts:
             return False
-        alike = PASSING.sub(b"", rest[: end - begin]) + rest[end - begin :]
-        if len(self._texts) > MOST_SEEN:
+        alike = PIDS_AND_TIMES.sub(b"", rest[: end - begin]) + rest[end - begin :]
+        if len(self._texts) > MAX_SEEN_LINES:
             self._texts.clear()
         is_new = alike not in self._texts
         self._texts.update((rest, alike))

@@ -14,8 +14,8 @@ from pcmklog.ingest.scanner.rows import decode_message, format_fields
 _Try = tuple[bytes, bytes, bool, Template]
 
 
-class Fit:
-    """A text that a template fits from its literal on; what a row says of it is made once, however often it comes."""
+class TemplateMatch:
+    """A text that a template matches from its literal on; its row is computed once, however often it recurs."""
 
     __slots__ = ("_told", "before", "match", "near", "template")
 
@@ -27,19 +27,19 @@ class Fit:
         self._told: tuple[str, str] | None = None
 
     @property
-    def told(self) -> tuple[str, str]:
-        """The message, and its holes."""
+    def message_and_fields(self) -> tuple[str, str]:
+        """The message, and its fields as JSON."""
         if self._told is None:
             match = self.match
             self._told = decode_message(match.string, match.start(), match.endpos), format_fields(self.template, match)
         return self._told
 
 
-Placed = tuple[Fit, int]  # and where the literal begins in the block
+PlacedMatch = tuple[TemplateMatch, int]  # and where the literal begins in the block
 
 
-class Groups(dict[int, list[_Try]]):
-    """By the number of a literal: its templates, the most specific first, each with words that it needs.
+class TemplatesByLiteral(dict[int, list[_Try]]):
+    """The templates of each literal by its number, the most specific first, each with the words that it needs.
 
     Of each template those are taken that fewest of the others have.  Its expression is compiled when they were found.
     """
@@ -64,7 +64,7 @@ class Groups(dict[int, list[_Try]]):
         return group
 
 
-def rank_fit(place: Placed) -> tuple[int, bool]:
+def rank_match(place: PlacedMatch) -> tuple[int, bool]:
     """Return a sort key: the most specific last, and of equals one whose message begins with its literal."""
     template = place[0].template
     return template.rank, template.leads
