@@ -29,9 +29,9 @@ def has_cluster_line(reader: LineReader, text: bytes) -> bool:
     ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
     if len(ends) and len(hits[0]):
         columns = reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
-        told = zip(columns.get("daemon", ()), columns.get("kind", ()), strict=True)
+        rows = zip(columns.get("daemon", ()), columns.get("kind", ()), strict=True)
         if any(
-            daemons.family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED) for name, kind in told
+            daemons.family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED) for name, kind in rows
         ):
             return True
     return _compile_daemon_with_pid().search(block) is not None

@@ -63,12 +63,12 @@ class JournalStream:
                     self.failure = MISSING
                     return
                 errors.seek(0)
-                said = errors.read(CHUNK_BYTES).decode("utf-8", "replace").strip()
+                output = errors.read(CHUNK_BYTES).decode("utf-8", "replace").strip()
                 # systemd before 236 has no such option.
-                if "unrecognized option" not in said:
+                if "unrecognized option" not in output:
                     break
-            if said:
-                self.failure = FAILED.format(said.splitlines()[-1].rstrip("."))
+            if output:
+                self.failure = FAILED.format(output.splitlines()[-1].rstrip("."))
             if file is None and stream.read(1):
                 self.failure = TOO_LARGE
 

@@ -166,13 +166,13 @@ class _Reader:
         if summary.quoted:
             stream.read(len(source.head))
             stream = PeekableStream(source.quoted_messages or b"", stream)
-        before, late_signs = None, 0
+        before, late_markers = None, 0
         for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
             self.store.add_block(self.count, block, before or summary.first, summary.last)
             before = summary.last
-            late_signs |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
+            late_markers |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
             self.tick()
-        if late_signs & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
+        if late_markers & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
             self._note_limit(
                 source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
             )
@@ -219,11 +219,13 @@ class _Reader:
         """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
         self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
         if n := summary.cut_lines:
-            said = "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
-            self.notes.append(Note("", path, said))
+            count = (
+                "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
+            )
+            self.notes.append(Note("", path, count))
         if n := summary.impossible:
-            said = "1 line has an impossible timestamp" if n == 1 else f"{n} lines have impossible timestamps"
-            told = f"{said}, such as 25:61:61 or Feb 30; the timestamp of the line before is used instead."
+            count = "1 line has an impossible timestamp" if n == 1 else f"{n} lines have impossible timestamps"
+            told = f"{count}, such as 25:61:61 or Feb 30; the timestamp of the line before is used instead."
             self.notes.append(Note("", path, told))
         if summary.unknown - cib_lines >= MANY_UNKNOWN and summary.unknown * 20 >= summary.lines:
             told = f"{summary.unknown} of {summary.lines} lines have no known header"

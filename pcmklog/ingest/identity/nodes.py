@@ -126,14 +126,14 @@ select distinct name from (
 STATUS_HOSTS = Query("select source, host from snapshot where host is not null order by id", requires="snapshot")
 # Hosts that only the system speaks for, but of which a cluster daemon tells, or whose lines are about such a daemon.
 CONCERNED = """
-with told as (
+with named as (
   select distinct lower(split_part(unnest([fields->>'node', fields->>'target']), '.', 1)) as name from raw_event
   where starts_with(kind, 'node.') or starts_with(kind, 'fencing.') or starts_with(kind, 'cpg.')
 ), spoken as (
   select r.host, bool_or(regexp_matches(r.text, 'corosync|pacemaker|dlm|cman|heartbeat|sbd|pve-')) as concerned
   from raw_event r join daemon d on d.name = r.daemon where d.family = 'system' and r.host <> '' group by r.host
 )
-select host from spoken where concerned or lower(split_part(host, '.', 1)) in (select name from told) order by host
+select host from spoken where concerned or lower(split_part(host, '.', 1)) in (select name from named) order by host
 """
 # A controller logs the results of its own executor's operations with the name of the node.
 OWN_WORDS = """

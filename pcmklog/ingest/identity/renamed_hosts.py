@@ -11,7 +11,7 @@ from collections import defaultdict
 from pcmklog.store import Store
 
 REPORTED = r"""
-select distinct host, regexp_extract(text, 'operation for (\S+ on [^\s.:]+)', 1) as said
+select distinct host, regexp_extract(text, 'operation for (\S+ on [^\s.:]+)', 1) as operation
 from raw_event where starts_with(text, 'Result of ')
 """
 RAN = """
@@ -25,7 +25,7 @@ def find_renamed_hosts(store: Store) -> dict[str, str]:
     """Return the name in the cluster of each host that has another one there."""
     reported: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
     for row in store.rows(REPORTED):
-        resource, _, node = row.said.partition(" on ")
+        resource, _, node = row.operation.partition(" on ")
         reported[row.host][node].append(resource)
     found = {}
     for host, nodes in reported.items():

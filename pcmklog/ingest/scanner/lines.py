@@ -75,7 +75,7 @@ class LineReader:
         ] = {}  # by the number of a literal, and the text from it on
         self.cached_rows: dict[
             tuple[int, int, bytes], RowValues
-        ] = {}  # by face, number of fits, and the line behind its timestamp
+        ] = {}  # by style, number of candidates, and the line behind its timestamp
 
     def clean(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
         """Clean a block; return it with the hits of the automaton and its markers."""

@@ -1,6 +1,6 @@
 """Collect the rows of a block, give them their timestamps, and turn them into columns.
 
-Years turn and lines without a timestamp take that of the line before, so moments are seen in the order of the lines;
+Years turn and lines without a timestamp take that of the line before, so times are seen in the order of the lines;
 all else is made for all rows at once.
 """
 
@@ -74,7 +74,7 @@ def fill_columns(found: BlockRows, rows: list[Row], text: BlockText) -> None:
     """Turn rows, in the order of their lines, into the columns of `found`."""
     if not rows:
         return
-    places, heads, pids, kinds, templates, levels, said, fields = map(list, zip(*rows, strict=True))
+    places, heads, pids, kinds, templates, levels, messages, fields = map(list, zip(*rows, strict=True))
     for head, count in Counter(heads).items():
         if head.known:
             found.formats[head.format] += count
@@ -84,7 +84,7 @@ def fill_columns(found: BlockRows, rows: list[Row], text: BlockText) -> None:
         [place[0] for place in places],
         *(_parse_timestamps_at_once(found, places, heads, text) or _parse_timestamps_singly(found, rows, text)),
         [head.host for head in heads], [head.daemon for head in heads], [head.subsystem for head in heads],
-        pids, kinds, templates, levels, said, fields,
+        pids, kinds, templates, levels, messages, fields,
     )  # fmt: skip
     found.columns = dict(zip(COLUMNS, columns, strict=True))
 
@@ -110,14 +110,14 @@ def _parse_timestamps_singly(found: BlockRows, rows: list[Row], text: BlockText)
         if not head.stamped:
             found.add_time(next((seen for at in range(line - 1, looked_at, -1) if (seen := text.read_time(at))), None))
             looked_at = line
-            told = False
+            has_own = False
         else:
             own = parse_line_time(head.style, text.block[start:stop]) if head.usual else text.read_time(line)
             found.add_time(own)
-            told = own is not None
-            found.impossible += not told
+            has_own = own is not None
+            found.impossible += not has_own
         year, _, local, zone, digits = found.last or NO_TIME
-        timestamps.append((year or found.turns, local, zone, digits if told else -1))
+        timestamps.append((year or found.turns, local, zone, digits if has_own else -1))
     years, locals_, zones, decimals = map(list, zip(*timestamps, strict=True))
     return years, locals_, zones, decimals
 

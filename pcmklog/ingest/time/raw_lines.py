@@ -271,7 +271,7 @@ def _find_line_bounds(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
 def _get_block_start(chunk: Row) -> BlockStart:
     year = (chunk.base_year or 2000) + chunk.first_year if chunk.first_year < YEARLESS else 0
     month = int(np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int) % 12) + 1
-    return BlockStart(chunk.first_face, chunk.first_zone, year, month)
+    return BlockStart(chunk.first_local_time, chunk.first_zone, year, month)
 
 
 @once

@@ -62,13 +62,13 @@ group by s.id, s.path order by s.id
 """
 # The scheduler names the time of a failure with its year, and repeats it for as long as the failure is kept.
 FAILURES = r"""
-with told as (
+with failure as (
   select source, local,
     try_strptime(regexp_extract(fields->>'at', '\w+ +\d+ [\d:]+ \d{4}'), '%b %d %H:%M:%S %Y') as named
   from raw_event where kind in ('resource.failure_recorded', 'resource.unrecoverable') and year < 1000
 )
 select s.node, epoch(max(named)) as named, arg_max(local, (named, local)) as local
-from told join source s on s.id = told.source
+from failure join source s on s.id = failure.source
 where year(named) between 2000 and 2200 group by s.id, s.node order by s.id
 """
 EPOCHS = "select node, min(epoch) as first, max(epoch) as last from epoch_line group by node"

@@ -58,7 +58,7 @@ RULES = (
 )  # fmt: skip
 PROOFS = """
 select l.node, l.history, (case when l.year < 1000 then epoch(make_timestamp((l.local * 1000000)::bigint)
-    + to_years((s.base_year + l.year - 2000)::integer)) else l.local end) as face, l.epoch
+    + to_years((s.base_year + l.year - 2000)::integer)) else l.local end) as local_time, l.epoch
 from epoch_line l join source s on s.id = l.source
 where l.zone is null and l.node is not null and (l.year >= 1000 or s.base_year is not null)
 order by l.node, l.epoch
@@ -109,18 +109,18 @@ LINES = """
 create temp table zoned as
 select r.source, r.line, ?::double as utc_offset,
   case when r.year < 1000 then epoch(make_timestamp((r.local * 1000000)::bigint)
-    + to_years((s.base_year + r.year - 2000)::integer)) else r.local end as face
+    + to_years((s.base_year + r.year - 2000)::integer)) else r.local end as local_time
 from raw_event r join source s on s.id = r.source left join node_alias a on a.host = r.host
 where coalesce(a.node, s.node) = ? and r.zone is null and r.local is not null
   and (r.year >= 1000 or s.base_year is not null)
 """
 # What the clock shows twice (from the second bound to the first) is after the change once a file has fallen back.
 CHANGED = """
-update zoned set utc_offset = $1 where face >= $2 or (face >= $3 and line >= (
+update zoned set utc_offset = $1 where local_time >= $2 or (local_time >= $3 and line >= (
   select min(f.line) from (
-    select source, line, face, lag(face) over (partition by source order by line) as before from zoned
+    select source, line, local_time, lag(local_time) over (partition by source order by line) as before from zoned
   ) f
-  where f.source = zoned.source and f.before - f.face > 1200 and f.face >= $3 and f.face < $2))
+  where f.source = zoned.source and f.before - f.local_time > 1200 and f.local_time >= $3 and f.local_time < $2))
 """
 ENDS = """
 insert into zone_end
@@ -149,10 +149,14 @@ def resolve_zones(store: Store, given: Mapping[str, str]) -> None:
     """Fill `node_zone` and `zone_shift`."""
     spans = {row.node: (row.first, row.last) for row in store.rows(SPANS)}
     every = {row.node for row in store.table("source") if row.node is not None} | set(spans)
-    said = {node: text for node in sorted(every) if (text := given.get(node, given.get(""))) is not None}
+    given_zones = {node: text for node in sorted(every) if (text := given.get(node, given.get(""))) is not None}
     weaker = [_prove_by_file_times(store), _prove_by_timestamps(store), _prove_by_files(store)]
     by_name = {node: zone for zones in weaker for node, zone in zones.items()}
-    proofs = [*weaker, *_prove_by_lines(store, by_name), {node: _parse_given_zone(text) for node, text in said.items()}]
+    proofs = [
+        *weaker,
+        *_prove_by_lines(store, by_name),
+        {node: _parse_given_zone(text) for node, text in given_zones.items()},
+    ]
     found = {node: zone for zones in proofs for node, zone in zones.items()}
     _note_contradictions(
         store, found, proofs, {node: _find_last_time(store, node, spans.get(node, (0, None))[1]) for node in found}
@@ -261,15 +265,15 @@ def _prove_by_file_times(store: Store) -> dict[str, ProvedZone]:
     The time at which a log was copied is no such time, but is so by the same hours for two logs with different ends
     next to never.  That they are in UTC is what an archive without zones says of all.
     """
-    told: dict[str, list[tuple[float, float]]] = {}
+    proofs_by_node: dict[str, list[tuple[float, float]]] = {}
     for row in _list_source_ends(store):
         if row.role != "log" or row.mtime is None or row.last_zone is not None:
             continue
-        offset = round((row.face - row.mtime) / ZONE_STEP_S) * ZONE_STEP_S
-        if 0 < abs(offset) <= MAX_UTC_OFFSET_S and abs(row.face - row.mtime - offset) <= MAX_WRITE_DELAY_S:
-            told.setdefault(row.node, []).append((offset, row.face))
+        offset = round((row.local_time - row.mtime) / ZONE_STEP_S) * ZONE_STEP_S
+        if 0 < abs(offset) <= MAX_UTC_OFFSET_S and abs(row.local_time - row.mtime - offset) <= MAX_WRITE_DELAY_S:
+            proofs_by_node.setdefault(row.node, []).append((offset, row.local_time))
     found = {}
-    for node, ends in told.items():
+    for node, ends in proofs_by_node.items():
         offset = _choose_commonest(offset for offset, _ in ends)
         local_times = [local_time for by, local_time in ends if by == offset]
         if max(local_times) - min(local_times) >= MIN_APART_S:
@@ -281,21 +285,29 @@ def _prove_by_lines(
     store: Store, others: Mapping[str, ProvedZone]
 ) -> tuple[dict[str, ProvedZone], dict[str, ProvedZone]]:
     """Return what the CIB proves with the log, and what lines do that tell the seconds since 1970."""
-    told: dict[bool, dict[str, list[tuple[float, float]]]] = {True: {}, False: {}}
+    proofs_by_node: dict[bool, dict[str, list[tuple[float, float]]]] = {True: {}, False: {}}
     for row in store.rows(PROOFS):
-        offset = round((row.face - row.epoch - MAX_LOG_DELAY_S / 4) / ZONE_STEP_S) * ZONE_STEP_S
-        if abs(offset) <= MAX_UTC_OFFSET_S and -MAX_LOG_DELAY_S / 5 <= row.face - row.epoch - offset <= MAX_LOG_DELAY_S:
-            told[row.history].setdefault(row.node, []).append((row.epoch, offset))
-    history = {node: _combine_proofs(proofs, [others.get(node)], "history") for node, proofs in told[True].items()}
+        offset = round((row.local_time - row.epoch - MAX_LOG_DELAY_S / 4) / ZONE_STEP_S) * ZONE_STEP_S
+        if (
+            abs(offset) <= MAX_UTC_OFFSET_S
+            and -MAX_LOG_DELAY_S / 5 <= row.local_time - row.epoch - offset <= MAX_LOG_DELAY_S
+        ):
+            proofs_by_node[row.history].setdefault(row.node, []).append((row.epoch, offset))
+    history = {
+        node: _combine_proofs(proofs, [others.get(node)], "history") for node, proofs in proofs_by_node[True].items()
+    }
     # Where the offset of one node changes after the last proof of another, all of them together may tell the zone.
-    every = _combine_proofs([proof for proofs in told[False].values() for proof in proofs], [], "epoch")
+    every = _combine_proofs([proof for proofs in proofs_by_node[False].values() for proof in proofs], [], "epoch")
     return (
         {
             node: zone
             for node, zone in history.items()
-            if zone.n >= MIN_OPERATIONS and 2 * zone.n > len(told[True][node])
+            if zone.n >= MIN_OPERATIONS and 2 * zone.n > len(proofs_by_node[True][node])
         },
-        {node: _combine_proofs(proofs, [others.get(node), every], "epoch") for node, proofs in told[False].items()},
+        {
+            node: _combine_proofs(proofs, [others.get(node), every], "epoch")
+            for node, proofs in proofs_by_node[False].items()
+        },
     )
 
 
@@ -380,7 +392,7 @@ def _save_line_offsets(store: Store, node: str, changes: list[OffsetChange]) -> 
         store.execute(
             CHANGED, change.after, change.local_time, change.local_time - max(0.0, change.before - change.after)
         )
-    last = store.one("select arg_max(utc_offset, (face, line)) as by, count(distinct utc_offset) as n from zoned")
+    last = store.one("select arg_max(utc_offset, (local_time, line)) as by, count(distinct utc_offset) as n from zoned")
     if last is not None and last.n > 1:
         store.execute("insert into zone_shift select source, line, any_value(utc_offset) from zoned group by all")
         store.execute(ENDS)
@@ -390,13 +402,15 @@ def _save_line_offsets(store: Store, node: str, changes: list[OffsetChange]) -> 
 
 def _find_last_time(store: Store, node: str, year: int | None) -> float:
     """Return a time at the end of the logs of a node, by its clock."""
-    ends = (float(row.face) for row in _list_source_ends(store) if row.node == node)
+    ends = (float(row.local_time) for row in _list_source_ends(store) if row.node == node)
     return max(ends, default=datetime(year or 2000, 1, 1, tzinfo=UTC).timestamp())
 
 
 @once
 def _list_source_ends(store: Store) -> list[Row]:
-    """Return the sources of nodes with the local time of their last line as `face`, in the order of that."""
+    """Return the sources of nodes with the `local_time` of their last line, in the order of that."""
     stamped = (row for row in store.table("source") if row.node is not None and row.last_local is not None)
-    ends = (extended(row, face=compute_local_time(row.last_local, row.last_year, row.base_year)) for row in stamped)
-    return ordered((row for row in ends if row.face is not None), "node", "face")
+    ends = (
+        extended(row, local_time=compute_local_time(row.last_local, row.last_year, row.base_year)) for row in stamped
+    )
+    return ordered((row for row in ends if row.local_time is not None), "node", "local_time")

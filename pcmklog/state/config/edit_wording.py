@@ -44,8 +44,8 @@ def describe_edit(edit: Edit, before: dict[str, str], nodes: Mapping[str, str]) 
     elif edit.how == "removed":
         yield f"{what} removed"
     elif tag not in ("cib", "configuration"):
-        said = [f"{key} = {value}" for key, value in edit.values.items() if key not in ("id", "uname")]
-        yield from [f"{what}: {', '.join(said)}"] if said else []
+        details = [f"{key} = {value}" for key, value in edit.values.items() if key not in ("id", "uname")]
+        yield from [f"{what}: {', '.join(details)}"] if details else []
 
 
 def _describe_nvpair(
@@ -56,8 +56,8 @@ def _describe_nvpair(
     name = values.get("name") or before.get(f"name of {key}") or _guess_name(key, above[-1][1] if above else "")
     if tag == "op":
         subject = f"{_describe_scope(above)} operation {name}".strip()
-        said = ", ".join(f"{each} = {value}" for each, value in values.items() if each not in ("id", "name"))
-        yield f"{subject} removed" if how == "removed" else f"{subject}: {said}" if said else f"{subject} changed"
+        details = ", ".join(f"{each} = {value}" for each, value in values.items() if each not in ("id", "name"))
+        yield f"{subject} removed" if how == "removed" else f"{subject}: {details}" if details else f"{subject} changed"
         return
     subject = f"{_describe_scope(above)} {name}"
     old, new = before.get(key), values.get("value")
@@ -98,8 +98,8 @@ def _describe_details(tag: str, edit: Edit) -> str:
         parts = [edit.values[each] for each in ("class", "provider", "type") if edit.values.get(each)]
         return f" ({':'.join(parts)})" if parts else ""
     if tag in CONSTRAINTS:
-        said = [f"{each} {edit.values[each]}" for each in ENDS if edit.values.get(each)]
-        return f" ({', '.join(said)})" if said else ""
+        details = [f"{each} {edit.values[each]}" for each in ENDS if edit.values.get(each)]
+        return f" ({', '.join(details)})" if details else ""
     members = [values.get("id", "") for inner, values in edit.inside if inner == "primitive"]
     return f" ({', '.join(members)})" if members else ""
 

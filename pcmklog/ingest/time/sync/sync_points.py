@@ -46,7 +46,7 @@ where kind in (
     'corosync.stopped_by_admin', 'attrd.writer_lost', 'fencing.succeeded', 'cib.peer_stopping', 'cpg.left',
     'election.lost', 'election.passed', 'cpg.downlist_chosen'
   ) and logged is not null and node is not null and digits >= 0
-qualify count(*) over (partition by moment, node) <= 12
+qualify count(*) over (partition by occasion, node) <= 12
 order by occasion, node, logged, event
 """
 MANY_NODES = 8  # nodes; fewer are compared each with each
@@ -191,10 +191,10 @@ def _pair_nodes(rows: Iterable[Row], apart: Collection[str] = ()) -> SyncPoints:
     for row in rows:
         seen[row.occasion].append(row)
     pairs: SyncPoints = defaultdict(list)
-    for moment in seen.values():
-        middle = [row for row in moment if row.node not in apart]
-        for a in moment:
-            for b in middle if a.node in apart else moment:
+    for occasion in seen.values():
+        middle = [row for row in occasion if row.node not in apart]
+        for a in occasion:
+            for b in middle if a.node in apart else occasion:
                 if a.node != b.node:
                     pairs[a.node, b.node].append(_make_point(a, b))
     return pairs

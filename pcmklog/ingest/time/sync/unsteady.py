@@ -130,9 +130,9 @@ def _split_at_steps(jumps: list[ClockStep], points: list[SyncPoint]) -> SteppedC
         else:
             parts.append([b])
     pieces = [_fit_piece(part) for part in parts]
-    told = zip(jumps, pairwise(pieces), strict=True)
+    around = zip(jumps, pairwise(pieces), strict=True)
     return SteppedClock(
-        [s._replace(before=a.compute_offset(s.bound), after=b.compute_offset(s.logged)) for s, (a, b) in told], pieces
+        [s._replace(before=a.compute_offset(s.bound), after=b.compute_offset(s.logged)) for s, (a, b) in around], pieces
     )
 
 
