@@ -43,11 +43,11 @@ import json, sys
 from pathlib import Path
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.read import read
+from pcmklog.ingest.files.read import read_bundle
 from pcmklog.state.status import output
 from pcmklog.store import Store
 store = Store()
-read(open_bundle([Path("log")]), store, Catalog.load(), jobs=1)
+read_bundle(open_bundle([Path("log")]), store, Catalog.load(), jobs=1)
 output.read(store)
 rows = store.rows("select format, note, daemon, kind from source join raw_event on id = source")
 print(json.dumps([[[*row] for row in rows], [name for name in sys.modules if name.startswith("pcmklog.parsers.")]]))

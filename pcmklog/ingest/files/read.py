@@ -222,14 +222,14 @@ class _Reader:
             count = (
                 "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
             )
-            self.notes.append(Note("", path, count))
+            self.notes.append(Note("", path, remark))
         if n := summary.impossible:
             count = "1 line has an impossible timestamp" if n == 1 else f"{n} lines have impossible timestamps"
-            told = f"{count}, such as 25:61:61 or Feb 30; the timestamp of the line before is used instead."
-            self.notes.append(Note("", path, told))
+            remark = f"{count}, such as 25:61:61 or Feb 30; the timestamp of the line before is used instead."
+            self.notes.append(Note("", path, remark))
         if summary.unknown - cib_lines >= MANY_UNKNOWN and summary.unknown * 20 >= summary.lines:
-            told = f"{summary.unknown} of {summary.lines} lines have no known header"
-            self.notes.append(Note("", path, f"{told}; the first is line {summary.first_unknown}."))
+            count = f"{summary.unknown} of {summary.lines} lines have no known header"
+            self.notes.append(Note("", path, f"{count}; the first is line {summary.first_unknown}."))
 
     def _add_row(self, member: Member, role: str, summary: SourceSummary, note: str) -> None:
         """Add the row of the table `source`."""

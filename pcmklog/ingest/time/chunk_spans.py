@@ -29,6 +29,6 @@ def list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
         if ends := [end for end in (first, last) if end is not None]:
             yield extended(
                 chunk, above=log.first_line - 1, path=log.path, format=log.format, node=log.node,
-                base_year=log.base_year, slack=wide, first_local_time=coalesce(*local_times), first_ts=first, last_ts=last,
-                since=min(ends) - wide, until=max(ends) + wide,
+                base_year=log.base_year, slack=wide, first_local_time=coalesce(*local_times),
+                first_ts=first, last_ts=last, since=min(ends) - wide, until=max(ends) + wide,
             )  # fmt: skip
