@@ -219,7 +219,7 @@ class _Reader:
         """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
         self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
         if n := summary.cut_lines:
-            count = (
+            remark = (
                 "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."
             )
             self.notes.append(Note("", path, remark))
