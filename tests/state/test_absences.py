@@ -53,6 +53,20 @@ def test_a_failure_that_no_peer_logged_is_no_loss(tmp_path):
     assert list_kinds(load_syslog(tmp_path, node1=lines)) == [("node1", "failed", 60)]
 
 
+def test_a_killed_corosync_is_a_loss_although_pacemaker_stops_after_it(tmp_path):
+    node1 = ["00:10 corosync[40]: [QUORUM] Members[2]: 1 2", "01:04 corosync[40]: [QUORUM] Members[1]: 1"]
+    node2 = [
+        "00:00 corosync[40]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
+        "01:00 systemd[1]: corosync.service: Main process exited, code=killed, status=9/KILL",
+        "01:01 pacemakerd[60]: notice: Shutting down Pacemaker",
+        "01:02 pacemakerd[60]: notice: Shutdown complete",
+    ]
+    store = load_syslog(tmp_path, node1=node1, node2=node2)
+    assert list_titles(store) == ["node2 was lost at 10:01:04"]
+    assert list_kinds(store) == [("node2", "lost", 60)]
+
+
 def test_a_loss_counts_without_a_list_of_the_members_before_it(tmp_path):
     lines = [
         "01:00 corosync[40]: [TOTEM ] A processor failed, forming new configuration.",
@@ -84,7 +98,7 @@ def test_the_winner_of_a_fence_race_was_not_lost(tmp_path):
         "00:00 corosync[40]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
         "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
         "01:04 corosync[40]: [QUORUM] Members[1]: 1",
-        "01:20 kernel: Linux version 6.1.0-13-amd64 (debian-kernel@lists.debian.org)",
+        "01:20 kernel: Linux version 6.1.0-13-amd64 (root@build)",
     ]
     store = load_syslog(tmp_path, node1=lines)
     assert list_kinds(store) == [("node1", "failed", 64)]

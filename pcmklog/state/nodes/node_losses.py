@@ -1,4 +1,4 @@
-"""When a node ceased to run its resources.
+"""When a node ceased to run its resources, in each absence of the table `absence`.
 
 The end of a node's log is only a lower bound, because a healthy node may log nothing for days, and the moment at which
 its peers drop it is late by the token and consensus timeouts.  The peers' token timer dates the loss best: it started

@@ -79,8 +79,8 @@ class _Loss:
     seen: list[Departure] = field(default_factory=list)
     fencing: list[FencingRow] = field(default_factory=list)
 
-    def near(self, first: float, last: float) -> bool:
-        """Whether a request of this time is about this loss, or goes on with its fencing."""
+    def is_fenced_by(self, first: float, last: float) -> bool:
+        """Return whether a request of this time is about this loss, or goes on with its fencing."""
         ended = max((row.notified or row.wanted or self.ts for row in self.fencing), default=None)
         return first - FENCING_S <= self.ts <= last + FENCING_S or (ended is not None and first - ended <= FENCING_S)
 
@@ -103,7 +103,7 @@ def _collect_losses(store: Store) -> list[_Loss]:
         if (first := row.ended if row.wanted is None else row.wanted) is None:
             continue
         last = row.notified if row.notified is not None else first
-        lost = next((one for one in found if one.node == row.target and one.near(first, last)), None)
+        lost = next((one for one in found if one.node == row.target and one.is_fenced_by(first, last)), None)
         if lost is None:
             lost = _Loss(row.target, first)
             found.append(lost)
