@@ -57,8 +57,10 @@ def test_a_killed_corosync_is_a_loss_although_pacemaker_stops_after_it(tmp_path)
     node1 = ["00:10 corosync[40]: [QUORUM] Members[2]: 1 2", "01:04 corosync[40]: [QUORUM] Members[1]: 1"]
     node2 = [
         "00:00 corosync[40]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        "00:01 corosync[40]: [QUORUM] Members[1]: 2",
         "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
         "01:00 systemd[1]: corosync.service: Main process exited, code=killed, status=9/KILL",
+        "01:01 pacemakerd[60]: notice: Caught 'Terminated' signal",
         "01:01 pacemakerd[60]: notice: Shutting down Pacemaker",
         "01:02 pacemakerd[60]: notice: Shutdown complete",
     ]
@@ -98,10 +100,11 @@ def test_the_winner_of_a_fence_race_was_not_lost(tmp_path):
         "00:00 corosync[40]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
         "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
         "01:04 corosync[40]: [QUORUM] Members[1]: 1",
+        "01:05 corosync[40]: [MAIN  ] Completed service synchronization, ready to provide service.",
         "01:20 kernel: Linux version 6.1.0-13-amd64 (root@build)",
     ]
     store = load_syslog(tmp_path, node1=lines)
-    assert list_kinds(store) == [("node1", "failed", 64)]
+    assert list_kinds(store) == [("node1", "failed", 65)]
     assert list_titles(store) == []
 
 
