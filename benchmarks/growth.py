@@ -26,7 +26,7 @@ from typing import NamedTuple
 
 from benchmarks.measure import PYTHON
 from pcmklog.analyze import analyze
-from pcmklog.report import write
+from pcmklog.report import write_reports
 
 SAMPLE = Path(__file__).parent.parent / "sample_logs" / "bundles" / "corosync3-killed-and-fenced.tar.gz"
 YEAR = 2026
@@ -143,7 +143,7 @@ def profile(bundle: Path, folder: Path) -> Cost:
 
     signal.signal(signal.SIGPROF, look)
     signal.setitimer(signal.ITIMER_PROF, INTERVAL, INTERVAL)
-    write(analyze([bundle], jobs=1), ["html", "json"], folder, "report")
+    write_reports(analyze([bundle], jobs=1), ["html", "json"], folder, "report")
     signal.setitimer(signal.ITIMER_PROF, 0)
     used = resource.getrusage(resource.RUSAGE_SELF)
     cpu = used.ru_utime + used.ru_stime

@@ -92,14 +92,14 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
     from pcmklog.query import timeline as timelines
-    from pcmklog.report import drawn
+    from pcmklog.report import render_scene
     from pcmklog.report.picture import svg
 
     done = _run_pipeline(paths, **options)
     nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
     report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False)
     span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
-    return drawn(svg.paper(report, nodes if wanted.nodes else (), span), fmt)
+    return render_scene(svg.paper(report, nodes if wanted.nodes else (), span), fmt)
 
 
 def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Iterator[RawLine]:

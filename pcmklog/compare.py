@@ -87,7 +87,7 @@ def compare(a: Side, b: Side) -> dict[str, Any]:
 
 def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
     """Two starts, or two stops, of one bundle.  Raises PcmklogError for one that there is not, and for unlike ones."""
-    known = {str(row["id"]): row for row in facts.rows(report, "sequences")}
+    known = {str(row["id"]): row for row in facts.get_rows(report, "sequences")}
     for name in (first, second):
         if name not in known:
             have = f"it has {', '.join(known)}" if known else "it has none"
@@ -102,7 +102,7 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
 def render(compared: Row, fmt: str, width: int = 80) -> str:
     """The comparison as text, Markdown or JSON, one of `FORMATS`."""
     if fmt == "json":
-        return wording.tame_json(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
+        return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
     return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"
 
 
@@ -110,40 +110,40 @@ def render(compared: Row, fmt: str, width: int = 80) -> str:
 
 
 def _names(report: Report) -> set[str]:
-    return {str(node["name"]) for node in facts.rows(report, "nodes")}
+    return {str(node["name"]) for node in facts.get_rows(report, "nodes")}
 
 
 def _head(report: Report) -> dict[str, Any]:
-    bundle = facts.inner(report, "bundle")
+    bundle = facts.get_section(report, "bundle")
     return {
         "name": bundle.get("name"),
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
-        "verdict": facts.headline(report),
-        "findings": facts.counts(report),
+        "verdict": facts.format_headline(report),
+        "findings": facts.count_by_severity(report),
     }
 
 
 def _counts(report: Report) -> dict[str, str]:
-    walks = facts.rows(report, "sequences")
+    walks = facts.get_rows(report, "sequences")
     told: Counter[str] = Counter()
-    told["nodes"] = len(facts.rows(report, "nodes"))
-    told["memberships"] = len(facts.rows(report, "memberships"))
-    told["memberships that lost a node"] = sum(bool(row.get("left")) for row in facts.rows(report, "memberships"))
-    for row in facts.rows(report, "fencing"):
+    told["nodes"] = len(facts.get_rows(report, "nodes"))
+    told["memberships"] = len(facts.get_rows(report, "memberships"))
+    told["memberships that lost a node"] = sum(bool(row.get("left")) for row in facts.get_rows(report, "memberships"))
+    for row in facts.get_rows(report, "fencing"):
         told[f"fencing {row.get('outcome')}"] += 1
     for row in walks:
         told[f"{row['kind']} {row['outcome']}"] += 1
-    for severity, number in facts.counts(report).items():
+    for severity, number in facts.count_by_severity(report).items():
         told[f"findings: {severity}"] = number
     return {what: str(number) for what, number in told.items()}
 
 
 def _versions(report: Report, *, same: bool) -> dict[str, str]:
     """Releases by node, or of all nodes together where the nodes have other names."""
-    told: dict[str, dict[str, None]] = {"stack": {facts.stack(report): None}}
-    for node in facts.rows(report, "nodes"):
-        for product, version in facts.versions(node).items():
+    told: dict[str, dict[str, None]] = {"stack": {facts.format_cluster_stack(report): None}}
+    for node in facts.get_rows(report, "nodes"):
+        for product, version in facts.get_versions(node).items():
             told.setdefault(f"{product} on {node['name']}" if same else product, {})[version] = None
     return {what: ", ".join(sorted(values)) for what, values in told.items()}
 
@@ -171,17 +171,17 @@ def _values(found: Sequence[str] | None) -> str | None:
 
 def _findings(report: Report, *, same: bool) -> dict[tuple[str, str], list[Row]]:
     found: dict[tuple[str, str], list[Row]] = {}
-    for row in facts.rows(report, "findings"):
-        where = (facts.whereabouts(row) if same else "a node") if row.get("node") else "cluster"
+    for row in facts.get_rows(report, "findings"):
+        where = (facts.format_finding_nodes(row) if same else "a node") if row.get("node") else "cluster"
         found.setdefault((str(row["code"]), where), []).append(row)
     return found
 
 
 def _told(key: tuple[str, str], rows: list[Row]) -> dict[str, Any]:
-    worst = min(rows, key=lambda row: facts.rank_severity(facts.severity(row)))
+    worst = min(rows, key=lambda row: facts.rank_severity(facts.get_severity(row)))
     return {
         "code": key[0],
-        "severity": facts.severity(worst),
+        "severity": facts.get_severity(worst),
         "where": key[1],
         "times": len(rows),
         "title": worst.get("title"),
@@ -196,8 +196,8 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]
     each other, the nearest first; then the rest.  What still has none, a second start that failed where B has one
     start, is compared with the nearest though that is taken: it is what differs.
     """
-    left = {str(row["id"]): row for row in facts.rows(b, "sequences")}
-    rows, found = facts.rows(a, "sequences"), dict[str, Row]()
+    left = {str(row["id"]): row for row in facts.get_rows(b, "sequences")}
+    rows, found = facts.get_rows(a, "sequences"), dict[str, Row]()
     places = [_places(each) for each in (a, b)]
 
     def gap(row: Row, other: Row) -> float:
@@ -218,7 +218,7 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]
             if str(row["id"]) not in found and str(other["id"]) in left:
                 found[str(row["id"])] = left.pop(str(other["id"]))
     for row in rows:
-        near = min(likes(row, facts.rows(b, "sequences")), key=lambda pair: pair[0], default=None)
+        near = min(likes(row, facts.get_rows(b, "sequences")), key=lambda pair: pair[0], default=None)
         if near and str(row["id"]) not in found and near[2]["outcome"] != row["outcome"]:
             found[str(row["id"])] = near[2]
     return [(row, found.get(str(row["id"]))) for row in rows]
@@ -226,10 +226,10 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]
 
 def _places(report: Report) -> dict[str, float]:
     """Where in the time of its bundle each start and stop began, in seconds from the bundle's first line."""
-    first = (facts.inner(report, "bundle").get("span") or [None])[0]
+    first = (facts.get_section(report, "bundle").get("span") or [None])[0]
     return {
-        str(row["id"]): wording.seconds(first, row.get("began") or row.get("ended")) or 0.0
-        for row in facts.rows(report, "sequences")
+        str(row["id"]): wording.measure_seconds(first, row.get("began") or row.get("ended")) or 0.0
+        for row in facts.get_rows(report, "sequences")
     }
 
 
@@ -238,7 +238,7 @@ def _compared(matched: Sequence[tuple[Row, Row | None]], b: Report) -> Iterator[
     for row, other in matched:
         yield _row(row, other)
     taken = {str(other["id"]) for _, other in matched if other}
-    for row in facts.rows(b, "sequences"):
+    for row in facts.get_rows(b, "sequences"):
         if str(row["id"]) not in taken:
             yield _row(None, row)
 
@@ -246,7 +246,7 @@ def _compared(matched: Sequence[tuple[Row, Row | None]], b: Report) -> Iterator[
 def _row(a: Row | None, b: Row | None) -> dict[str, Any]:
     told = [_named(_sequence(row)) if row else None for row in (a, b)]
     alike = _pair(a, b)["steps"] if a and b else ()
-    differ = f"{wording.count(len(alike), 'step')} differ" if len(alike) != 1 else "1 step differs"
+    differ = f"{wording.format_count(len(alike), 'step')} differ" if len(alike) != 1 else "1 step differs"
     return {
         "kind": (a or b or {}).get("kind"),
         "a": told[0],
@@ -279,13 +279,13 @@ def _steps(sequence: Row) -> dict[str, float]:
     found: dict[str, float] = {}
     before = sequence.get("began")
     for step in sequence.get("steps") or ():
-        found.setdefault(str(step["step"]), round(wording.seconds(before, step.get("at")) or 0.0, 3))
+        found.setdefault(str(step["step"]), round(wording.measure_seconds(before, step.get("at")) or 0.0, 3))
         before = step.get("at") or before
     return found
 
 
 def _sequence(row: Row) -> dict[str, Any]:
-    length = wording.seconds(row.get("began"), row.get("ended"))
+    length = wording.measure_seconds(row.get("began"), row.get("ended"))
     named = {name: row.get(name) for name in ("id", "node", "stack", "began", "outcome")}
     return named | {"seconds": None if length is None else round(length, 3)}
 
@@ -314,7 +314,8 @@ def _differ(compared: Row) -> bool:
 
 
 def _named(sequence: Row) -> str:
-    return f"{sequence['id']} of {sequence['node']} {sequence['outcome']}, {wording.duration(sequence['seconds'])}"
+    took = wording.format_exact_duration(sequence["seconds"])
+    return f"{sequence['id']} of {sequence['node']} {sequence['outcome']}, {took}"
 
 
 def _seconds(row: Row, which: str) -> str:
@@ -322,19 +323,19 @@ def _seconds(row: Row, which: str) -> str:
 
 
 def _cell(value: object) -> str:
-    return wording.UNKNOWN if value is None else wording.one_line(str(value))
+    return wording.UNKNOWN if value is None else wording.flatten_text(str(value))
 
 
 def _heads(compared: Row) -> Iterator[str]:
     for letter in ("a", "b"):
         head = compared[letter]
-        stretch = wording.brief(*(head.get("span") or (None, None)))
+        stretch = wording.format_short_range(*(head.get("span") or (None, None)))
         yield f"{letter.upper()}: {head['name']}, {stretch} UTC; {', '.join(head['nodes'])}; {head['verdict']}"
 
 
 def _text(compared: Row, width: int) -> Iterator[str]:
     for line in _heads(compared):
-        yield from _lay_out([(wording.one_line(line),)], width)
+        yield from _lay_out([(wording.flatten_text(line),)], width)
     for title, heads, rows in _tables(compared):
         yield ""
         yield from _lay_out([(title,)], width)

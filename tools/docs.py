@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from pcmklog.report.upstream import documentation
+from pcmklog.report.upstream import find_documentation
 from pcmklog.rule import REMEDY, WHAT, WHY, Rule, rules
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -84,7 +84,7 @@ def _sections(rule: Rule) -> Iterator[str]:
         after = rule.page.split(f"## {heading}\n", 1)[1]
         yield from (f"#### {heading}", "", after.split("\n## ", 1)[0].strip(), "")
     yield from ("#### Detectors", "", rule.detectors, "")
-    if page := documentation(rule.code):
+    if page := find_documentation(rule.code):
         yield from (f"Documentation: [{page.title}]({page.url})", "")
 
 

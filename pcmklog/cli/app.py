@@ -143,9 +143,9 @@ def chosen_range(window: TimeRange) -> Wanted | None:
 
 def fail(sentence: str) -> int:
     """Print an error as one line; gives the exit status."""
-    from pcmklog.report.wording import one_line
+    from pcmklog.report.wording import flatten_text
 
-    line = one_line(sentence).encode("utf-8", "backslashreplace").decode()
+    line = flatten_text(sentence).encode("utf-8", "backslashreplace").decode()
     print(f"pcmklog: error: {line}", file=sys.stderr)
     return FAILED
 

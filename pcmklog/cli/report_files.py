@@ -66,14 +66,14 @@ def identity(report: Report) -> list[Any]:
 
 def describe_application_logs(report: Report) -> str:
     """Say in one line of which logs the page has lines of applications, and how to leave them out."""
-    from pcmklog.report.wording import one_line
+    from pcmklog.report.wording import flatten_text
 
     applications = report["applications"]
     logs = [
         log["file"] + (f" ({join_first(log['programs'], MAX_NAMED_PROGRAMS)})" if log["programs"] else "")
         for log in applications["logs"]
     ]
-    named = one_line(join_first(logs, MAX_NAMED_LOGS))
+    named = flatten_text(join_first(logs, MAX_NAMED_LOGS))
     if applications["only_evidence"]:
         return f"Of applications the page has only the evidence: {named}"
     return f"The page has lines of applications; check them before you send it, or use --no-application-lines: {named}"

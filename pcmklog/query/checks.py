@@ -154,14 +154,14 @@ def count_status(answer: Mapping[str, Any], *statuses: str) -> int:
 
 def render_json(answer: Mapping[str, Any]) -> str:
     """Return the whole answer as JSON."""
-    return wording.tame_json(json.dumps(answer, indent=1, ensure_ascii=False)) + "\n"
+    return wording.escape_json_controls(json.dumps(answer, indent=1, ensure_ascii=False)) + "\n"
 
 
 def render_text(answer: Mapping[str, Any], width: int) -> str:
     """Return the traps first, then the loss of each node, then what passed and what could not be checked."""
     lines, wrapper = [], textwrap.TextWrapper(width, break_long_words=False, break_on_hyphens=False)
     for indent, text in (row for cluster in answer["clusters"] for row in _list_rows(answer, cluster)):
-        plain = wording.one_line(text)
+        plain = wording.flatten_text(text)
         if COMMAND.fullmatch(plain):
             lines.append(" " * (indent + 4) + plain[1:-1])
         else:

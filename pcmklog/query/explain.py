@@ -16,8 +16,8 @@ from pcmklog.ingest.catalog import Catalog, Template
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import PcmklogError
-from pcmklog.report.upstream import documentation
-from pcmklog.report.wording import one_line
+from pcmklog.report.upstream import find_documentation
+from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
 from pcmklog.store import Row, Store
 
@@ -75,7 +75,7 @@ def describe_rule(code: str, rules: Sequence[Rule]) -> str:
     found = next((rule for rule in rules if rule.code == code.upper()), None)
     if found is None:
         raise PcmklogError(f"There is no rule {code}; `pcmklog rules list` lists them.")
-    page = documentation(found.code)
+    page = find_documentation(found.code)
     more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
     heading = f"{found.code} {found.name} ({found.severity})"
     return f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}"
@@ -85,7 +85,7 @@ def as_text(found: Meaning) -> str:
     """The meaning in a few lines."""
     template = found.template
     if template is None:
-        return f"{one_line(found.line)}\n  not recognised\n"
+        return f"{flatten_text(found.line)}\n  not recognised\n"
     product, _, path = template.origin.partition(" ")
     indent = " " * 12
     rows = [
@@ -97,4 +97,4 @@ def as_text(found: Meaning) -> str:
         ("releases", template.versions and f"{product} {template.versions}"),
         ("rules", ", ".join(rule.code for rule in found.rules)),
     ]
-    return "".join([f"{one_line(found.line)}\n", *(f"  {name:9} {value}\n" for name, value in rows if value)])
+    return "".join([f"{flatten_text(found.line)}\n", *(f"  {name:9} {value}\n" for name, value in rows if value)])

@@ -9,7 +9,7 @@ from typing import Any
 
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.query.whois import Moment, Profile
-from pcmklog.report.wording import one_line, tame_json
+from pcmklog.report.wording import escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, Zone, format_iso, local
 
 MOST = 40  # moments of a chapter on a terminal
@@ -25,27 +25,30 @@ def as_text(profiles: Sequence[Profile], width: int) -> str:
 
 def as_json(profiles: Sequence[Profile]) -> str:
     """All of it, uncut."""
-    return tame_json(json.dumps([_document(profile) for profile in profiles], indent=1, ensure_ascii=False)) + "\n"
+    return (
+        escape_json_controls(json.dumps([_document(profile) for profile in profiles], indent=1, ensure_ascii=False))
+        + "\n"
+    )
 
 
 def _text(profile: Profile, width: int) -> str:
-    lines = [f"{one_line(profile.name)}: {one_line(profile.what)}"]
+    lines = [f"{flatten_text(profile.name)}: {flatten_text(profile.what)}"]
     for name, value in profile.facts.items():
         head = f"  {name:{ROOM}}"
         # Only the steps of an advice are ours; other values may hold anything.
         for part in value.splitlines() if name == "Next" else [value]:
             is_command = COMMAND.fullmatch(part.strip())
-            text = one_line(part)
+            text = flatten_text(part)
             lines += [f"{head}   {text.strip('`')}"] if is_command else _wrapped(head, text, width)
             head = " " * len(head)
     for head, moments in profile.chapters.items():
         lines += ["", head]
         for moment in moments[:MOST]:
-            lines += _wrapped(f"  {_stamp(moment, profile.zone)}  ", one_line(moment.text), width)
+            lines += _wrapped(f"  {_stamp(moment, profile.zone)}  ", flatten_text(moment.text), width)
         lines += [f"  ... and {len(moments) - MOST:,} more: --format json has all"] if len(moments) > MOST else []
     for head, line in (("First line about it", profile.first), ("Last line about it", profile.last)):
         if line:
-            lines += ["", f"{head}, {one_line(line.file)}:{line.line}", f"  {one_line(line.text)}"]
+            lines += ["", f"{head}, {flatten_text(line.file)}:{line.line}", f"  {flatten_text(line.text)}"]
     return "\n".join(lines) + "\n"
 
 

@@ -38,23 +38,23 @@ SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}
 
 
 def render(report: Mapping[str, Any], fmt: str) -> str:
-    """Give the report in one format, a key of `RENDERERS`."""
-    with in_report_zone(report):
+    """Render the report as text in one format, a key of `RENDERERS`."""
+    with use_report_zone(report):
         text: str = import_module(RENDERERS[fmt]).render(report)
     return text
 
 
-def encoded(report: Mapping[str, Any], fmt: str) -> bytes:
-    """Give what a file of one format holds, a key of `RENDERERS` or `PAINTERS`."""
+def render_bytes(report: Mapping[str, Any], fmt: str) -> bytes:
+    """Render the report as the bytes of a file; `fmt` is a key of `RENDERERS` or `PAINTERS`."""
     if fmt in RENDERERS:
         return render(report, fmt).encode("utf-8")
-    with in_report_zone(report):
+    with use_report_zone(report):
         painted: bytes = import_module(PAINTERS[fmt]).render(report)
     return painted
 
 
-def in_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
-    """Bind the zone that the report names, for the views and templates that format its times."""
+def use_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
+    """Return a context in which times are formatted in the report's display time zone."""
     from pcmklog.ingest.time.display import parse_display_zone  # noqa: PLC0415 - views of what is analysed already need no more
 
     wanted = parse_display_zone(report.get("display_timezone"))
@@ -63,17 +63,17 @@ def in_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
     return shown_in(NODE_TIME if untold and wanted == IN_UTC else wanted)
 
 
-def drawn(scene: Scene, fmt: str) -> bytes:
-    """Give a drawing as svg or png."""
+def render_scene(scene: Scene, fmt: str) -> bytes:
+    """Render a drawing as SVG or PNG."""
     picture: str | bytes = import_module(PAINTERS.get(fmt) or RENDERERS[fmt]).draw(scene)
     return picture.encode("utf-8") if isinstance(picture, str) else picture
 
 
-def write(
+def write_reports(
     report: Mapping[str, Any], formats: Iterable[str], directory: Path, stem: str, mode: int | None = None
 ) -> list[Path]:
-    """Write `directory/stem.<suffix>` for each format, each whole or not at all, and give the paths in that order."""
-    rendered = [(directory / f"{stem}.{SUFFIXES.get(fmt, fmt)}", encoded(report, fmt)) for fmt in formats]
+    """Write `directory/stem.<suffix>` atomically for each format, and return the paths in that order."""
+    rendered = [(directory / f"{stem}.{SUFFIXES.get(fmt, fmt)}", render_bytes(report, fmt)) for fmt in formats]
     try:
         directory.mkdir(parents=True, exist_ok=True)
     except OSError as error:

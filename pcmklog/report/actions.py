@@ -25,8 +25,8 @@ ASKED = ("Loss noticed", "Recovery calculated", "Fencing scheduled", "Fencing at
 """The questions about a node that was lost or fenced, behind the first, as heads of columns."""
 
 
-class Check(NamedTuple):
-    """An invariant: the sentence, how it stands, what was compared or lacks, and the breaches."""
+class InvariantCheck(NamedTuple):
+    """The result of checking an invariant: its sentence, status, what was compared or is missing, and breaches."""
 
     sentence: str
     status: str
@@ -34,53 +34,53 @@ class Check(NamedTuple):
     breaches: tuple[Row, ...]
 
 
-def checks(report: Report) -> list[Check]:
-    """Give the invariants, the violated ones first."""
+def list_invariant_checks(report: Report) -> list[InvariantCheck]:
+    """Return the invariants, the violated ones first."""
     found = [
-        Check(
+        InvariantCheck(
             str(row.get("sentence") or ""),
             STATUS.get(str(row.get("status")), wording.UNKNOWN),
             str(row.get("what") or row.get("lacks") or ""),
             tuple(row.get("breaches") or ()),
         )
-        for row in facts.rows(report, "invariants")
+        for row in facts.get_rows(report, "invariants")
     ]
     return sorted(found, key=lambda check: check.status != STATUS["violated"])
 
 
-def checked(report: Report) -> str:
-    """Say in one line how the invariants stand; empty for a report without."""
-    found = [str(row.get("status")) for row in facts.rows(report, "invariants")]
+def summarize_invariants(report: Report) -> str:
+    """Count the invariants by status in one line; return "" for a report that has none."""
+    found = [str(row.get("status")) for row in facts.get_rows(report, "invariants")]
     return ", ".join(f"{found.count(status)} {word}" for status, word in COUNTED.items() if status in found)
 
 
-def operation(row: Row) -> str:
-    """Say what happened to a node and what the cluster did: one sentence or two."""
+def describe_operation(row: Row) -> str:
+    """Describe what happened to a node and which resources the cluster moved."""
     text = f"{row.get('node')} {KINDS.get(str(row.get('kind')), 'went')}"
     if row.get("asked_by"):
         text += f", requested by {row['asked_by']}"
     if row.get("kind") == "shutdown":
         text += f"; the shutdown was {row.get('outcome') or 'unknown'}"
-    moves = [move(each, row.get("began")) for each in row.get("moves") or ()]
+    moves = [describe_move(each, row.get("began")) for each in row.get("moves") or ()]
     more = f" and {len(moves) - MOVES} more" if len(moves) > MOVES else ""
     if moves:
         return f"{text}. {'; '.join(moves[:MOVES])}{more}."
     return f"{text}. No resource was moved."
 
 
-def move(row: Row, began: object = None) -> str:
-    """Say `move vip from alpha to beta: ok after 0.3 s`."""
+def describe_move(row: Row, began: object = None) -> str:
+    """Describe one resource action: `move vip from alpha to beta: ok after 0.3 s`."""
     source, target = row.get("from"), row.get("to")
     way = f"{f' from {source}' if source and source != target else ''}{f' to {target}' if target else ''}"
     if row.get("action") in ("start", "restart", "promote"):
         way = f" on {target}"
-    after = wording.seconds(str(began) if began else None, row.get("done"))
-    took = f" after {wording.duration(after)}" if after is not None and row.get("outcome") == "ok" else ""
+    after = wording.measure_seconds(str(began) if began else None, row.get("done"))
+    took = f" after {wording.format_exact_duration(after)}" if after is not None and row.get("outcome") == "ok" else ""
     return f"{row.get('action')} {row.get('resource')}{way}: {row.get('outcome')}{took}"
 
 
-def fencing(row: Row) -> str:
-    """Say who wanted whom fenced, with what, and what came of it."""
+def describe_fencing(row: Row) -> str:
+    """Describe a fencing operation: its target, requester, device and outcome."""
     asker = " on ".join(str(row[key]) for key in ("client", "origin") if row.get(key)) or "an unknown client"
     action = f" ({row['action']})" if row.get("action") else ""
     text = f"{row.get('target')}{action}: requested by {asker}"
@@ -88,19 +88,19 @@ def fencing(row: Row) -> str:
         text += f", because {str(row['reason']).removeprefix('because ')}"
     if row.get("device") or row.get("executor"):
         text += "; " + " by ".join(str(row[key]) for key in ("device", "executor") if row.get(key))
-    took = f" after {wording.duration(row['seconds'])}" if row.get("seconds") is not None else ""
+    took = f" after {wording.format_exact_duration(row['seconds'])}" if row.get("seconds") is not None else ""
     said = f" ({row['said']})" if row.get("said") else ""
-    back = f"; back at {wording.stamp(row['returned'], row.get('ended'))}" if row.get("returned") else ""
+    back = f"; back at {wording.format_timestamp(row['returned'], row.get('ended'))}" if row.get("returned") else ""
     return f"{text}; {row.get('outcome')}{took}{said}{back}"
 
 
-def nodes_lost(cases: list[Row]) -> list[Row]:
-    """Choose the cases of nodes, whose answers fit into the columns `ASKED`."""
+def select_node_cases(cases: list[Row]) -> list[Row]:
+    """Return the cases about a lost node, whose answers fit the columns in `ASKED`."""
     return [case for case in cases if _of_node(case)]
 
 
-def others(cases: list[Row]) -> list[Row]:
-    """Choose the cases of resources."""
+def select_resource_cases(cases: list[Row]) -> list[Row]:
+    """Return the cases about a failed resource."""
     return [case for case in cases if not _of_node(case)]
 
 
@@ -108,8 +108,8 @@ def _of_node(case: Row) -> bool:
     return case.get("kind") == "node" and len(case.get("answers") or ()) == len(STEPS) + 1
 
 
-def short(case: Row) -> str:
-    """Say in one line how far the cluster came with a node that was lost; of a resource what was done."""
+def summarize_case(case: Row) -> str:
+    """Summarize in one line how the cluster handled a lost node or a failed resource."""
     answers = list(case.get("answers") or ())
     if not _of_node(case):
         last = answers[-1] if answers else {}

@@ -14,7 +14,7 @@ BASES = {"same time": " (around the same time)"}
 
 
 class DiagnosisRow(NamedTuple):
-    """A label, what is said under it, and the line that proves it."""
+    """One labelled row of a diagnosis, with the log line that supports it."""
 
     label: str
     text: str
@@ -34,8 +34,8 @@ def list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
 
 
 def _describe(statement: Mapping[str, Any], began: str | None) -> DiagnosisRow:
-    when = wording.stamp(statement["at"], began).split(".")[0] if statement["at"] else ""
+    when = wording.format_timestamp(statement["at"], began).split(".")[0] if statement["at"] else ""
     where = " ".join(filter(None, (when, statement["node"] != NOBODY and statement["node"])))
     text = f"{where}{': ' * bool(where)}{statement['text']}{BASES.get(statement['basis'], '')}"
-    label = LABELS.get(statement["role"]) or facts.capital(statement["role"])
+    label = LABELS.get(statement["role"]) or facts.capitalize_sentence(statement["role"])
     return DiagnosisRow(label, text, next(iter(statement["evidence"]), None))

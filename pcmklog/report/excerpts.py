@@ -15,8 +15,11 @@ EVIDENCE = 40
 """More proof than this for one finding convinces nobody."""
 
 
-class Shown(NamedTuple):
-    """A line of an excerpt; `number` None is a gap, `origin` where the message of a proof comes from."""
+class ExcerptLine(NamedTuple):
+    """A line of a log excerpt, or a gap if `number` is None.
+
+    `proof` marks evidence, and `origin` says where its message comes from.
+    """
 
     number: int | None
     text: str
@@ -25,21 +28,21 @@ class Shown(NamedTuple):
 
 
 class Excerpt(NamedTuple):
-    """Some lines of one file."""
+    """Some lines of one log file."""
 
     file: str
     node: str | None
-    lines: tuple[Shown, ...]
+    lines: tuple[ExcerptLine, ...]
 
 
-def excerpts(report: Report, finding: Row, *, context: bool = True) -> list[Excerpt]:
-    """Give what proves a finding: its context where the report has one, and the bare lines that no context holds."""
-    around = (facts.inner(report, "context").get(str(finding.get("id"))) or ()) if context else ()
+def list_excerpts(report: Report, finding: Row, *, context: bool = True) -> list[Excerpt]:
+    """Return the log excerpts for a finding: its evidence, with surrounding lines where the report has them."""
+    around = (facts.get_section(report, "context").get(str(finding.get("id"))) or ()) if context else ()
     shown = [_context(piece, finding) for piece in around]
     held = {(piece.file, line.number) for piece in shown for line in piece.lines}
     proof = list(finding.get("evidence") or ())[:EVIDENCE]
     bare = [row for row in proof if (str(row.get("file")), row.get("line")) not in held]
-    origins = facts.inner(report, "origins").get(str(finding.get("id"))) or ()
+    origins = facts.get_section(report, "origins").get(str(finding.get("id"))) or ()
     known = {(row.get("file"), row.get("line")): origin for row, origin in zip(proof, origins, strict=False)}
     return [_with_origins(piece, known) for piece in [*shown, *_bare(bare)]]
 
@@ -49,8 +52,8 @@ def _with_origins(piece: Excerpt, known: Mapping[tuple[Any, Any], str]) -> Excer
     return piece._replace(lines=tuple(lines))
 
 
-def weight(pieces: list[Excerpt]) -> int:
-    """Give about how many bytes the excerpts take in a page, markup and escapes included."""
+def estimate_html_bytes(pieces: list[Excerpt]) -> int:
+    """Estimate how many bytes the excerpts take in a page, including markup and escapes."""
     return sum(
         60 + len(line.text) + len(line.origin) + 5 * _escapes(line.text) for piece in pieces for line in piece.lines
     )
@@ -61,7 +64,11 @@ def _context(piece: Row, finding: Row) -> Excerpt:
     file, first = str(piece.get("file")), int(piece.get("first_line") or 1)
     marked |= {row.get("line") for row in finding.get("evidence") or () if row.get("file") == file}
     lines = enumerate(piece.get("lines") or (), first)
-    return Excerpt(file, piece.get("node"), tuple(Shown(number, cut(text), number in marked) for number, text in lines))
+    return Excerpt(
+        file,
+        piece.get("node"),
+        tuple(ExcerptLine(number, truncate_line(text), number in marked) for number, text in lines),
+    )
 
 
 def _bare(proof: list[Row]) -> Iterator[Excerpt]:
@@ -73,18 +80,18 @@ def _bare(proof: list[Row]) -> Iterator[Excerpt]:
         yield Excerpt(file, found[0].get("node"), tuple(_with_gaps(found)))
 
 
-def _with_gaps(found: list[Row]) -> Iterator[Shown]:
+def _with_gaps(found: list[Row]) -> Iterator[ExcerptLine]:
     before: int | None = None
     for number, text in sorted({(int(row.get("line") or 0), str(row.get("text") or "")) for row in found}):
         if before is not None and number > before + 1:
-            yield Shown(None, "", proof=False)
-        yield Shown(number, cut(text), proof=True)
+            yield ExcerptLine(None, "", proof=False)
+        yield ExcerptLine(number, truncate_line(text), proof=True)
         before = number
 
 
-def cut(text: str) -> str:
-    """Shorten a raw line that is too long for a page, and tell by how much."""
-    text = wording.tame(text.rstrip("\r\n"))
+def truncate_line(text: str) -> str:
+    """Shorten a raw log line that is too long for a page, and note how many characters were cut."""
+    text = wording.escape_controls(text.rstrip("\r\n"))
     return text if len(text) <= LINE else f"{text[:LINE]} … ({len(text) - LINE:,} more characters)"
 
 

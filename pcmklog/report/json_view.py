@@ -10,7 +10,7 @@ from functools import lru_cache
 from json.encoder import encode_basestring
 from typing import Any
 
-from pcmklog.report.wording import tame_json
+from pcmklog.report.wording import escape_json_controls
 
 LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 """What undecodable bytes become; it has no UTF-8 form."""
@@ -20,7 +20,7 @@ PAGE_ONLY = frozenset({"applications", "events", "origins", "raw_lines", "transi
 
 
 def render(report: Mapping[str, Any]) -> str:
-    """Give one JSON object, indented, encodable as UTF-8; what is no number in JSON (NaN, infinity) is null."""
+    """Render the report as indented JSON that can be encoded as UTF-8; NaN and infinity become null."""
     return _dumped({key: value for key, value in report.items() if key not in PAGE_ONLY}, "\n") + "\n"
 
 
@@ -45,4 +45,8 @@ def _dumped(value: object, line: str) -> str:
 @lru_cache(1024)
 def _text(text: str) -> str:
     quoted = encode_basestring(text)
-    return quoted if quoted.isascii() and "\x7f" not in quoted else tame_json(LONE_SURROGATE.sub("\ufffd", quoted))
+    return (
+        quoted
+        if quoted.isascii() and "\x7f" not in quoted
+        else escape_json_controls(LONE_SURROGATE.sub("\ufffd", quoted))
+    )

@@ -16,16 +16,22 @@ T = TypeVar("T")
 DOWN = frozenset({"exited", "killed", "stopped", "none"})
 
 
-class View(NamedTuple):
-    """What a node saw at a moment: `look` is quorate, inquorate, member (quorum not told), down or unknown."""
+class MembershipView(NamedTuple):
+    """A node's view of the cluster at one time: its status, the members and the DC.
+
+    `look` is quorate, inquorate, member (quorum not logged), down or unknown.
+    """
 
     look: str
     members: tuple[str, ...]
     dc: str | None
 
 
-class Spell(NamedTuple):
-    """What was so from when to when, in milliseconds since 1970; `text` is short, `told` is all that is known."""
+class StateInterval(NamedTuple):
+    """An interval in which a node or the cluster had one state, in milliseconds since 1970.
+
+    `text` is a short label, and `told` has the details.
+    """
 
     since: int
     until: int
@@ -35,32 +41,33 @@ class Spell(NamedTuple):
     dc: bool
 
 
-Views = Mapping[str, list[tuple[int, int, View]]]
+Views = Mapping[str, list[tuple[int, int, MembershipView]]]
 
 
-def views(report: Report) -> Views:
-    """Give for each node its views in the order of time."""
-    rows = (row for row in facts.rows(report, "state") if row.get("aspect") in ASPECTS)
+def collect_membership_views(report: Report) -> Views:
+    """Return each node's views of the cluster in chronological order."""
+    rows = (row for row in facts.get_rows(report, "state") if row.get("aspect") in ASPECTS)
     states = (
         (str(row.get("node")), str(row["aspect"]), str(row.get("value")), since, until)
         for row in rows
-        if (since := wording.ms(row.get("since"))) is not None and (until := wording.ms(row.get("until"))) is not None
+        if (since := wording.parse_epoch_ms(row.get("since"))) is not None
+        and (until := wording.parse_epoch_ms(row.get("until"))) is not None
     )
     return {node: _choose_looks(own) for node, own in track_node_views(states).items()}
 
 
-def node_bands(seen: Views) -> dict[str, list[Spell]]:
-    """Give the band of each node."""
+def list_node_intervals(seen: Views) -> dict[str, list[StateInterval]]:
+    """Return the state intervals of each node."""
     total = _total(seen)
     return {node: [_spell(node, *turn, total) for turn in turns] for node, turns in seen.items()}
 
 
-def cluster_band(seen: Views) -> list[Spell]:
-    """Give the band of the cluster, from what all nodes saw at each moment."""
+def list_cluster_intervals(seen: Views) -> list[StateInterval]:
+    """Return the state intervals of the whole cluster, combined from the views of all nodes."""
     total = _total(seen)
     ends = sorted({end for turns in seen.values() for since, until, _ in turns for end in (since, until)})
     at = {node: _lookup(turns) for node, turns in seen.items()}
-    spells: list[Spell] = []
+    spells: list[StateInterval] = []
     for since, until in pairwise(ends):
         told = {node: view for node, find in at.items() if (view := find(since)) and view.members}
         if not told:
@@ -72,11 +79,11 @@ def cluster_band(seen: Views) -> list[Spell]:
     return spells
 
 
-def _choose_looks(intervals: Iterable[ViewInterval[int]]) -> list[tuple[int, int, View]]:
+def _choose_looks(intervals: Iterable[ViewInterval[int]]) -> list[tuple[int, int, MembershipView]]:
     """Return the views as they are drawn: a node that is up is a member only if it logged its members."""
-    turns: list[tuple[int, int, View]] = []
+    turns: list[tuple[int, int, MembershipView]] = []
     for since, until, (condition, members, dc) in intervals:
-        view = View(condition if condition != "up" else "member" if members else "unknown", members, dc)
+        view = MembershipView(condition if condition != "up" else "member" if members else "unknown", members, dc)
         if since < until:
             turns.append((turns.pop()[0] if turns and turns[-1][2] == view else since, until, view))
     return turns
@@ -98,18 +105,18 @@ def _total(seen: Views) -> int:
     return max([len(seen), *(len(view.members) for turns in seen.values() for *_, view in turns)], default=0)
 
 
-def _spell(node: str, since: int, until: int, view: View, total: int) -> Spell:
+def _spell(node: str, since: int, until: int, view: MembershipView, total: int) -> StateInterval:
     words = {"quorate": "quorate", "inquorate": "no quorum", "down": "down", "unknown": "not known"}.get(view.look)
     size = f"{len(view.members)} of {total}" if view.members else ""
     dc = view.dc == node
     text = ", ".join(part for part in (size, words, "DC" if dc else "") if part)
     told = [f"{node}: {text or 'not known'}"]
-    told += [f"members: {facts.enumerated(view.members)}"] if view.members else []
+    told += [f"members: {facts.join_names(view.members)}"] if view.members else []
     told += [f"DC: {view.dc}"] if view.dc and view.look != "down" else []
-    return Spell(since, until, view.look, text, tuple(told), dc)
+    return StateInterval(since, until, view.look, text, tuple(told), dc)
 
 
-def _together(since: int, until: int, told: Mapping[str, View], total: int) -> Spell:
+def _together(since: int, until: int, told: Mapping[str, MembershipView], total: int) -> StateInterval:
     """Put what several nodes saw into one word: whole, degraded, split, inquorate or member."""
     parts: list[set[str]] = []
     for node, view in told.items():
@@ -130,5 +137,5 @@ def _together(since: int, until: int, told: Mapping[str, View], total: int) -> S
         look = "inquorate" if "inquorate" in quorum else "member"
         words = f"{size} of {total}" + (", no quorum" if look == "inquorate" else "")
     text = f"{words}, DC {' and '.join(dcs)}" if dcs else words
-    sides = [f"together: {facts.enumerated(sorted(part))}" for part in parts]
-    return Spell(since, until, look, text, (f"cluster: {text}", *sides), dc=False)
+    sides = [f"together: {facts.join_names(sorted(part))}" for part in parts]
+    return StateInterval(since, until, look, text, (f"cluster: {text}", *sides), dc=False)

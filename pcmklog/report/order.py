@@ -14,8 +14,8 @@ from pcmklog.report import facts
 from pcmklog.report.facts import Report, Row
 
 
-class Entry(NamedTuple):
-    """A finding in its story: how far from the root cause, what caused it and what it led to."""
+class LinkedFinding(NamedTuple):
+    """A finding with its causes, its effects and its distance from the root cause."""
 
     finding: Row
     depth: int
@@ -23,14 +23,14 @@ class Entry(NamedTuple):
     effects: tuple[Row, ...]
 
 
-class Story(NamedTuple):
-    """A finding that nothing in its incident explains, and its consequences there.
+class CausalChain(NamedTuple):
+    """A finding that has no cause within its incident, followed by its consequences.
 
     `rank` counts the root causes from 1, 0 is none.
     """
 
     rank: int
-    entries: tuple[Entry, ...]
+    entries: tuple[LinkedFinding, ...]
 
     @property
     def root(self) -> Row:
@@ -38,11 +38,11 @@ class Story(NamedTuple):
         return self.entries[0].finding
 
 
-def stories(report: Report) -> list[Story]:
-    """Give all findings as stories in the order of their numbers, which is that of telling."""
-    findings = {str(row["id"]): row for row in sorted(facts.rows(report, "findings"), key=_number)}
-    effects, groups = _effects(findings), incidents(report)
-    named = {str(root) for root in facts.inner(report, "verdict").get("root_causes") or ()}
+def list_causal_chains(report: Report) -> list[CausalChain]:
+    """Group all findings into causal chains, in the order of their numbers."""
+    findings = {str(row["id"]): row for row in sorted(facts.get_rows(report, "findings"), key=_number)}
+    effects, groups = _effects(findings), map_findings_to_incidents(report)
+    named = {str(root) for root in facts.get_section(report, "verdict").get("root_causes") or ()}
     free = {key: None for key, finding in findings.items() if not _parent(finding, findings, groups)}
     seen: set[str] = set(free)
     told, rank = [], 0
@@ -50,21 +50,21 @@ def stories(report: Report) -> list[Story]:
         if root in free or root not in seen:  # what nothing explains, then circles
             seen.add(root)
             rank += root in named
-            told.append(Story(rank if root in named else 0, tuple(_walk(root, findings, effects, seen, groups))))
+            told.append(CausalChain(rank if root in named else 0, tuple(_walk(root, findings, effects, seen, groups))))
     return told
 
 
-def incidents(report: Report) -> dict[str, str]:
-    """Give the id of the incident of each finding that belongs to one."""
+def map_findings_to_incidents(report: Report) -> dict[str, str]:
+    """Map the id of each finding that belongs to an incident to the id of that incident."""
     return {
         str(finding): str(incident.get("id"))
-        for incident in facts.rows(report, "incidents")
+        for incident in facts.get_rows(report, "incidents")
         for finding in incident.get("findings") or ()
     }
 
 
-def numbers(told: Iterable[Story]) -> dict[str, int]:
-    """Give the number of each finding by its id, the same in every view and in `--around f3`."""
+def map_finding_numbers(told: Iterable[CausalChain]) -> dict[str, int]:
+    """Map the id of each finding to its number, which is the same in every view and in `--around f3`."""
     return {str(entry.finding.get("id")): _number(entry.finding) for story in told for entry in story.entries}
 
 
@@ -74,12 +74,12 @@ def _number(finding: Row) -> int:
 
 def _walk(
     root: str, findings: Mapping[str, Row], effects: Mapping[str, list[str]], seen: set[str], groups: Mapping[str, str]
-) -> Iterator[Entry]:
+) -> Iterator[LinkedFinding]:
     """Walk from a root to all that is not yet told, deep before wide; a stack, for chains can be long."""
     stack = [(root, 0)]
     while stack:
         key, depth = stack.pop()
-        yield Entry(
+        yield LinkedFinding(
             findings[key],
             depth,
             tuple(findings[cause] for cause in _causes(findings[key], findings)),

@@ -16,45 +16,45 @@ CAUSES = {
 REQUESTED = ("stopped", "removed")
 
 
-def down(report: Report) -> list[Row]:
-    """Give the services that were down against the will of the administrator, those that still are first."""
-    found = [row for row in facts.rows(report, "services") if faults(row)]
-    return sorted(found, key=lambda row: all(outage.get("up") for outage in faults(row)))
+def list_failed_services(report: Report) -> list[Row]:
+    """Return the services that had an unplanned outage, starting with those that are still down."""
+    found = [row for row in facts.get_rows(report, "services") if list_unplanned_outages(row)]
+    return sorted(found, key=lambda row: all(outage.get("up") for outage in list_unplanned_outages(row)))
 
 
-def others(report: Report) -> list[Row]:
-    """Give the other services."""
-    return [row for row in facts.rows(report, "services") if not faults(row)]
+def list_unaffected_services(report: Report) -> list[Row]:
+    """Return the services that had no unplanned outage."""
+    return [row for row in facts.get_rows(report, "services") if not list_unplanned_outages(row)]
 
 
-def faults(service: Row) -> list[Row]:
-    """Give the outages that nobody asked for."""
-    return [row for row in facts.rows(service, "outages") if row.get("cause") not in REQUESTED and row.get("down")]
+def list_unplanned_outages(service: Row) -> list[Row]:
+    """Return the outages of a service that nobody requested."""
+    return [row for row in facts.get_rows(service, "outages") if row.get("cause") not in REQUESTED and row.get("down")]
 
 
-def place(service: Row) -> str:
-    """Say where it runs at the end of the logs."""
+def describe_placement(service: Row) -> str:
+    """Describe where a service runs at the end of the logs."""
     nodes, promoted = service.get("nodes"), service.get("promoted")
     if nodes is None:
         return "not in these logs"
-    told = facts.enumerated(str(name) for name in nodes) or _nowhere(service)
+    told = facts.join_names(str(name) for name in nodes) or _nowhere(service)
     if promoted:
-        return f"{told}; promoted on {facts.enumerated(str(name) for name in promoted)}"
+        return f"{told}; promoted on {facts.join_names(str(name) for name in promoted)}"
     return f"{told}; promoted nowhere" if promoted is not None and nodes else told
 
 
 def _nowhere(service: Row) -> str:
     """Say why the logs leave it on no node: it was stopped on request, or no later start is in them."""
-    last = next(reversed(facts.rows(service, "outages")), {})
+    last = next(reversed(facts.get_rows(service, "outages")), {})
     if last.get("cause") == "stopped" and last.get("down") and not last.get("up"):
-        return f"stopped on request at {wording.stamp(last['down']).split('.')[0]}"
+        return f"stopped on request at {wording.format_timestamp(last['down']).split('.')[0]}"
     if last.get("cause") == "removed" and not last.get("up"):
         return CAUSES["removed"]
     return "no later start in these logs" if service.get("may_run") else "nowhere"
 
 
-def length(outage: Row) -> str:
-    """Say how long it was down, from when to when and why: `4.3 s, from 07:00:07 to 07:00:11 (its node was lost)`."""
+def describe_outage(outage: Row) -> str:
+    """Describe an outage: `4.3 s, from 07:00:07 to 07:00:11 (its node was lost)`."""
     why = CAUSES.get(str(outage.get("cause")), str(outage.get("cause") or ""))
     because = f" ({why})" if why else ""
     what = "not promoted, " if outage.get("role") == "promoted" else ""

@@ -17,8 +17,8 @@ HEADS = {
 }  # fmt: skip
 
 
-class Line(NamedTuple):
-    """One thing with its state: `db1`, `offline`, and whether it is as it should be."""
+class StatusItem(NamedTuple):
+    """An item of status output, such as a node, with its state and whether that state is healthy."""
 
     name: str
     state: str
@@ -26,22 +26,22 @@ class Line(NamedTuple):
     line: int
 
 
-def snapshots(report: Report) -> list[Row]:
-    """Give the snapshots."""
-    return facts.rows(report, "snapshots")
+def list_snapshots(report: Report) -> list[Row]:
+    """Return the status snapshots of a report."""
+    return facts.get_rows(report, "snapshots")
 
 
-def title(snapshot: Row) -> str:
-    """Say which command it was, where and when: `crm_mon on db2 at 2026-01-07 09:17:50`."""
+def format_title(snapshot: Row) -> str:
+    """Return the command, node and time of a snapshot: `crm_mon on db2 at 2026-01-07 09:17:50`."""
     where = f" on {snapshot['node']}" if snapshot.get("node") else ""
-    when = f" at {wording.stamp(snapshot['at']).split('.')[0]}" if snapshot.get("at") else ", time not shown"
+    when = f" at {wording.format_timestamp(snapshot['at']).split('.')[0]}" if snapshot.get("at") else ", time not shown"
     return f"{snapshot.get('tool') or 'status'}{where}{when}"
 
 
-def summary(snapshot: Row) -> str:
-    """Say in one sentence what is not as it should be, and how many nodes and resources are."""
+def summarize_snapshot(snapshot: Row) -> str:
+    """Summarize a status snapshot in one sentence: what is wrong, and how many nodes and resources are healthy."""
     told = [QUORUM[snapshot["quorum"]]] if snapshot.get("quorum") in QUORUM else []
-    groups = dict(tables(snapshot))
+    groups = dict(group_status_items(snapshot))
     for kind, noun in (("Nodes", "node"), ("Resources", "resource")):
         lines = groups.get(kind, [])
         bad = [f"{line.name} {line.state}" for line in lines if not line.well]
@@ -49,24 +49,24 @@ def summary(snapshot: Row) -> str:
         if len(bad) > 4:
             told.append(f"{len(bad) - 4} more {noun}s not well")
         if well := len({line.name for line in lines if line.well}):
-            told.append(f"{wording.count(well, noun)} {'online' if noun == 'node' else 'running'}")
+            told.append(f"{wording.format_count(well, noun)} {'online' if noun == 'node' else 'running'}")
     failed = groups.get("Failed operations", [])
     if failed:
-        told.append(wording.count(len(failed), "failed operation"))
+        told.append(wording.format_count(len(failed), "failed operation"))
     return "; ".join(told)
 
 
-def tables(snapshot: Row) -> Iterator[tuple[str, list[Line]]]:
-    """Give the facts under their headings, what is wrong first."""
-    by_kind: dict[str, list[Line]] = {}
-    for fact in facts.rows(snapshot, "facts"):
+def group_status_items(snapshot: Row) -> Iterator[tuple[str, list[StatusItem]]]:
+    """Yield each heading of a snapshot with its items, the unhealthy ones first."""
+    by_kind: dict[str, list[StatusItem]] = {}
+    for fact in facts.get_rows(snapshot, "facts"):
         by_kind.setdefault(str(fact.get("subject")), []).append(_line(fact))
     for kind, head in HEADS.items():
         if kind in by_kind:
             yield head, sorted(dict.fromkeys(by_kind[kind]), key=lambda line: line.well)
 
 
-def _line(fact: Row) -> Line:
+def _line(fact: Row) -> StatusItem:
     kind, state = fact.get("subject"), str(fact.get("state") or "")
     name, said, node = (str(fact.get(key) or "") for key in ("name", "said", "node"))
     well = state in WELL
@@ -82,10 +82,10 @@ def _line(fact: Row) -> Line:
         state = f"{state} on {node}"
     elif kind in ("node", "resource"):
         state = said or state
-    return Line(name, state, well, int(fact.get("line") or 0))
+    return StatusItem(name, state, well, int(fact.get("line") or 0))
 
 
 def _reason(fact: Row, said: str) -> str:
     reason = f": {fact['reason']}" if fact.get("reason") else ""
-    when = f", {wording.stamp(fact['at']).split('.')[0]}" if fact.get("at") else ""
+    when = f", {wording.format_timestamp(fact['at']).split('.')[0]}" if fact.get("at") else ""
     return f"{said}{reason}{when}"

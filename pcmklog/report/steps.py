@@ -20,8 +20,8 @@ LONG = 2.0
 """Seconds by which a step has to be later than usual to be worth a word."""
 
 
-class Stride(NamedTuple):
-    """A step as it went, or (`row` None) one that should have been there.
+class TimedStep(NamedTuple):
+    """A step of a startup or shutdown with its timing; `row` is None for a step that is missing.
 
     `gap` is the time since the step before, `tenths` its share of the longest, `notes` are the deviations in words,
     `usual` is the gap in the other sequences of the bundle.
@@ -46,11 +46,11 @@ class Stride(NamedTuple):
         return self.gap is not None and self.usual is not None and self.gap > max(3 * self.usual, self.usual + LONG)
 
 
-class Walk(NamedTuple):
-    """A sequence for the reader."""
+class TimedSequence(NamedTuple):
+    """A startup or shutdown prepared for display: its timed steps, its duration and its deviations."""
 
     sequence: Row
-    strides: tuple[Stride, ...]
+    strides: tuple[TimedStep, ...]
     loose: tuple[str, ...]
     length: float | None
     skewed: bool
@@ -66,12 +66,12 @@ class Walk(NamedTuple):
         """How it ended, and how far it was from its model."""
         number = len(self.sequence.get("deviations") or ())
         told = str(self.sequence.get("outcome") or "unknown")
-        return f"{told}, {wording.count(number, 'deviation')}" if number else told
+        return f"{told}, {wording.format_count(number, 'deviation')}" if number else told
 
 
-def walks(report: Report) -> list[Walk]:
-    """Give all sequences in the report's order, each step with what it took in the others."""
-    found = [walk(sequence) for sequence in facts.rows(report, "sequences")]
+def list_timed_sequences(report: Report) -> list[TimedSequence]:
+    """Return all startups and shutdowns of a report, each step with its usual duration in the others."""
+    found = [build_timed_sequence(sequence) for sequence in facts.get_rows(report, "sequences")]
     taken = _by_pace(pace for each in found for pace in _paces(each))
     return [each._replace(strides=tuple(_usual(each, taken))) for each in found]
 
@@ -84,14 +84,14 @@ def _by_pace(paces: Iterable[tuple[Pace, float]]) -> dict[Pace, list[float]]:
     return {pace: sorted(gaps) for pace, gaps in taken.items()}
 
 
-def _paces(walk: Walk) -> Iterator[tuple[Pace, float]]:
+def _paces(walk: TimedSequence) -> Iterator[tuple[Pace, float]]:
     """What each step took after the one before it."""
     for before, stride in _befores(walk):
         if before and stride.gap is not None:
             yield _pace(walk, before, stride), stride.gap
 
 
-def _befores(walk: Walk) -> Iterator[tuple[str, Stride]]:
+def _befores(walk: TimedSequence) -> Iterator[tuple[str, TimedStep]]:
     """Each step that was done with the one before it, which is another one when it was done several times in a row."""
     before, times = "", 0
     for stride in walk.strides:
@@ -101,11 +101,11 @@ def _befores(walk: Walk) -> Iterator[tuple[str, Stride]]:
             before = stride.step
 
 
-def _pace(walk: Walk, before: str, stride: Stride) -> Pace:
+def _pace(walk: TimedSequence, before: str, stride: TimedStep) -> Pace:
     return (walk.sequence.get("kind"), walk.sequence.get("stack"), before, stride.step)
 
 
-def _usual(walk: Walk, taken: Mapping[Pace, list[float]]) -> Iterator[Stride]:
+def _usual(walk: TimedSequence, taken: Mapping[Pace, list[float]]) -> Iterator[TimedStep]:
     befores, own = {stride.number: before for before, stride in _befores(walk)}, _by_pace(_paces(walk))
     for stride in walk.strides:
         pace = _pace(walk, befores.get(stride.number, ""), stride)
@@ -114,7 +114,7 @@ def _usual(walk: Walk, taken: Mapping[Pace, list[float]]) -> Iterator[Stride]:
 
 
 def median_without(values: Sequence[float], left_out: Sequence[float]) -> float | None:
-    """The median of values without some of them; both are in their order, so that no value is looked at twice.
+    """Return the median of `values` without those in `left_out`; both must be sorted.
 
     >>> median_without([1, 2, 2, 5, 9], [2, 9])
     2
@@ -135,42 +135,42 @@ def median_without(values: Sequence[float], left_out: Sequence[float]) -> float 
     return (nth(half - 1) + nth(half)) / 2 if half else None
 
 
-def walk(sequence: Row) -> Walk:
-    """Put a sequence's deviations where they belong: on their step, or as a step that is lacking."""
+def build_timed_sequence(sequence: Row) -> TimedSequence:
+    """Time the steps of a startup or shutdown, and attach each deviation to its step or as a missing step."""
     steps = list(sequence.get("steps") or ())
-    length = wording.seconds(sequence.get("began"), sequence.get("ended"))
+    length = wording.measure_seconds(sequence.get("began"), sequence.get("ended"))
     left = list(sequence.get("deviations") or ())
     lacking = [row for row in left if row.get("kind") == "missing"]
     noted = [row for row in left if row.get("kind") != "missing"]
-    gaps = [wording.seconds(row.get("at"), after.get("at")) or 0 for row, after in pairwise(steps)]
+    gaps = [wording.measure_seconds(row.get("at"), after.get("at")) or 0 for row, after in pairwise(steps)]
     longest = max(gaps, default=0)
     strides = [
         stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, longest, noted, lacking)
     ]
     orphans = [_lacking(row) for row in lacking]
     bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations"))
-    loose = tuple(f"{row.get('step') or 'a step'}: {deviation(row)}" for row in noted)
-    return Walk(sequence, tuple(strides + orphans), loose, length, any(_skewed(row) for row in steps), not bad)
+    loose = tuple(f"{row.get('step') or 'a step'}: {describe_deviation(row)}" for row in noted)
+    return TimedSequence(sequence, tuple(strides + orphans), loose, length, any(_skewed(row) for row in steps), not bad)
 
 
-def deviation(row: Row) -> str:
-    """Put a deviation into words: `out of order, after "crmd up"`."""
+def describe_deviation(row: Row) -> str:
+    """Describe a deviation from the expected sequence: `out of order, after "crmd up"`."""
     kind = str(row.get("kind") or "deviation").replace("-", " ")
-    length = f", {wording.duration(row['seconds'])}" if row.get("seconds") is not None else ""
+    length = f", {wording.format_exact_duration(row['seconds'])}" if row.get("seconds") is not None else ""
     place = f", after {row['after']}" if row.get("after") else ""
     return kind + length + place
 
 
-def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacking: list[Row]) -> Iterator[Stride]:
+def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacking: list[Row]) -> Iterator[TimedStep]:
     """Give a step, then those that should have followed it; what was told is taken from the lists."""
     row = steps[number - 1]
     name = str(row.get("step") or row.get("daemon") or "step")
     before = steps[number - 2].get("at") if number > 1 else None
-    gap = wording.seconds(before, row.get("at"))
+    gap = wording.measure_seconds(before, row.get("at"))
     tenths = math.ceil(10 * gap / longest) if gap and gap > 0 else 0
     last = not any(later.get("step") == name for later in steps[number:])
-    mine = [deviation(each) for each in _take(noted, "step", name)] if last else []
-    yield Stride(number, name, row, gap, min(tenths, 10), tuple(mine))
+    mine = [describe_deviation(each) for each in _take(noted, "step", name)] if last else []
+    yield TimedStep(number, name, row, gap, min(tenths, 10), tuple(mine))
     if last:
         yield from (_lacking(each) for each in _take(lacking, "after", name))
 
@@ -181,9 +181,9 @@ def _take(rows: list[Row], key: str, name: str) -> list[Row]:
     return taken
 
 
-def _lacking(row: Row) -> Stride:
-    return Stride(None, str(row.get("step") or "a step"), None, None, 0, (deviation(row),))
+def _lacking(row: Row) -> TimedStep:
+    return TimedStep(None, str(row.get("step") or "a step"), None, None, 0, (describe_deviation(row),))
 
 
 def _skewed(row: Row) -> bool:
-    return abs(wording.seconds(row.get("at"), row.get("logged_at")) or 0) > SKEWED
+    return abs(wording.measure_seconds(row.get("at"), row.get("logged_at")) or 0) > SKEWED

@@ -25,7 +25,7 @@ class Documentation(NamedTuple):
     url: str
 
 
-def documentation(code: str, stack: str | None = None, pacemaker: str | None = None) -> Documentation | None:
+def find_documentation(code: str, stack: str | None = None, pacemaker: str | None = None) -> Documentation | None:
     """Return the best page for a rule, given the cluster's stack and Pacemaker release; None for a user's rule."""
     pages = _load_pages()
     prefixes = [code[:length] for length in range(len(code), 0, -1)]
@@ -38,7 +38,7 @@ def documentation(code: str, stack: str | None = None, pacemaker: str | None = N
 
 
 def find_pacemaker_release(nodes: Iterable[Mapping[str, Any]]) -> str | None:
-    """Return the oldest Pacemaker release among the nodes of a report, or None if there is no sign of any.
+    """Return the oldest Pacemaker release among the nodes of a report, or None if none is detected.
 
     A node that logs no release counts with the estimate from its wordings.
     """

@@ -25,8 +25,8 @@ EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 @lru_cache(maxsize=4096)
-def moment(iso: str | None) -> datetime | None:
-    """Read an ISO 8601 time of the report; None for what is none."""
+def parse_utc_time(iso: str | None) -> datetime | None:
+    """Parse an ISO 8601 time into UTC; return None if it is missing or invalid."""
     try:
         at = datetime.fromisoformat(iso or "")
         return at.replace(tzinfo=UTC) if at.tzinfo is None else at.astimezone(UTC)
@@ -34,20 +34,20 @@ def moment(iso: str | None) -> datetime | None:
         return None
 
 
-def shown(iso: str | None) -> datetime | None:
-    """Read a time of the report in the zone in which times are shown."""
-    at = moment(iso)
+def parse_display_time(iso: str | None) -> datetime | None:
+    """Parse an ISO 8601 time and convert it to the display time zone."""
+    at = parse_utc_time(iso)
     return at.astimezone(display_zone().rules) if at else None
 
 
-def zone() -> str:
-    """Give the name of the zone in which times are shown, `UTC` where none was asked for."""
+def get_zone_name() -> str:
+    """Return the name of the display time zone, `UTC` by default."""
     return display_zone().name
 
 
-def other_zones(report: Mapping[str, Any]) -> str:
-    """Name the zones of the nodes, `UTC+08:00`, where they are not the one that is shown."""
-    begin = shown(next(iter((report.get("bundle") or {}).get("span") or ()), None))
+def format_other_zones(report: Mapping[str, Any]) -> str:
+    """List the nodes' time zones, such as `UTC+08:00`, that differ from the display zone."""
+    begin = parse_display_time(next(iter((report.get("bundle") or {}).get("span") or ()), None))
     east = begin.utcoffset() if begin else None
     minutes = round((east or timedelta()).total_seconds() / MINUTE)
     mine = f"UTC{'-' if minutes < 0 else '+'}{abs(minutes) // 60:02}:{abs(minutes) % 60:02}" if minutes else "UTC"
@@ -55,55 +55,58 @@ def other_zones(report: Mapping[str, Any]) -> str:
     return ", ".join(sorted(map(str, zones)))
 
 
-def only_day(report: Mapping[str, Any]) -> str:
-    """Give the date of a report whose logs are of one day; nothing for others."""
-    first, last = map(shown, (report.get("bundle") or {}).get("span") or (None, None))
+def find_single_date(report: Mapping[str, Any]) -> str:
+    """Return the date of a report whose logs cover only one day, or ""."""
+    first, last = map(parse_display_time, (report.get("bundle") or {}).get("span") or (None, None))
     return f"{first:%Y-%m-%d}" if first and last and first.date() == last.date() else ""
 
 
-def stamp(iso: str | None, after: str | None = None) -> str:
-    """Give `2026-11-22 06:46:37.632`; without the date when `after` is a time of the same day."""
-    at, before = shown(iso), shown(after)
+def format_timestamp(iso: str | None, after: str | None = None) -> str:
+    """Format a time as `2026-11-22 06:46:37.632`, without the date if `after` is on the same day."""
+    at, before = parse_display_time(iso), parse_display_time(after)
     if at is None:
         return iso or UNKNOWN
     clock = at.time().isoformat("milliseconds")
     return clock if before and before.date() == at.date() else f"{at.date()} {clock}"
 
 
-def span(first: str | None, last: str | None) -> str:
-    """Give a stretch of time, the date once when both ends share it."""
+def format_time_range(first: str | None, last: str | None) -> str:
+    """Format a time range, with the date only once if both ends share it."""
     if not first and not last:
         return UNKNOWN
-    return stamp(first) if first == last else f"{stamp(first)} – {stamp(last, first)}"  # noqa: RUF001
+    return format_timestamp(first) if first == last else f"{format_timestamp(first)} – {format_timestamp(last, first)}"  # noqa: RUF001
 
 
-def brief(first: str | None, last: str | None, after: str | None = None) -> str:
-    """Give a stretch of time in whole seconds, without the date where it is that of `after`."""
+def format_short_range(first: str | None, last: str | None, after: str | None = None) -> str:
+    """Format a time range in whole seconds, without the date if it is that of `after`."""
     if not first or not last:
         return UNKNOWN
-    return f"{stamp(first, after).split('.')[0]} – {stamp(last, first).split('.')[0]}"  # noqa: RUF001
+    return f"{format_timestamp(first, after).split('.')[0]} – {format_timestamp(last, first).split('.')[0]}"  # noqa: RUF001
 
 
-def seconds(first: str | None, last: str | None) -> float | None:
-    """Give the seconds from one time of the report to another."""
-    start, end = moment(first), moment(last)
+def measure_seconds(first: str | None, last: str | None) -> float | None:
+    """Return the seconds between two ISO 8601 times, or None if one is missing."""
+    start, end = parse_utc_time(first), parse_utc_time(last)
     return (end - start).total_seconds() if start and end else None
 
 
-def ms(iso: str | None) -> int | None:
-    """Give a time of the report in milliseconds since 1970 UTC."""
-    at = moment(iso)
+def parse_epoch_ms(iso: str | None) -> int | None:
+    """Convert an ISO 8601 time to milliseconds since 1970 UTC."""
+    at = parse_utc_time(iso)
     return round((at - EPOCH) / timedelta(milliseconds=1)) if at else None
 
 
-def later(iso: str, by: float) -> str:
-    """Give the time of the report that lies some seconds after another."""
-    at = moment(iso)
+def add_seconds(iso: str, by: float) -> str:
+    """Add seconds to an ISO 8601 time."""
+    at = parse_utc_time(iso)
     return (at + timedelta(seconds=by)).isoformat() if at else iso
 
 
-def duration(length: float | None) -> str:
-    """Give `0.412 s`, `12.3 s`, `3 min 05 s`, `2 h 10 min` or `3 d 4 h`."""
+def format_exact_duration(length: float | None) -> str:
+    """Format seconds for a table: `0.412 s`, `12.3 s`, `3 min 05 s`, `2 h 10 min` or `3 d 4 h`.
+
+    Unlike `words.duration`, which is for sentences, it keeps milliseconds.
+    """
     if length is None:
         return UNKNOWN
     sign, length = ("-" if length < 0 else ""), abs(length)
@@ -117,14 +120,14 @@ def duration(length: float | None) -> str:
     return f"{sign}{whole // DAY} d {whole % DAY // HOUR} h"
 
 
-def count(number: int, noun: str) -> str:
-    """Give `1 line`, `2,048 lines`."""
+def format_count(number: int, noun: str) -> str:
+    """Format a number with its noun: `1 line`, `2,048 lines`."""
     plural = noun[:-1] + "ies" if noun.endswith("y") else noun + "s"
     return f"{number:,} {noun if number == 1 else plural}"
 
 
-def size(octets: int | None) -> str:
-    """Give a number of bytes as a person reads it."""
+def format_size(octets: int | None) -> str:
+    """Format a number of bytes in kB, MB or GB."""
     if octets is None:
         return UNKNOWN
     amount = float(octets)
@@ -135,50 +138,50 @@ def size(octets: int | None) -> str:
     return f"{amount:.1f} GB"
 
 
-def tame(text: str) -> str:
-    r"""Make foreign text harmless: what steers a terminal or hides is written out (`\x1b`); newline and tab stay."""
+def escape_controls(text: str) -> str:
+    r"""Escape terminal controls and invisible characters (`\x1b`) in untrusted text; keep newlines and tabs."""
     if text.isascii() and text.isprintable():
         return text
     return STRANGE.sub(lambda found: _visible(found[0]), text)
 
 
-def tame_json(text: str) -> str:
-    r"""Write out in JSON what steers a terminal or cannot be seen (`\u009b`); its values stay the same."""
+def escape_json_controls(text: str) -> str:
+    r"""Escape terminal controls and invisible characters (`\u009b`) in JSON without changing its values."""
     return UNSEEN.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
-def csv_cell(value: object) -> object:
-    """A value for a cell of CSV: text of others that neither a terminal nor a spreadsheet takes for more than text."""
+def escape_csv_cell(value: object) -> object:
+    """Escape a CSV value so that neither a terminal nor a spreadsheet interprets it."""
     if not isinstance(value, str):
         return value
-    text = tame(value)
+    text = escape_controls(value)
     return f"'{text}" if text.startswith(FORMULA) else text
 
 
-def one_line(text: str) -> str:
-    """Give tame text without line breaks and tabs."""
+def flatten_text(text: str) -> str:
+    """Return text on one line, with whitespace collapsed and control characters escaped."""
     if text.isascii() and text.isprintable() and "  " not in text:  # as most are
         return text.strip()
     if text.isascii() and (spaced := text.replace("\t", " ").replace("\n", " ")).isprintable():
         return " ".join(spaced.split())
-    return " ".join(tame(text).split())
+    return " ".join(escape_controls(text).split())
 
 
-def one_lines(texts: Sequence[str]) -> list[str]:
-    """The same for many texts, in half the time where all of them are harmless."""
+def flatten_texts(texts: Sequence[str]) -> list[str]:
+    """Apply `flatten_text` to many texts, in half the time if none needs escaping."""
     whole = " ".join(texts)
     if whole.isascii() and whole.replace("\t", " ").replace("\n", " ").isprintable():
         return [" ".join(text.split()) for text in texts]
-    return [one_line(text) for text in texts]
+    return [flatten_text(text) for text in texts]
 
 
-def log_line(text: object) -> str:
-    """Return a log line to be quoted: on one line, and only its beginning if it is very long."""
-    return shorten(one_line(str(text or "")), LOG_LINE)
+def format_log_line(text: object) -> str:
+    """Return a log line for quoting: on one line, and truncated if it is very long."""
+    return shorten(flatten_text(str(text or "")), LOG_LINE)
 
 
 def shorten(text: str, limit: int) -> str:
-    """Cut text that is too long and say so by an ellipsis."""
+    """Truncate text to `limit` characters, ending it with an ellipsis if it was cut."""
     return text if len(text) <= limit else text[: max(limit - 1, 0)] + "…"
 
 

@@ -20,7 +20,7 @@ from pcmklog.cli.fleet.archive import Archive
 from pcmklog.database import atomic_write, saved
 from pcmklog.database.store import Store
 from pcmklog.model import PcmklogError
-from pcmklog.report import write
+from pcmklog.report import write_reports
 from tests.support.paths import ROOT
 
 OLD, NEW = b"old" * 1000, b"new" * 4_000_000
@@ -99,7 +99,7 @@ def test_a_full_disk_leaves_the_older_report(tmp_path):
             room(sizes.randrange(90_000)),
             pytest.raises(PcmklogError, match=f"cannot be written: .*folder {tmp_path}"),
         ):
-            write({"text": "x" * 90_000}, ["json"], tmp_path, "old")
+            write_reports({"text": "x" * 90_000}, ["json"], tmp_path, "old")
         assert (tmp_path / "old.json").read_bytes() == OLD
         assert [file.name for file in tmp_path.iterdir()] == ["old.json"]
 

@@ -8,7 +8,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.database import events, store, tuning
 from pcmklog.pipeline import examine
-from pcmklog.report import encoded
+from pcmklog.report import render_bytes
 from pcmklog.report.data import event_log
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -51,7 +51,9 @@ def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
 
 def test_the_json_report_needs_nothing_that_only_the_page_shows():
     sample = SAMPLES / "rules/FRK204" / "bad"
-    assert encoded(analyze([sample], jobs=1, page=False), "json") == encoded(analyze([sample], jobs=1), "json")
+    assert render_bytes(analyze([sample], jobs=1, page=False), "json") == render_bytes(
+        analyze([sample], jobs=1), "json"
+    )
 
 
 def has_order(query):

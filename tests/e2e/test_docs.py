@@ -6,7 +6,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from pcmklog.report.upstream import documentation
+from pcmklog.report.upstream import find_documentation
 from pcmklog.rule import rules
 from tools import docs
 
@@ -45,17 +45,17 @@ def test_counts_are_of_codes_that_exist():
 
 @pytest.mark.parametrize("code", sorted(CODES))
 def test_a_rule_names_a_page_of_the_projects_or_vendors(code):
-    page = documentation(code)
+    page = find_documentation(code)
     assert urlsplit(page.url).scheme == "https"
     assert urlsplit(page.url).hostname in {
         "clusterlabs.org", "docs.redhat.com", "documentation.suse.com", "github.com", "linbit.com"
     }  # fmt: skip
-    assert documentation("ZZZ999") is None
+    assert find_documentation("ZZZ999") is None
 
 
 def test_a_rule_names_a_page_of_proxmox_for_its_clusters():
-    assert "pve.proxmox.com" in documentation("QRM501", "proxmox").url
-    assert "pve.proxmox.com" not in documentation("QRM501", "corosync").url
+    assert "pve.proxmox.com" in find_documentation("QRM501", "proxmox").url
+    assert "pve.proxmox.com" not in find_documentation("QRM501", "corosync").url
     assert "CLK901" in CODES
-    assert documentation("CLK901", "proxmox").url == documentation("CLK901", "corosync").url
-    assert documentation("CLK901", "proxmox") == documentation("CLK901")
+    assert find_documentation("CLK901", "proxmox").url == find_documentation("CLK901", "corosync").url
+    assert find_documentation("CLK901", "proxmox") == find_documentation("CLK901")

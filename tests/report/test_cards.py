@@ -45,7 +45,7 @@ def test_node_that_was_lost_often_is_told_in_one_sentence_and_that_it_runs():
 def test_checks_that_lack_the_same_are_one_line():
     rows = [{"code": code, "node": node, "reason": "no lines"} for code, node in (("FEN601", None), ("FEN602", None))]
     rows.append({"code": "ORD101", "node": "node1", "reason": "no log"})
-    assert facts.missed({"not_checked": rows}) == [
+    assert facts.group_skipped_rules({"not_checked": rows}) == [
         ("no lines", "all nodes", ["FEN601", "FEN602"]),
         ("no log", "node1", ["ORD101"]),
     ]
@@ -58,7 +58,9 @@ def test_step_is_late_only_beside_steps_that_followed_the_same():
         return {"node": node, "kind": "startup", "steps": [{"step": name, "at": AT.format(at)} for name, at in steps]}
 
     twice = (("waits", 0), ("waits", 20), ("joined", 21))
-    found = steps.walks({"sequences": [start("node1", *twice), start("node2", *twice), start("node3", *twice[::2])]})
+    found = steps.list_timed_sequences(
+        {"sequences": [start("node1", *twice), start("node2", *twice), start("node3", *twice[::2])]}
+    )
     assert [each.strides[-1].long for each in found] == [False, False, False]
     assert [each.strides[-1].usual for each in found] == [60.0, 60.0, None]
 

@@ -11,7 +11,7 @@ def run(node, since, until, role="started"):
 
 def list_bars(figure, node, kind, label):
     """Look, text and the times of day of the bars on a lane; node -1 is the cluster."""
-    times = {wording.ms(at(f"06:46:{second}.000")): second for second in range(10, 60)}
+    times = {wording.parse_epoch_ms(at(f"06:46:{second}.000")): second for second in range(10, 60)}
     return {
         (look, text, times.get(since), times.get(until))
         for place, since, until, look, text, _ in figure["bars"]

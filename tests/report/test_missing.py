@@ -182,11 +182,11 @@ def test_a_configuration_without_logs_is_no_incomplete_bundle(tmp_path):
     report = analyze([tmp_path / "corosync.conf"])
     assert report["findings"] == []
     assert "has no logs" in report["postmortem"]["summary"][0]["text"]
-    assert "parsed" not in " ".join(facts.checked(report))
+    assert "parsed" not in " ".join(facts.describe_coverage(report))
     assert report["postmortem"]["actions"][0].startswith("Add the logs of the nodes")
 
 
 def test_a_status_without_faults_that_names_no_node_is_a_result(tmp_path):
     (tmp_path / "status.txt").write_text("Quorum information\n------------------\nQuorate:          Yes\n")
     report = analyze([tmp_path / "status.txt"])
-    assert (report["verdict"]["summary"], facts.headline(report)) == ("No faults found.", "No faults found")
+    assert (report["verdict"]["summary"], facts.format_headline(report)) == ("No faults found.", "No faults found")

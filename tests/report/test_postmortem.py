@@ -152,13 +152,15 @@ def test_a_healthy_bundle_says_what_the_logs_do_not_cover_and_promises_nothing(f
 
 def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
     report = healthy() | {"open_lines": [{"count": 8}]}
-    assert facts.headline(report) == "No known fault found: 8 errors not recognised"
+    assert facts.format_headline(report) == "No known fault found: 8 errors not recognised"
     report["findings"] = [finding(1, "ORD102", "warning", "pcmk-1", "06:10:00.000", "It refused to stop.")]
-    assert facts.headline(report) == "Warnings found: 1 warning, 8 errors not recognised"
+    assert facts.format_headline(report) == "Warnings found: 1 warning, 8 errors not recognised"
 
 
 def test_a_bundle_in_which_nothing_could_be_checked_gets_no_all_clear():
-    assert facts.headline({"sources": [{"role": "config"}], "settings": [{"file": "packages"}]}).startswith("No result")
+    assert facts.format_headline({"sources": [{"role": "config"}], "settings": [{"file": "packages"}]}).startswith(
+        "No result"
+    )
 
 
 def test_an_assumed_year_is_named():
@@ -248,4 +250,4 @@ def test_an_outage_that_was_over_before_the_fault_is_not_told_as_its_impact():
 def test_a_startup_that_the_log_does_not_finish_is_not_without_problems():
     report = healthy()
     report["sequences"][0]["outcome"] = "cut off"
-    assert "2 without problems, 1 not finished when the log ends" in " ".join(facts.checked(report))
+    assert "2 without problems, 1 not finished when the log ends" in " ".join(facts.describe_coverage(report))

@@ -115,7 +115,9 @@ def test_page_tells_all_of_the_report() -> None:
 
 
 def test_tells_consequences_beneath_their_first_cause() -> None:
-    told = [[(entry.finding["id"], entry.depth) for entry in story.entries] for story in order.stories(rich())]
+    told = [
+        [(entry.finding["id"], entry.depth) for entry in story.entries] for story in order.list_causal_chains(rich())
+    ]
     assert told == [[("f1", 0), ("f2", 1), ("f3", 1), ("f4", 2), ("f5", 3)], [("f6", 0), ("f7", 1)], [("f8", 0)]]
 
 
@@ -133,7 +135,7 @@ def test_page_begins_with_the_incidents_and_says_nothing_twice() -> None:
 def test_findings_of_one_incident_do_not_hang_beneath_those_of_another() -> None:
     report = rich()
     report["findings"] = [row | ({"caused_by": ["f1"]} if row["id"] == "f6" else {}) for row in report["findings"]]
-    roots = [story.root["id"] for story in order.stories(report)]
+    roots = [story.root["id"] for story in order.list_causal_chains(report)]
     assert roots == ["f1", "f6", "f8"]
 
 
@@ -164,7 +166,7 @@ def test_tells_each_finding_once_even_in_circles() -> None:
     for verdict in ({}, {"root_causes": ["f2", "f404"]}):
         told = [
             entry.finding["id"]
-            for story in order.stories({"findings": circle + chain, "verdict": verdict})
+            for story in order.list_causal_chains({"findings": circle + chain, "verdict": verdict})
             for entry in story.entries
         ]
         assert sorted(told) == sorted(row["id"] for row in circle + chain)
@@ -238,12 +240,12 @@ def test_bands_tell_members_quorum_and_who_is_apart() -> None:
             ("quorum", "no" if name == "b" else "yes", cut, end),
         )
     ]
-    seen = node_states.views({"state": rows})
-    assert [(spell.look, spell.text) for spell in node_states.node_bands(seen)["b"]] == [
+    seen = node_states.collect_membership_views({"state": rows})
+    assert [(spell.look, spell.text) for spell in node_states.list_node_intervals(seen)["b"]] == [
         ("quorate", "2 of 2, quorate"),
         ("inquorate", "1 of 2, no quorum"),
     ]
-    assert [(spell.look, spell.text) for spell in node_states.cluster_band(seen)] == [
+    assert [(spell.look, spell.text) for spell in node_states.list_cluster_intervals(seen)] == [
         ("whole", "2 of 2, quorate"),
         ("split", "apart: 1 + 1 of 2"),
     ]
@@ -294,12 +296,12 @@ def test_fencing_is_an_arrow_on_a_lane_of_its_target() -> None:
 
 def test_times_are_short_where_the_date_repeats() -> None:
     assert (
-        wording.span("2026-11-22T06:46:37.632Z", "2026-11-22T07:46:38.100+01:00")
+        wording.format_time_range("2026-11-22T06:46:37.632Z", "2026-11-22T07:46:38.100+01:00")
         == f"2026-11-22 06:46:37.632 {wording.UNKNOWN} 06:46:38.100"
     )
-    assert wording.stamp("2026-11-23T00:00:00.000Z", "2026-11-22T23:59:59.999Z") == "2026-11-23 00:00:00.000"
-    assert wording.stamp(None) == wording.UNKNOWN
-    assert [wording.duration(length) for length in (0.4, 59.96, 185, 7800, 360_000)] == [
+    assert wording.format_timestamp("2026-11-23T00:00:00.000Z", "2026-11-22T23:59:59.999Z") == "2026-11-23 00:00:00.000"
+    assert wording.format_timestamp(None) == wording.UNKNOWN
+    assert [wording.format_exact_duration(length) for length in (0.4, 59.96, 185, 7800, 360_000)] == [
         "0.400 s",
         "60.0 s",
         "3 min 05 s",
@@ -309,11 +311,15 @@ def test_times_are_short_where_the_date_repeats() -> None:
 
 
 def test_share_is_never_all_when_something_is_lacking() -> None:
-    assert [facts.share(part, 100_000) for part in (100_000, 99_999, None)] == ["100 %", "99.9 %", wording.UNKNOWN]
+    assert [facts.format_percentage(part, 100_000) for part in (100_000, 99_999, None)] == [
+        "100 %",
+        "99.9 %",
+        wording.UNKNOWN,
+    ]
 
 
 def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
-    paths = reports.write(healthy(), reports.RENDERERS, tmp_path / "out", "web")
+    paths = reports.write_reports(healthy(), reports.RENDERERS, tmp_path / "out", "web")
     assert [path.name for path in paths] == [
         f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg")
     ]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.upstream import documentation, find_pacemaker_release
+from pcmklog.report.upstream import find_documentation, find_pacemaker_release
 from tests.support.paths import ROOT
 
 DOCS = "https://clusterlabs.org/projects/pacemaker/doc/"
@@ -21,7 +21,7 @@ DOCS = "https://clusterlabs.org/projects/pacemaker/doc/"
     ],
 )
 def test_a_link_goes_to_the_books_of_the_release(code, release, page):
-    assert documentation(code, "corosync", release).url == DOCS + page
+    assert find_documentation(code, "corosync", release).url == DOCS + page
 
 
 @pytest.mark.parametrize(

@@ -140,21 +140,21 @@ def _say_what_was_not_readable(report: Report) -> None:
 
 
 def _to_stdout(report: Report, fmt: Format, color: When) -> None:
-    from pcmklog.report import encoded
+    from pcmklog.report import render_bytes
 
-    out(f"{_summary(report, color).rstrip()}\n" if fmt is Format.TEXT else encoded(report, fmt))
+    out(f"{_summary(report, color).rstrip()}\n" if fmt is Format.TEXT else render_bytes(report, fmt))
 
 
 def _to_folder(report: Report, formats: list[Format], wanted: Path, inputs: list[Path], reading: Reading) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
     from pcmklog.cli.report_files import check_folder, describe_application_logs, free_name
-    from pcmklog.report import SUFFIXES, write
+    from pcmklog.report import SUFFIXES, write_reports
 
     folder, stem = wanted.parent, wanted.name
     check_folder(folder)
     suffixes = [SUFFIXES.get(fmt, fmt) for fmt in formats]
     name = free_name(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
-    written = write(report, formats, folder, name, output_mode(reading))
+    written = write_reports(report, formats, folder, name, output_mode(reading))
     if not reading.quiet and not CLOSED:
         if Format.HTML in formats and report["applications"]["logs"]:
             out(f"{describe_application_logs(report)}\n")
@@ -167,10 +167,10 @@ def _to_folder(report: Report, formats: list[Format], wanted: Path, inputs: list
 
 def _summary(report: Report, color: When) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
-    from pcmklog.report import in_report_zone
+    from pcmklog.report import use_report_zone
     from pcmklog.report.text import summary
 
-    with in_report_zone(report):
+    with use_report_zone(report):
         told = summary.render(report, colour=colour(color), width=columns(summary.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"

@@ -95,19 +95,19 @@ def _notify(sentence: str) -> None:
 
 def _format_summary(output: Path, result: Result, redaction: Redaction) -> str:
     from pcmklog.report.privacy.archive import LISTING, format_omissions
-    from pcmklog.report.wording import one_line
+    from pcmklog.report.wording import flatten_text
 
     known = redaction.standins.known
     replaced = ", ".join(f"{len(known[kind])} {kind}" for kind in COUNTED_KINDS if known[kind])
     lines = [f"Redacted bundle: {output} ({_count_files(result.copied)})", f"Replaced: {replaced or 'no names'}"]
     if result.left_out:
         lines.append(f"Left out: {_count_files(len(result.left_out))}, listed in {LISTING} in the copy")
-        lines += format_omissions((reason, one_line(name)) for reason, name in result.left_out[:MAX_LISTED])
+        lines += format_omissions((reason, flatten_text(name)) for reason, name in result.left_out[:MAX_LISTED])
         if len(result.left_out) > MAX_LISTED:
             lines.append(f"  and {len(result.left_out) - MAX_LISTED} more")
     if result.foreign:
         lines.append("Check before you send it: these logs of other programs may hold data of your application")
-        lines += (f"  {one_line(name)}" for name in result.foreign[:MAX_LISTED])
+        lines += (f"  {flatten_text(name)}" for name in result.foreign[:MAX_LISTED])
         if len(result.foreign) > MAX_LISTED:
             lines.append(f"  and {len(result.foreign) - MAX_LISTED} more")
     if redaction.kept:

@@ -135,9 +135,9 @@ class _ConsoleReporter:
 
     def warn(self, sentence: str) -> None:
         """A sentence on standard error."""
-        from pcmklog.report.wording import one_line
+        from pcmklog.report.wording import flatten_text
 
-        print(f"pcmklog: {one_line(sentence)}", file=sys.stderr, flush=True)
+        print(f"pcmklog: {flatten_text(sentence)}", file=sys.stderr, flush=True)
 
     def tick(self) -> None:
         """Poll the user's commands."""

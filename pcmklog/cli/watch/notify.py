@@ -16,7 +16,7 @@ from pcmklog.cli.watch.analysis import Details, DetectedIncident
 from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, Event
 from pcmklog.model import PcmklogError
 from pcmklog.report.diagnoses import list_rows
-from pcmklog.report.wording import moment, one_line, shown, tame_json
+from pcmklog.report.wording import escape_json_controls, flatten_text, parse_display_time, parse_utc_time
 from pcmklog.words import listing
 
 Say = Callable[[str], None]
@@ -34,24 +34,24 @@ def format_text(event: Event, *, colour: bool = False) -> str:
     word = RESOLVED if event.what == RESOLVED else details["severity"]
     again = f"{event.what}, " if event.what in (REPEATED, UPDATE) else ""
     styled = f"\x1b[{COLOURS.get(word, '1')}m{word}\x1b[0m" if colour else word
-    lines = [f"{_format_day(details)}{again}{styled}: {one_line(details['title'])}"]
+    lines = [f"{_format_day(details)}{again}{styled}: {flatten_text(details['title'])}"]
     if event.times > 1:
-        first = shown(event.first)
+        first = parse_display_time(event.first)
         since = f" since {first:%Y-%m-%d %H:%M:%S}" if first else ""
         lines += [f"{INDENT}It has happened {event.times:,} times{since}."]
-    lines += [INDENT + one_line(sentence) for sentence in details["brief"]]
-    lines += [f"{INDENT}Not back yet: {one_line(listing(details['away']))}."] if details["away"] else []
+    lines += [INDENT + flatten_text(sentence) for sentence in details["brief"]]
+    lines += [f"{INDENT}Not back yet: {flatten_text(listing(details['away']))}."] if details["away"] else []
     if event.what != RESOLVED:
-        lines += [f"{INDENT}{row.label}: {one_line(row.text)}" for row in list_rows(details)]
-        lines += [f"{INDENT}{one_line(line['file'])}: {one_line(line['text'])}" for line in details["log"][:1]]
-        lines += [f"{INDENT}Next: {one_line(details['next'])}"] if details["next"] else []
+        lines += [f"{INDENT}{row.label}: {flatten_text(row.text)}" for row in list_rows(details)]
+        lines += [f"{INDENT}{flatten_text(line['file'])}: {flatten_text(line['text'])}" for line in details["log"][:1]]
+        lines += [f"{INDENT}Next: {flatten_text(details['next'])}"] if details["next"] else []
     return "".join(f"{line}\n" for line in lines)
 
 
 def format_json(event: Event) -> str:
     """Format an event as one line of JSON."""
     text = json.dumps(_to_dict(event), ensure_ascii=False)
-    return tame_json(text.encode("utf-8", "replace").decode()) + "\n"
+    return escape_json_controls(text.encode("utf-8", "replace").decode()) + "\n"
 
 
 def _to_dict(event: Event) -> Details:
@@ -59,7 +59,7 @@ def _to_dict(event: Event) -> Details:
 
 
 def _format_day(details: Details) -> str:
-    at = shown(details["began"])
+    at = parse_display_time(details["began"])
     return f"{at:%Y-%m-%d} " if at else ""
 
 
@@ -132,12 +132,12 @@ def _write_event(file: IO[bytes], event: Event) -> None:
 
 def _build_environment(event: Event) -> dict[str, str]:
     details = event.details
-    began = moment(details["began"])
+    began = parse_utc_time(details["began"])
     values: dict[str, Any] = {
         "event": event.what,
         "key": event.key,
         "severity": details["severity"],
-        "title": one_line(details["title"]),
+        "title": flatten_text(details["title"]),
         "nodes": " ".join(details["nodes"]),
         "codes": " ".join(details["codes"]),
         "began": began.isoformat() if began else "",

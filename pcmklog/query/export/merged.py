@@ -9,7 +9,7 @@ from itertools import islice
 from typing import Any
 
 from pcmklog.query.export import Case
-from pcmklog.report.wording import tame_json
+from pcmklog.report.wording import escape_json_controls
 
 SOME = 1000
 
@@ -25,4 +25,4 @@ def _line(row: dict[str, Any], clean: Callable[[str], str]) -> str:
     at = row.pop("time").astimezone(UTC).isoformat(timespec="microseconds")
     told = {"datetime": at} | {name: value for name, value in row.items() if value is not None}
     told["message"] = clean(row["message"])
-    return tame_json(json.dumps(told, ensure_ascii=False))
+    return escape_json_controls(json.dumps(told, ensure_ascii=False))

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from perfetto.protos.perfetto.trace import perfetto_trace_pb2 as proto
 
 from pcmklog.query.export import Case, Files
-from pcmklog.report.wording import tame
+from pcmklog.report.wording import escape_controls
 
 ROOT = 0
 """The track above all others."""
@@ -123,7 +123,7 @@ def _annotate(value: Any) -> dict[str, Any]:
 
 def _clean_text(text: str) -> str:
     """Remove control characters, and lone surrogates, which protobuf refuses."""
-    return tame(text).encode("utf-8", "replace").decode()
+    return escape_controls(text).encode("utf-8", "replace").decode()
 
 
 def _encode_packet(**fields: object) -> bytes:

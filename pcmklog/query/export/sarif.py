@@ -8,8 +8,8 @@ from typing import Any
 from urllib.parse import quote
 
 from pcmklog.query.export import Case, Files
-from pcmklog.report.upstream import Documentation, documentation, find_pacemaker_release
-from pcmklog.report.wording import tame, tame_json
+from pcmklog.report.upstream import Documentation, find_documentation, find_pacemaker_release
+from pcmklog.report.wording import escape_controls, escape_json_controls
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 LEVELS = {"critical": "error", "error": "error", "warning": "warning", "info": "note"}
@@ -17,7 +17,7 @@ LEVELS = {"critical": "error", "error": "error", "warning": "warning", "info": "
 
 def files(case: Case) -> Files:
     """One file, usually called `.sarif`."""
-    log = tame_json(json.dumps(_log(case.report()), ensure_ascii=False, indent=1))
+    log = escape_json_controls(json.dumps(_log(case.report()), ensure_ascii=False, indent=1))
     yield "", iter([f"{log}\n".encode("utf-8", "replace")])
 
 
@@ -25,7 +25,7 @@ def _log(report: Mapping[str, Any]) -> dict[str, Any]:
     found = {finding["code"]: finding for finding in report["findings"]}
     codes = sorted(found)
     stack, release = report["cluster"]["stack"], find_pacemaker_release(report["nodes"])
-    links = {code: documentation(code, stack, release) for code in codes}
+    links = {code: find_documentation(code, stack, release) for code in codes}
     driver = {
         "name": report["generator"]["name"],
         "version": report["generator"]["version"],
@@ -74,4 +74,4 @@ def _location(proof: Mapping[str, Any]) -> dict[str, Any]:
 
 def _message(text: str) -> dict[str, str]:
     """Text as a message: braces are for placeholders there, and brackets before a parenthesis for links."""
-    return {"text": tame(text).replace("{", "{{").replace("}", "}}").replace("](", "] (")}
+    return {"text": escape_controls(text).replace("{", "{{").replace("}", "}}").replace("](", "] (")}

@@ -18,7 +18,7 @@ from typing import Any
 
 from pcmklog.query.sql.questions import Answer
 from pcmklog.report.text.cells import cut, padded, taken
-from pcmklog.report.wording import count, csv_cell, one_line, one_lines, tame_json
+from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
 
 FORMATS = ("table", "csv", "json", "parquet")
@@ -34,10 +34,12 @@ def write(answer: Answer, fmt: str, width: int | None = None) -> Iterator[str]:
 
 
 def _csv(answer: Answer, _: int | None) -> Iterator[str]:
-    heads: list[Any] = [list(map(csv_cell, answer.names))]
+    heads: list[Any] = [list(map(escape_csv_cell, answer.names))]
     for batch in chain([heads], answer.batches):
         out = io.StringIO()
-        csv.writer(out, lineterminator="\n").writerows([csv_cell(_plain(value)) for value in row] for row in batch)
+        csv.writer(out, lineterminator="\n").writerows(
+            [escape_csv_cell(_plain(value)) for value in row] for row in batch
+        )
         yield out.getvalue()
 
 
@@ -54,7 +56,7 @@ def _json(answer: Answer, _: int | None) -> Iterator[str]:
                 for value, is_document in zip(row, documents, strict=True)
             )
             told = json.dumps(dict(zip(names, values, strict=True)), ensure_ascii=False, default=_for_json)
-            lines.append(tame_json(told))
+            lines.append(escape_json_controls(told))
         yield before + ",\n".join(lines)
         before = ",\n"
     yield "\n]\n" if before == ",\n" else "[]\n"
@@ -65,7 +67,7 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
     if not answer.names:
         yield "Done.\n"
         return
-    heads = [one_line(name) for name in answer.names]
+    heads = [flatten_text(name) for name in answer.names]
     rows = chain.from_iterable(map(_cells, answer.batches))
     first = list(islice(rows, SAMPLE))
     widths = [max(map(taken, column)) for column in zip(heads, *first, strict=True)]
@@ -86,7 +88,7 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
         number += len(some)
     times = f", times in {answer.zone.name}" if any(kind.startswith("TIMESTAMP") for kind in answer.types) else ""
     whole = "; --format csv has the whole texts" if shortened else ""
-    yield f"({count(number, 'row')}{times}{whole})\n"
+    yield f"({format_count(number, 'row')}{times}{whole})\n"
 
 
 def _record(number: int, heads: Sequence[str], row: Sequence[str]) -> str:
@@ -104,7 +106,9 @@ def _cells(batch: Sequence[tuple[Any, ...]]) -> Iterator[tuple[str, ...]]:
             columns.append([faces[at] for at in column])
         else:
             columns.append(
-                one_lines([value if isinstance(value, str) else str(_plain(value, seconds=True)) for value in column])
+                flatten_texts(
+                    [value if isinstance(value, str) else str(_plain(value, seconds=True)) for value in column]
+                )
             )
     return zip(*columns, strict=True)
 

@@ -19,7 +19,7 @@ from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Entry, Timeline
 from pcmklog.query.timeline.topics import topics
 from pcmklog.report.text.cells import cut, padded, taken
-from pcmklog.report.wording import count, duration, one_line
+from pcmklog.report.wording import flatten_text, format_count, format_exact_duration
 from pcmklog.words import IN_UTC, Zone, local
 
 TIME = 12  # 14:03:22.123
@@ -74,13 +74,13 @@ class _Page:
         """What is shown, what the bars mean, whose clock was corrected, and the names of the columns."""
         line = self.timeline
         stretch = f"{_day(line.since, self.zone)} {_clock(line.since, self.zone)} to {_until(line)} {self.zone.name}"
-        yield self._in(cut(f"{one_line(line.bundle)}, {stretch}", self.width), HEAD)
+        yield self._in(cut(f"{flatten_text(line.bundle)}, {stretch}", self.width), HEAD)
         seen = {_bar(line.state(node, at)) for node in line.nodes for at in self._moments()}
         legend = [f"{self._in(shape, style)} {words}" for name, (shape, style, words) in BARS.items() if name in seen]
         yield from _filled(legend, self.width)
         for clock in line.clocks:
             if clock.node in line.nodes and (said := _corrected(clock)):
-                yield cut(f"clock of {one_line(clock.node)}: {said}", self.width)
+                yield cut(f"clock of {flatten_text(clock.node)}: {said}", self.width)
         yield ""
         if self.brief and (grave := _gravest(line.findings)):
             yield from (self._finding(finding.at or 0.0, finding) for finding in grave)
@@ -112,8 +112,10 @@ class _Page:
             if len(routine) == 1:  # takes no more room than to say so
                 yield from self._moment(*routine[0], before)
                 before, routine = routine[0][0], []
-            said = [duration(at - before)] if rows and before is not None and at - before > SILENCE_S else []
-            said += [count(sum(map(_times, routine)), "routine event")] if routine else []
+            said = (
+                [format_exact_duration(at - before)] if rows and before is not None and at - before > SILENCE_S else []
+            )
+            said += [format_count(sum(map(_times, routine)), "routine event")] if routine else []
             if said:
                 yield self._in(f"{'':{TIME}} … {', '.join(said)}", QUIET)
             if rows:
@@ -136,9 +138,13 @@ class _Page:
         """What is not shown."""
         line = self.timeline
         events = sum(entry.times for entry in line.entries)
-        told = [f"{count(events, 'event')}{' (--min-severity notice shows each)' if self.brief else ''}"]
-        told += [f"{count(line.left_out, 'less important event')} not shown (--min-severity)"] if line.left_out else []
-        told += [f"{count(line.timeless, 'event')} without a time not shown"] if line.timeless else []
+        told = [f"{format_count(events, 'event')}{' (--min-severity notice shows each)' if self.brief else ''}"]
+        told += (
+            [f"{format_count(line.left_out, 'less important event')} not shown (--min-severity)"]
+            if line.left_out
+            else []
+        )
+        told += [f"{format_count(line.timeless, 'event')} without a time not shown"] if line.timeless else []
         yield ""
         yield self._in(cut("; ".join(told), self.width), QUIET)
 
@@ -169,13 +175,13 @@ class _Page:
         whose = finding.node or ", ".join(finding.nodes) or "cluster"
         text = f"▶ {finding.id} {finding.severity} {finding.code} {whose}: {finding.title}"
         style = FINDING.get(finding.severity or "", "")
-        return f"{_clock(at, self.zone)} {self._in(cut(one_line(text), self.width - TIME - 1), style)}"
+        return f"{_clock(at, self.zone)} {self._in(cut(flatten_text(text), self.width - TIME - 1), style)}"
 
     def _change(self, at: float, entry: Entry) -> str:
         """Who changed the configuration, and then what, for the end may be cut."""
         what, _, who = entry.text.rpartition(" (")
         text = f"± {entry.node}: configuration {who.removesuffix(')')}: {what}"
-        return f"{_clock(at, self.zone)} {self._in(cut(one_line(text), self.width - TIME - 1), HEAD)}"
+        return f"{_clock(at, self.zone)} {self._in(cut(flatten_text(text), self.width - TIME - 1), HEAD)}"
 
     def _in(self, text: str, style: str) -> str:
         return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
@@ -205,7 +211,7 @@ def _short(nodes: tuple[str, ...]) -> dict[str, str]:
     """The names of nodes without their domains, where they are still different."""
     hosts = Counter(node.split(".")[0] for node in nodes)
     short = {node: node.split(".")[0] for node in nodes}
-    return {node: one_line(short[node] if hosts[short[node]] == 1 and short[node] else node) for node in nodes}
+    return {node: flatten_text(short[node] if hosts[short[node]] == 1 and short[node] else node) for node in nodes}
 
 
 def _filled(parts: list[str], width: int) -> Iterator[str]:
@@ -253,7 +259,7 @@ def _said(entry: Entry, zone: Zone) -> str:
     parts += [f"{entry.times}×"] if entry.times > 1 else []  # noqa: RUF001 - the sign is meant
     parts += [f"<{','.join(entry.findings)}>"] if entry.findings else []
     level = f" {HEAVY[entry.severity][0]}" if entry.severity in HEAVY else ""
-    return one_line(" ".join((*parts, f"{entry.daemon.removeprefix('pacemaker-')}{level}: {entry.text}")))
+    return flatten_text(" ".join((*parts, f"{entry.daemon.removeprefix('pacemaker-')}{level}: {entry.text}")))
 
 
 def own_stamp(entry: Entry, zone: Zone) -> str | None:

@@ -9,7 +9,7 @@ from itertools import pairwise
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
 from pcmklog.query.timeline.moments import seconds
-from pcmklog.report.wording import one_line
+from pcmklog.report.wording import flatten_text
 from pcmklog.words import NODE_TIME, local, natural
 
 ROOM = 19  # of a time
@@ -27,11 +27,11 @@ def counted(lines: Iterable[RawLine], span: str) -> Iterator[str]:
         zone = line.zone
         found[line.ts // length * length, line.node or "-"] += 1
     nodes = sorted({node for _, node in found}, key=natural)
-    rooms = {node: max(len(one_line(node)), 7) for node in nodes}
+    rooms = {node: max(len(flatten_text(node)), 7) for node in nodes}
     times = sorted({at for at, _ in found})
     sums = {at: sum(found[at, node] for node in nodes) for at in times}
     head = "time" if zone == NODE_TIME else f"time ({zone.name})"
-    yield "  ".join([f"{head:{ROOM}}", *(f"{one_line(node):>{rooms[node]}}" for node in nodes)]) + "\n"
+    yield "  ".join([f"{head:{ROOM}}", *(f"{flatten_text(node):>{rooms[node]}}" for node in nodes)]) + "\n"
     for before, at in pairwise([None, *times]):
         assert at is not None
         if before is not None and at - before > 1.5 * length:

@@ -15,7 +15,7 @@ from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import Wanted, stretch
 from pcmklog.query.timeline.rawfilter import condition, fitting
-from pcmklog.report.wording import one_line, tame
+from pcmklog.report.wording import escape_controls, flatten_text
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 from pcmklog.words import local
@@ -67,14 +67,15 @@ def render(lines: Iterable[RawLine]) -> Iterator[str]:
     rest = iter(lines)
     while some := list(islice(rest, SOME)):
         yield "".join(
-            f"{_time(line)} {one_line(line.node or '-')} {one_line(line.file)}:{line.line}: {tame(line.text)}\n"
+            f"{_time(line)} {flatten_text(line.node or '-')} {flatten_text(line.file)}:{line.line}: "
+            f"{escape_controls(line.text)}\n"
             f"{_origin(line)}"
             for line in some
         )
 
 
 def _origin(line: RawLine) -> str:
-    return f"    {one_line(line.origin)}\n" if line.origin else ""
+    return f"    {flatten_text(line.origin)}\n" if line.origin else ""
 
 
 def _time(line: RawLine) -> str:

@@ -9,7 +9,7 @@ from typing import Any
 
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import Entry, Timeline
-from pcmklog.report.wording import csv_cell, one_line, tame_json
+from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text
 from pcmklog.words import Zone, format_iso, local
 
 HEADS = (
@@ -25,7 +25,7 @@ def as_csv(timeline: Timeline) -> str:
     rows.writerow(HEADS)
     for entry in timeline.entries:
         row = _row(entry) | {"findings": " ".join(entry.findings)}
-        rows.writerow([csv_cell(row[name]) for name in HEADS])
+        rows.writerow([escape_csv_cell(row[name]) for name in HEADS])
     return out.getvalue()
 
 
@@ -46,7 +46,7 @@ def as_json(timeline: Timeline) -> str:
         },
         "left_out": {"of_less_severity": timeline.left_out, "without_time": timeline.timeless},
     }
-    return tame_json(json.dumps(whole, indent=1, ensure_ascii=False)) + "\n"
+    return escape_json_controls(json.dumps(whole, indent=1, ensure_ascii=False)) + "\n"
 
 
 def as_markdown(timeline: Timeline) -> str:
@@ -115,7 +115,7 @@ def _md_finding(finding: Finding) -> str:
 
 def _md(text: str) -> str:
     """Text that is no markup in a table of Markdown."""
-    return "".join(f"\\{char}" if char in "\\`*_{}[]<>#|~!&" else char for char in one_line(text))
+    return "".join(f"\\{char}" if char in "\\`*_{}[]<>#|~!&" else char for char in flatten_text(text))
 
 
 def _md_row(cells: list[str]) -> str:

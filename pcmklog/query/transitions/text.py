@@ -12,7 +12,7 @@ from pcmklog.query.transitions.differences import is_name
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
 from pcmklog.report.text.cells import cut
 from pcmklog.report.text.commands import pasted
-from pcmklog.report.wording import count, one_line, tame_json
+from pcmklog.report.wording import escape_json_controls, flatten_text, format_count
 from pcmklog.words import Zone, format_iso, local
 
 MOST = 60  # steps of a list on a terminal
@@ -24,13 +24,13 @@ def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
     lines = [
         cut(
             f"{_stamp(plan.ts, plan.zone)}  {plan.number:>4}  {plan.node:{room}}  "
-            f"{'; '.join(one_line(step.text) for step in plan.actions) or NOTHING}",
+            f"{'; '.join(flatten_text(step.text) for step in plan.actions) or NOTHING}",
             width,
         )
         for plan in plans
     ]
-    told = f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}."
-    more = f"`pcmklog transition {one_line(bundle)} N` explains one, `around f3` those around a finding."
+    told = f"{format_count(len(plans), 'transition')}, times in {plans[0].zone.name}."
+    more = f"`pcmklog transition {flatten_text(bundle)} N` explains one, `around f3` those around a finding."
     return "\n".join([*lines, "", f"{told}  {more}"]) + "\n"
 
 
@@ -46,11 +46,13 @@ def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
     lines = []
     for plan in plans:
         lines += [f"{_stamp(plan.ts, plan.zone)}  transition {plan.name} of {plan.node}"]
-        lines += [f"    {one_line(step.text)}" for step in plan.actions]
-        why = "; ".join(dict.fromkeys(one_line(step.text) for step in plan.why)) or "not in these logs"
+        lines += [f"    {flatten_text(step.text)}" for step in plan.actions]
+        why = "; ".join(dict.fromkeys(flatten_text(step.text) for step in plan.why)) or "not in these logs"
         lines += [*wrap(f"because: {why}", width, initial_indent="      ", subsequent_indent="      "), ""]
-    more = f"`pcmklog transition {one_line(bundle)} N` has all of one."
-    return "\n".join([*lines, f"{count(len(plans), 'transition')}, times in {plans[0].zone.name}.  {more}"]) + "\n"
+    more = f"`pcmklog transition {flatten_text(bundle)} N` has all of one."
+    return (
+        "\n".join([*lines, f"{format_count(len(plans), 'transition')}, times in {plans[0].zone.name}.  {more}"]) + "\n"
+    )
 
 
 def as_text(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
@@ -60,7 +62,7 @@ def as_text(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
 
 def as_json(plans: Sequence[Plan]) -> str:
     """All of it, uncut."""
-    return tame_json(json.dumps([_document(plan) for plan in plans], indent=1, ensure_ascii=False)) + "\n"
+    return escape_json_controls(json.dumps([_document(plan) for plan in plans], indent=1, ensure_ascii=False)) + "\n"
 
 
 def _text(plan: Plan, width: int, bundle: str) -> str:
@@ -77,19 +79,19 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
         lines += ["", head]
         for step in steps[:MOST]:
             begin = f"  {_stamp(step.ts, plan.zone).partition(' ')[2] if step.ts else '':12}  "
-            lines += wrap(one_line(step.text), width, initial_indent=begin, subsequent_indent=" " * 16)
+            lines += wrap(flatten_text(step.text), width, initial_indent=begin, subsequent_indent=" " * 16)
         lines += [f"  ... and {len(steps) - MOST:,} more: --format json has all"] if len(steps) > MOST else []
         lines += [] if steps else [f"  {otherwise}"]
     if plan.scores:
         lines += ["", "Scores (crm_simulate)"]
         for resource in dict.fromkeys(score.resource for score in plan.scores):
             mine = [f"{score.node} {score.score}" for score in plan.scores if score.resource == resource]
-            lines.append(f"  {one_line(resource)}: {one_line(', '.join(mine))}")
-    lines += ["", f"Input: {one_line(plan.input)}"] if plan.input else []
-    lines += wrap(one_line(plan.note), width, break_long_words=False, break_on_hyphens=False)
+            lines.append(f"  {flatten_text(resource)}: {flatten_text(', '.join(mine))}")
+    lines += ["", f"Input: {flatten_text(plan.input)}"] if plan.input else []
+    lines += wrap(flatten_text(plan.note), width, break_long_words=False, break_on_hyphens=False)
     since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
     command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
-    lines += ["", "Its log:", *pasted(one_line(command), width)]
+    lines += ["", "Its log:", *pasted(flatten_text(command), width)]
     return "\n".join(lines) + "\n"
 
 

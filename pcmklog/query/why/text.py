@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from textwrap import wrap
 
 from pcmklog.query.why.chains import Json
-from pcmklog.report.wording import one_line, tame_json
+from pcmklog.report.wording import escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, full_stop
 
 MAX_STEPS = 40  # of a chain on a terminal
@@ -23,7 +23,7 @@ def render_json(answer: Json) -> str:
     def dump_member(value: object) -> str:
         return "[\n  " + ",\n  ".join(map(dump, value)) + "\n ]" if value and isinstance(value, list) else dump(value)
 
-    return tame_json(
+    return escape_json_controls(
         "{\n" + ",\n".join(f" {dump(key)}: {dump_member(value)}" for key, value in answer.items()) + "\n}\n"
     )
 
@@ -80,7 +80,7 @@ class _Writer:
     def wrap(self, text: str, head: str = "") -> list[str]:
         indent = " " * len(head)
         return wrap(
-            one_line(text), self.width, initial_indent=head, subsequent_indent=indent, break_on_hyphens=False,
+            flatten_text(text), self.width, initial_indent=head, subsequent_indent=indent, break_on_hyphens=False,
             break_long_words=False,
         )  # fmt: skip
 
@@ -115,7 +115,7 @@ class _Writer:
             yield from self._write_lift(step["lift"], indent)
 
     def _write_lift(self, lift: str, indent: str) -> Iterator[str]:
-        for line in map(one_line, lift.split("\n")):
+        for line in map(flatten_text, lift.split("\n")):
             yield from [f"{indent}  {line[1:-1]}"] if COMMAND.fullmatch(line) else self.wrap(line, indent)
 
     def write_event(self, event: Json) -> Iterator[str]:

@@ -22,7 +22,7 @@ from pcmklog.ingest.origins import find_origins
 from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
-from pcmklog.report import in_report_zone
+from pcmklog.report import use_report_zone
 from pcmklog.report.data.application_lines import list_application_logs, list_evidence
 from pcmklog.report.data.changes import told_changes
 from pcmklog.report.data.chart import chart
@@ -122,7 +122,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "snapshots": snapshots(store),
     }
     readable = cast("Report", result)
-    with in_report_zone(readable):
+    with use_report_zone(readable):
         return result | {"postmortem": build_postmortem(readable, incidents)}
 
 

@@ -10,7 +10,7 @@ from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import repeats
 from pcmklog.report.html.repeats import Chapter, Fold
-from pcmklog.report.order import Story
+from pcmklog.report.order import CausalChain
 from pcmklog.words import natural
 
 MANY = 30
@@ -32,22 +32,22 @@ class Part(NamedTuple):
     @property
     def worst(self) -> str:
         """The severity of the gravest finding."""
-        return min((facts.severity(row) for row in self.findings), key=facts.rank_severity, default="info")
+        return min((facts.get_severity(row) for row in self.findings), key=facts.rank_severity, default="info")
 
 
-def parts(report: Report, told: Iterable[Story]) -> list[Part]:
+def parts(report: Report, told: Iterable[CausalChain]) -> list[Part]:
     """Give the stories by incident, in the order of telling."""
     stories = list(told)
     many = sum(len(story.entries) for story in stories) > MANY
-    groups = order.incidents(report)
-    known = {str(row.get("id")): (number, row) for number, row in enumerate(facts.rows(report, "incidents"), 1)}
-    found: dict[str, list[Story]] = {}
+    groups = order.map_findings_to_incidents(report)
+    known = {str(row.get("id")): (number, row) for number, row in enumerate(facts.get_rows(report, "incidents"), 1)}
+    found: dict[str, list[CausalChain]] = {}
     for name, some in groupby(stories, key=lambda story: groups.get(str(story.root.get("id")), "")):
         found.setdefault(name, []).extend(some)
     return [_part(known.get(name), some, many=many) for name, some in sorted(found.items(), key=lambda one: not one[0])]
 
 
-def _part(known: tuple[int, Row] | None, stories: Sequence[Story], *, many: bool) -> Part:
+def _part(known: tuple[int, Row] | None, stories: Sequence[CausalChain], *, many: bool) -> Part:
     number, incident = known or (0, None)
     rows = tuple(entry.finding for story in stories for entry in story.entries)
     anchor = f"incident-{number}" if number else "other-findings"
@@ -63,13 +63,13 @@ def title(report: Report, part: Part) -> str:
 
 def name_incident(report: Report, incident: Row) -> str:
     """Return the headline of an incident, behind its date if the logs are of several days."""
-    return wording.one_line(incident["sentence"] if wording.only_day(report) else incident["title"])
+    return wording.flatten_text(incident["sentence"] if wording.find_single_date(report) else incident["title"])
 
 
 def again(fold: Fold) -> str:
     """Say how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: CODE`."""
-    where = sorted({facts.whereabouts(each.finding) for each in fold.repeats}, key=natural)
-    return f"{len(fold.repeats):,} more on {facts.enumerated(where)}: {fold.entry.finding.get('code')}"
+    where = sorted({facts.format_finding_nodes(each.finding) for each in fold.repeats}, key=natural)
+    return f"{len(fold.repeats):,} more on {facts.join_names(where)}: {fold.entry.finding.get('code')}"
 
 
 def size(chapters: Iterable[Chapter]) -> int:
@@ -80,7 +80,7 @@ def size(chapters: Iterable[Chapter]) -> int:
 def codes(chapters: Iterable[Chapter]) -> str:
     """Name the codes of the findings of chapters."""
     named = dict.fromkeys(str(fold.entry.finding.get("code")) for chapter in chapters for fold in chapter.folds)
-    return facts.enumerated(named)
+    return facts.join_names(named)
 
 
 def cut(part: Part, *, many: bool) -> tuple[list[Chapter], list[Chapter]]:

@@ -40,13 +40,16 @@ class Packed(NamedTuple):
 
     def describe(self) -> str:
         """Say which lines the page has, and so what a search covers."""
-        spans = [wording.brief(_format_iso(since), _format_iso(until)) for since, until in self.ranges[:NAMED_RANGES]]
+        spans = [
+            wording.format_short_range(_format_iso(since), _format_iso(until))
+            for since, until in self.ranges[:NAMED_RANGES]
+        ]
         if len(self.ranges) > NAMED_RANGES:
-            spans.append(wording.count(len(self.ranges) - NAMED_RANGES, "later time range"))
+            spans.append(wording.format_count(len(self.ranges) - NAMED_RANGES, "later time range"))
         whose = "of the cluster, the system and the evidence" if self.is_reduced else "that the bundle's logs have"
-        where = f"{whose} for {listing(spans)} ({wording.zone()})"
+        where = f"{whose} for {listing(spans)} ({wording.get_zone_name()})"
         if self.complete_ms is None:
-            return f"This view covers all {wording.count(self.total, 'line')} {where}. {COPIES}"
+            return f"This view covers all {wording.format_count(self.total, 'line')} {where}. {COPIES}"
         seconds = self.complete_ms // 100 / 10
         near = f"every line less than {seconds:g} s from a finding" if seconds else "the lines nearest to the findings"
         total = f"about {self.total + self.not_scanned:,}" if self.not_scanned else f"the {self.total:,}"
@@ -59,7 +62,7 @@ class Packed(NamedTuple):
 
 def pack(report: Report) -> Packed | None:
     """Return as many of the lines as the budget holds; None if the report has none."""
-    raw = facts.inner(report, "raw_lines")
+    raw = facts.get_section(report, "raw_lines")
     if not raw:
         return None
     texts = [*map(_shorten, raw["texts"])]
@@ -67,7 +70,7 @@ def pack(report: Report) -> Packed | None:
     while len(data := _compress(raw, texts, count, _find_evidence(report))) > MAX_PACKED_BYTES:
         count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
     missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
-    is_reduced = bool(facts.inner(report, "applications").get("only_evidence"))
+    is_reduced = bool(facts.get_section(report, "applications").get("only_evidence"))
     return Packed(data, count, raw["total"], raw["not_scanned"], raw["ranges"], min(missing, default=None), is_reduced)
 
 
@@ -82,13 +85,18 @@ def _shorten(text: str) -> str:
 
 def _find_evidence(report: Report) -> dict[str, dict[int, str]]:
     """Return by file and line the finding that cites it; for a line of a diagnosis, the root of its incident."""
-    citing = [(row.get("id"), row) for row in facts.rows(report, "findings")]
-    for incident in facts.rows(report, "incidents"):
-        citing += [(incident.get("root"), one) for one in facts.rows(facts.inner(incident, "diagnosis"), "statements")]
+    citing = [(row.get("id"), row) for row in facts.get_rows(report, "findings")]
+    for incident in facts.get_rows(report, "incidents"):
+        citing += [
+            (incident.get("root"), one)
+            for one in facts.get_rows(facts.get_section(incident, "diagnosis"), "statements")
+        ]
     found: dict[str, dict[int, str]] = {}
     for name, row in citing:
-        for line in facts.rows(row, "evidence"):
-            found.setdefault(wording.tame(str(line.get("file"))), {}).setdefault(line.get("line") or 0, str(name))
+        for line in facts.get_rows(row, "evidence"):
+            found.setdefault(wording.escape_controls(str(line.get("file"))), {}).setdefault(
+                line.get("line") or 0, str(name)
+            )
     return found
 
 
@@ -97,6 +105,6 @@ def _compress(raw: Row, texts: list[str], count: int, evidence: dict[str, dict[i
     order = np.lexsort((raw["line"][:count], raw["file"][:count]))
     columns = {name: np.array(raw[name])[order].tolist() for name in ("file", "node", "daemon", "level", "mark")}
     columns |= {name: np.diff(np.array(raw[name])[order], prepend=0).tolist() for name in ("at", "line")}
-    columns |= {name: [wording.tame(value) for value in raw[name]] for name in NAMES}
+    columns |= {name: [wording.escape_controls(value) for value in raw[name]] for name in NAMES}
     columns |= {"evidence": evidence, "texts": [texts[row] for row in order.tolist()]}
     return base64.b64encode(zlib.compress(json.dumps(columns, separators=(",", ":")).encode(), LEVEL)).decode()

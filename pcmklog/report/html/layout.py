@@ -49,10 +49,10 @@ class Layout(NamedTuple):
 
 def lay_out(picture: Picture) -> Layout:
     """Return the shapes of a picture."""
-    since, until = wording.ms(picture["since"]) or 0, wording.ms(picture["until"]) or 0
+    since, until = wording.parse_epoch_ms(picture["since"]) or 0, wording.parse_epoch_ms(picture["until"]) or 0
 
     def place(iso: str) -> float:
-        return round(100 * ((wording.ms(iso) or 0) - since) / (until - since), 2)
+        return round(100 * ((wording.parse_epoch_ms(iso) or 0) - since) / (until - since), 2)
 
     marks: list[Shape] = []
     for mark in picture["marks"]:
@@ -96,7 +96,10 @@ def _explain(bars: list[Shape]) -> Iterator[Shape]:
 
 def _place_ticks(picture: Picture, y: int) -> Iterator[Shape]:
     """Yield round times of the display zone; a telephone shows every other one."""
-    start, length = wording.shown(picture["since"]), wording.seconds(picture["since"], picture["until"])
+    start, length = (
+        wording.parse_display_time(picture["since"]),
+        wording.measure_seconds(picture["since"], picture["until"]),
+    )
     if start is None or not length:
         return
     step = next((step for step in STEPS_S if length / step <= MAX_TICKS), DAY_S * (length // DAY_S // MAX_TICKS + 1))
@@ -105,6 +108,6 @@ def _place_ticks(picture: Picture, y: int) -> Iterator[Shape]:
     for number in range(MAX_TICKS + 1):
         offset = first + number * step
         if 5 <= (x := 100 * offset / length) <= 95:  # its text stays inside
-            stamp = wording.stamp(wording.later(picture["since"], round(offset, 3)))
+            stamp = wording.format_timestamp(wording.add_seconds(picture["since"], round(offset, 3)))
             text = stamp[5:10] if step >= DAY_S else stamp[11:19]
             yield Shape(round(x, 2), y, text, fits="wide" if number % 2 else "all")

@@ -27,7 +27,7 @@ class Card(NamedTuple):
 
 def cards(report: Report) -> list[Card]:
     """Give the cards in the order of the nodes; of very many those that were not well."""
-    found = [_card(report, node) for node in facts.rows(report, "nodes")]
+    found = [_card(report, node) for node in facts.get_rows(report, "nodes")]
     if len(found) <= CARDS:
         return found
     bad = [card for card in found if card.mood == "bad"]
@@ -65,7 +65,7 @@ def _state(report: Report, node: Row, told: tuple[str, ...]) -> tuple[str, str]:
 def _unseen_since(report: Report, node: Row) -> bool:
     """Whether the logs of a fenced node end before that, so that nothing tells whether it runs again."""
     end = (node.get("span") or [None, None])[1]
-    fenced = [row for row in facts.rows(report, "fencing") if row.get("target") == node.get("name")]
+    fenced = [row for row in facts.get_rows(report, "fencing") if row.get("target") == node.get("name")]
     last = max((str(row.get("ended") or "") for row in fenced if row.get("outcome") in DONE), default="")
     return bool(end and last > end and not any(row.get("returned") for row in fenced))
 
@@ -73,19 +73,21 @@ def _unseen_since(report: Report, node: Row) -> bool:
 def _ending(report: Report, node: Row) -> tuple[str, str]:
     """How it was when its logs ended: the last incarnations of its daemons count, and whether a stop was under way."""
     name = node.get("name")
-    ends = {row.get("lane"): row.get("how") for row in facts.rows(report, "timeline") if row.get("node") == name}
+    ends = {row.get("lane"): row.get("how") for row in facts.get_rows(report, "timeline") if row.get("node") == name}
     if not ends:
         return ("not known" if (node.get("span") or [None])[0] else "no logs"), "quiet"
     runs = "running" in ends.values()
     if runs:
         below = [
-            row for row in facts.rows(report, "processes") if row.get("node") == name and row["role"] == "messaging"
+            row for row in facts.get_rows(report, "processes") if row.get("node") == name and row["role"] == "messaging"
         ]
         if below and all(row.get("how") != "running" for row in below):
             return "without Corosync", "bad"
-    last = facts.last(report, name)
+    last = facts.find_last_sequence(report, name)
     if last and last.get("kind") == "shutdown" and last.get("outcome") == "incomplete":
-        grave = any(row.get("node") == name and facts.severity(row) != "info" for row in facts.rows(report, "findings"))
+        grave = any(
+            row.get("node") == name and facts.get_severity(row) != "info" for row in facts.get_rows(report, "findings")
+        )
         return "shutdown not finished", "bad" if grave else "quiet"
     if runs:
         return "running", "ok"
@@ -95,9 +97,11 @@ def _ending(report: Report, node: Row) -> tuple[str, str]:
 def _happened(report: Report, node: Row) -> Iterator[str]:
     """Tell when it was fenced, else when it was lost; many times in one sentence."""
     name = node.get("name")
-    fenced = [row for row in facts.rows(report, "fencing") if row.get("target") == name and row.get("outcome") in DONE]
+    fenced = [
+        row for row in facts.get_rows(report, "fencing") if row.get("target") == name and row.get("outcome") in DONE
+    ]
     lost = [
-        row for row in facts.rows(report, "operations") if row.get("node") == name and row.get("kind") == "failover"
+        row for row in facts.get_rows(report, "operations") if row.get("node") == name and row.get("kind") == "failover"
     ]
     times = [_clock(row.get("ended") or row.get("tried")) for row in fenced] or [
         _clock(row.get("began")) for row in lost
@@ -107,9 +111,13 @@ def _happened(report: Report, node: Row) -> Iterator[str]:
         yield f"{word} {len(times)} times from {times[0]} to {times[-1]}"
     elif times:
         last = fenced[-1] if fenced else {}
-        back = f", booted at {wording.stamp(last['returned'], last.get('ended'))[:8]}" if last.get("returned") else ""
+        back = (
+            f", booted at {wording.format_timestamp(last['returned'], last.get('ended'))[:8]}"
+            if last.get("returned")
+            else ""
+        )
         yield f"{word} at {' and '.join(times)}{back}"
 
 
 def _clock(iso: object) -> str:
-    return wording.stamp(str(iso))[11:19] if iso else "an unknown time"
+    return wording.format_timestamp(str(iso))[11:19] if iso else "an unknown time"

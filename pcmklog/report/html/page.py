@@ -1,7 +1,8 @@
 """The HTML report: one file that needs no network, opens anywhere and can be printed.
 
 Scripts run by their hash alone (Content-Security-Policy), and the policy forbids every request.  What comes from the
-report is made visible where it hides (`wording.tame`) and escaped by jinja2, whose autoescape is on for all templates.
+report is made visible where it hides (`wording.escape_controls`) and escaped by jinja2, whose autoescape is on for
+all templates.
 """
 
 from __future__ import annotations
@@ -17,16 +18,16 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from markupsafe import Markup
 
 from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
-from pcmklog.report.excerpts import EVIDENCE, Excerpt, excerpts, weight
+from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
 from pcmklog.report.html.layout import BAR, lay_out
 from pcmklog.report.html.prose import coded, command, file, path, prose
 from pcmklog.report.html.template_cache import TemplateCache
-from pcmklog.report.order import Story
+from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem.types import LABELS
-from pcmklog.report.steps import Walk, walks
+from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
 SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js")
@@ -97,7 +98,7 @@ def render(report: Report) -> str:
 
 
 def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) -> str:
-    told = order.stories(report)
+    told = order.list_causal_chains(report)
     shown = _shown(told, limits)
     figure = timeline.figure(report, limits.marks)
     scripts = [*map(asset, SCRIPTS)]
@@ -114,11 +115,11 @@ def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) 
             figure=figure,
             paper=Markup(svg.draw(drawing.scene(figure, svg.title(report), width=PAPER))) if figure else "",  # noqa: S704 - escaped there
             stories=told,
-            numbers=order.numbers(told),
+            numbers=order.map_finding_numbers(told),
             shown=shown,
             parts=parts,
             told_incidents={part.number for part in parts},
-            events=facts.inner(report, "events").get("rows"),
+            events=facts.get_section(report, "events").get("rows"),
             browsable=_browsable(report),
             packed=packed,
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
@@ -167,7 +168,7 @@ def environment() -> Environment:
         "SENTENCE": SENTENCE,
     }
     env.filters |= {"anchor": anchor, "coded": coded, "command": command, "file": file, "path": path, "prose": prose}
-    env.filters |= {"stamp": wording.stamp, "duration": wording.duration}
+    env.filters |= {"stamp": wording.format_timestamp, "duration": wording.format_exact_duration}
     return env
 
 
@@ -181,50 +182,50 @@ def _printed(value: Any) -> Any:
     """Print None as the dash of tables, and text without what hides in it."""
     if value is None:
         return wording.UNKNOWN
-    return value if isinstance(value, Markup) or not isinstance(value, str) else wording.tame(value)
+    return value if isinstance(value, Markup) or not isinstance(value, str) else wording.escape_controls(value)
 
 
 def _browsable(report: Report) -> Row:
     """Give the events for the log of the page, without what hides in foreign text."""
-    events = dict(facts.inner(report, "events"))
+    events = dict(facts.get_section(report, "events"))
     for name in ("texts", "nodes", "daemons", "files"):
-        events[name] = [wording.tame(str(text)) for text in events.get(name) or ()]
+        events[name] = [wording.escape_controls(str(text)) for text in events.get(name) or ()]
     return events
 
 
-def _shown(told: list[Story], limits: Limits) -> list[Story]:
+def _shown(told: list[CausalChain], limits: Limits) -> list[CausalChain]:
     """Keep as many stories, and of each as many findings, as a page holds."""
     room, kept = limits.findings, []
     for story in told:
         if room > 0:
-            kept.append(Story(story.rank, story.entries[:room]))
+            kept.append(CausalChain(story.rank, story.entries[:room]))
         room -= len(story.entries)
     return kept
 
 
-def _proofs(report: Report, told: list[Story], limits: Limits) -> dict[str, list[Excerpt]]:
+def _proofs(report: Report, told: list[CausalChain], limits: Limits) -> dict[str, list[Excerpt]]:
     """Give the excerpts by finding, root causes first, while the budget lasts."""
     spent, given = 0, {}
     for finding in _by_need(told):
-        pieces = excerpts(report, finding, context=spent < limits.context)
-        if spent + weight(pieces) > 2 * limits.context:
-            pieces = excerpts(report, finding, context=False)[:1]
+        pieces = list_excerpts(report, finding, context=spent < limits.context)
+        if spent + estimate_html_bytes(pieces) > 2 * limits.context:
+            pieces = list_excerpts(report, finding, context=False)[:1]
         if spent > 2 * limits.context:
             pieces = []
-        spent += weight(pieces)
+        spent += estimate_html_bytes(pieces)
         given[str(finding.get("id"))] = pieces
     return given
 
 
-def _by_need(told: list[Story]) -> list[Row]:
+def _by_need(told: list[CausalChain]) -> list[Row]:
     roots = [story.root for story in told]
     rest = [entry.finding for story in told for entry in story.entries[1:]]
-    return roots + sorted(rest, key=lambda row: facts.rank_severity(facts.severity(row)))
+    return roots + sorted(rest, key=lambda row: facts.rank_severity(facts.get_severity(row)))
 
 
-def _walks(report: Report, limits: Limits) -> list[Walk]:
+def _walks(report: Report, limits: Limits) -> list[TimedSequence]:
     """Give the sequences in their order; when there are too many, those that went wrong."""
-    found = walks(report)
+    found = list_timed_sequences(report)
     if len(found) > limits.sequences:
         wrong = [walk for walk in found if not walk.well]
         return wrong[: limits.sequences] or found[: limits.sequences]

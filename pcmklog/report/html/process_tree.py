@@ -54,7 +54,7 @@ class Tree(NamedTuple):
 def trees(report: Report) -> list[Tree]:
     """Give the processes by node."""
     by_node: dict[str, list[Row]] = {}
-    for row in facts.rows(report, "processes"):
+    for row in facts.get_rows(report, "processes"):
         by_node.setdefault(str(row.get("node")), []).append(row)
     named = sorted(by_node.items(), key=lambda item: natural(item[0]))
     return [Tree(node, _tree(_most(rows)), max(0, len(rows) - MOST)) for node, rows in named]
@@ -107,7 +107,7 @@ def end(row: Row) -> str:
         how += f" by signal {row['signal']}"
     elif row.get("status") is not None and row.get("how") == "exited":
         how += f" with status {row['status']}"
-    return f"{how} at {wording.stamp(row['ended'], row.get('began'))}" if row.get("ended") else how
+    return f"{how} at {wording.format_timestamp(row['ended'], row.get('began'))}" if row.get("ended") else how
 
 
 def _well_exit(row: Row) -> bool:

@@ -17,13 +17,13 @@ COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
 
 def prose(text: object) -> Markup:
     """Give paragraphs and lists of plain text, with `code` set as code; a command alone on its line can be copied."""
-    blocks = re.split(r"\n\s*\n", wording.tame(str(text or "")))
+    blocks = re.split(r"\n\s*\n", wording.escape_controls(str(text or "")))
     return Markup("").join(_block(block) for block in blocks if block.strip())
 
 
 def coded(text: object) -> Markup:
     """Give one line of plain text, with `code` set as code."""
-    pieces = re.split(r"`([^`\n]+)`", wording.tame(str(text or "")).strip())
+    pieces = re.split(r"`([^`\n]+)`", wording.escape_controls(str(text or "")).strip())
     return Markup("").join(
         Markup("<code>{}</code>").format(piece) if at % 2 else escape(piece) for at, piece in enumerate(pieces)
     )
@@ -33,17 +33,17 @@ def command(words: object) -> Markup:
     """Give a command on a line of its own, with a button that copies it."""
     return Markup(
         '<div class="command"><code>{}</code><button type="button" class="copy" data-copy hidden>Copy</button></div>'
-    ).format(wording.tame(str(words)))
+    ).format(wording.escape_controls(str(words)))
 
 
 def path(text: object) -> Markup:
     """Give a path that may be broken behind each slash."""
-    return escape(wording.tame(str(text or ""))).replace("/", BREAK)
+    return escape(wording.escape_controls(str(text or ""))).replace("/", BREAK)
 
 
 def file(place: object) -> Markup:
     """Give a path by its last part; the folders before it are shown when it is clicked, pointed at or printed."""
-    text = wording.tame(str(place or ""))
+    text = wording.escape_controls(str(place or ""))
     folders, slash, name = text.rpartition("/")
     if not slash:
         return Markup('<span class="file">{}</span>').format(text)

@@ -6,14 +6,14 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pcmklog.report.facts import Row
-from pcmklog.report.order import Entry, Story
+from pcmklog.report.order import CausalChain, LinkedFinding
 
 
 class Fold(NamedTuple):
     """A finding in its story, and those that only repeat it."""
 
-    entry: Entry
-    repeats: tuple[Entry, ...]
+    entry: LinkedFinding
+    repeats: tuple[LinkedFinding, ...]
 
 
 class Chapter(NamedTuple):
@@ -23,7 +23,7 @@ class Chapter(NamedTuple):
     folds: tuple[Fold, ...]
 
 
-def chapters(stories: Iterable[Story], *, anywhere: bool = False) -> list[Chapter]:
+def chapters(stories: Iterable[CausalChain], *, anywhere: bool = False) -> list[Chapter]:
     """Give the stories in their order; no finding is lost.  `anywhere` folds those of several nodes together."""
     found: list[Chapter] = []
     for story in stories:
@@ -43,7 +43,7 @@ def chapters(stories: Iterable[Story], *, anywhere: bool = False) -> list[Chapte
     return found
 
 
-def _folds(entries: Iterable[Entry], *, anywhere: bool) -> Iterator[Fold]:
+def _folds(entries: Iterable[LinkedFinding], *, anywhere: bool) -> Iterator[Fold]:
     """A finding that led to nothing is a repetition of an earlier one with the same cause."""
     firsts: dict[tuple[object, ...], int] = {}
     folds: list[Fold] = []
@@ -67,7 +67,7 @@ def _alike(chapter: Chapter, fold: Fold, *, anywhere: bool) -> bool:
     )
 
 
-def _cause(entry: Entry, *, anywhere: bool) -> str:
+def _cause(entry: LinkedFinding, *, anywhere: bool) -> str:
     """Give what the first cause is, or only of which kind."""
     return str(entry.causes[0].get("code" if anywhere else "id")) if entry.causes else ""
 

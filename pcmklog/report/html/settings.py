@@ -40,7 +40,7 @@ class Sheet(NamedTuple):
 def sheets(report: Report) -> list[Sheet]:
     """Give the sheets of the report, those with differences first."""
     by_file: dict[str, list[Row]] = {}
-    for row in facts.rows(report, "settings"):
+    for row in facts.get_rows(report, "settings"):
         by_file.setdefault(str(row.get("file")), []).append(row)
     found = [_sheet(file, rows) for file, rows in by_file.items()]
     return sorted(found, key=lambda sheet: not sheet.differing)
@@ -50,7 +50,11 @@ def sentence(found: Sequence[Sheet]) -> str:
     """Say how much differs."""
     differing = sum(sheet.differing for sheet in found)
     if any(len(sheet.nodes) > 1 for sheet in found):
-        return f"{wording.count(differing, 'value')} not the same on all nodes." if differing else "No value differs."
+        return (
+            f"{wording.format_count(differing, 'value')} not the same on all nodes."
+            if differing
+            else "No value differs."
+        )
     return "The bundle has these files of one node only: nothing can be compared."
 
 
@@ -71,5 +75,5 @@ def _line(row: Row, nodes: Sequence[str], *, wide: bool) -> Line:
     having: dict[str, list[str]] = {}
     for node in nodes:
         having.setdefault(values.get(node, "nothing"), []).append(node or WHOLE)
-    told = (f"{value} ({facts.enumerated(found)})" if differs else value for value, found in having.items())
+    told = (f"{value} ({facts.join_names(found)})" if differs else value for value, found in having.items())
     return Line(path, differs, ("; ".join(told),))

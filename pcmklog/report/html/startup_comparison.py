@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.steps import Walk
+from pcmklog.report.steps import TimedSequence
 from pcmklog.words import natural
 
 Hole = tuple[float, float]
@@ -33,7 +33,7 @@ class Table(NamedTuple):
     """The sequences of one kind and stack; `rows` are a step and its cells, `left_out` how many columns were."""
 
     title: str
-    walks: tuple[Walk, ...]
+    walks: tuple[TimedSequence, ...]
     rows: tuple[tuple[str, tuple[Cell, ...]], ...]
     left_out: int
 
@@ -47,10 +47,10 @@ NOT_LOGGED = Cell("?", "not in the logs", "", "quiet")
 NO_LOG = Cell("▨", "no log of this time", "", "quiet")
 
 
-def tables(walks: Sequence[Walk], report: Report) -> list[Table]:
+def tables(walks: Sequence[TimedSequence], report: Report) -> list[Table]:
     """Give a table for each kind of sequence of which there are two or more."""
-    holes = {str(row.get("node")): _holes(row) for row in facts.rows(report, "logs")}
-    by_kind: dict[tuple[str, str], list[Walk]] = {}
+    holes = {str(row.get("node")): _holes(row) for row in facts.get_rows(report, "logs")}
+    by_kind: dict[tuple[str, str], list[TimedSequence]] = {}
     for walk in walks:
         if walk.strides:
             kind = str(walk.sequence.get("kind") or "sequence"), str(walk.sequence.get("stack") or "")
@@ -58,7 +58,7 @@ def tables(walks: Sequence[Walk], report: Report) -> list[Table]:
     return [_table(kind, stack, found, holes) for (kind, stack), found in by_kind.items() if len(found) > 1]
 
 
-def _table(kind: str, stack: str, found: Sequence[Walk], holes: Mapping[str, Sequence[Hole]]) -> Table:
+def _table(kind: str, stack: str, found: Sequence[TimedSequence], holes: Mapping[str, Sequence[Hole]]) -> Table:
     places = sorted(range(len(found)), key=lambda place: found[place].well)[:COLUMNS]
     shown = sorted((found[place] for place in sorted(places)), key=lambda walk: natural(walk.sequence.get("node")))
     steps = _steps(shown)
@@ -70,12 +70,15 @@ def _table(kind: str, stack: str, found: Sequence[Walk], holes: Mapping[str, Seq
 
 def _holes(log: Row) -> list[Hole]:
     """When a node has no log: before its first line, after its last, and where a part is missing."""
-    found = [(wording.ms(row.get("began")), wording.ms(row.get("until"))) for row in log.get("holes") or ()]
-    ends = [(-math.inf, wording.ms(log.get("began"))), (wording.ms(log.get("ended")), math.inf)]
+    found = [
+        (wording.parse_epoch_ms(row.get("began")), wording.parse_epoch_ms(row.get("until")))
+        for row in log.get("holes") or ()
+    ]
+    ends = [(-math.inf, wording.parse_epoch_ms(log.get("began"))), (wording.parse_epoch_ms(log.get("ended")), math.inf)]
     return [(since, until) for since, until in (*ends, *found) if since is not None and until is not None]
 
 
-def _column(walk: Walk, steps: Sequence[str], holes: Sequence[Hole]) -> Iterator[Cell]:
+def _column(walk: TimedSequence, steps: Sequence[str], holes: Sequence[Hole]) -> Iterator[Cell]:
     """The cells of a sequence; a step that is not seen may lie in a hole, if one is where it should be."""
     known = dict(_cells(walk))
     whole = walk.sequence.get("outcome") == "complete"  # then nothing is lacking at its ends
@@ -92,7 +95,7 @@ def _column(walk: Walk, steps: Sequence[str], holes: Sequence[Hole]) -> Iterator
         yield NO_LOG if lost else NOT_LOGGED
 
 
-def _cells(walk: Walk) -> Iterator[tuple[str, Cell]]:
+def _cells(walk: TimedSequence) -> Iterator[tuple[str, Cell]]:
     """The first time of each step."""
     seen: set[str] = set()
     for stride in walk.strides:
@@ -102,14 +105,17 @@ def _cells(walk: Walk) -> Iterator[tuple[str, Cell]]:
         if stride.row is None:
             yield stride.step, Cell("✗", "; ".join(stride.notes) or "missing", "", "bad")
             continue
-        after = wording.seconds(walk.sequence.get("began"), stride.row.get("at"))
-        told = f"+{wording.duration(max(after, 0.0))}" if after is not None else ""
+        after = wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at"))
+        told = f"+{wording.format_exact_duration(max(after, 0.0))}" if after is not None else ""
         mood = "bad" if stride.notes else "slow" if stride.long else "ok"
         words = "; ".join(stride.notes) or ("done, later than usual" if stride.long else "done")
-        yield stride.step, Cell("✓" if mood == "ok" else "!", words, told, mood, wording.ms(stride.row.get("at")))
+        yield (
+            stride.step,
+            Cell("✓" if mood == "ok" else "!", words, told, mood, wording.parse_epoch_ms(stride.row.get("at"))),
+        )
 
 
-def _steps(walks: Sequence[Walk]) -> list[str]:
+def _steps(walks: Sequence[TimedSequence]) -> list[str]:
     """The steps of all, in the order of the longest, others behind the step that they came after."""
     order: list[str] = []
     for walk in sorted(walks, key=lambda walk: -len(walk.strides)):

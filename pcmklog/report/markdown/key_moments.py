@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import config_changes, facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.steps import walk
+from pcmklog.report.steps import build_timed_sequence
 
 LINES = 20
 APART = 0.05
@@ -51,23 +51,23 @@ def moments(report: Report, most: int = LINES) -> tuple[list[Moment], int]:
 
 def faces(report: Report, told: list[Moment]) -> list[str]:
     """Give for each moment what the node's own clock showed; an empty list where all clocks went alike, in UTC."""
-    clocks = {node.get("name"): facts.inner(node, "clock") for node in facts.rows(report, "nodes")}
+    clocks = {node.get("name"): facts.get_section(node, "clock") for node in facts.get_rows(report, "nodes")}
     zones = {name: _zone(str(clock.get("timezone") or "")) for name, clock in clocks.items()}
     apart = any(zones.values())
     shown = []
     for moment in told:
         whose = (moment.proof or {}).get("node") or moment.node
         ahead = (clocks.get(whose) or {}).get("offset_s")
-        own = moment.own or (wording.later(moment.at, ahead) if ahead is not None else None)
-        apart |= abs(wording.seconds(moment.at, own) or 0) > APART
+        own = moment.own or (wording.add_seconds(moment.at, ahead) if ahead is not None else None)
+        apart |= abs(wording.measure_seconds(moment.at, own) or 0) > APART
         known = whose in clocks and own
-        shown.append(wording.stamp(wording.later(str(own), zones[whose]), moment.at) if known else "")
+        shown.append(wording.format_timestamp(wording.add_seconds(str(own), zones[whose]), moment.at) if known else "")
     return shown if apart else []
 
 
 def alike(report: Report) -> bool:
     """Whether it is known that all clocks went alike and showed UTC."""
-    clocks = [facts.inner(node, "clock") for node in facts.rows(report, "nodes")]
+    clocks = [facts.get_section(node, "clock") for node in facts.get_rows(report, "nodes")]
     right = [clock.get("offset_s") is not None and abs(clock["offset_s"]) <= APART for clock in clocks]
     return all(right) and {clock.get("timezone") for clock in clocks} == {"UTC"}
 
@@ -79,39 +79,41 @@ def _order(moment: Moment) -> tuple[str, int]:
 
 
 def _findings(report: Report) -> Iterator[Moment]:
-    roots = {str(root) for root in facts.inner(report, "verdict").get("root_causes") or ()}
-    for finding in facts.rows(report, "findings"):
-        sort = "root" if str(finding.get("id")) in roots else facts.severity(finding)
+    roots = {str(root) for root in facts.get_section(report, "verdict").get("root_causes") or ()}
+    for finding in facts.get_rows(report, "findings"):
+        sort = "root" if str(finding.get("id")) in roots else facts.get_severity(finding)
         if finding.get("at"):
             what = f"{finding.get('code')} {finding.get('title') or ''}".rstrip(".")
-            where = facts.whereabouts(finding)
-            yield Moment(finding["at"], None, where, what, facts.proof(finding), f"{sort}:{finding.get('code')}")
+            where = facts.format_finding_nodes(finding)
+            yield Moment(
+                finding["at"], None, where, what, facts.get_first_evidence(finding), f"{sort}:{finding.get('code')}"
+            )
 
 
 def _fencing(report: Report) -> Iterator[Moment]:
-    for row in facts.rows(report, "fencing"):
+    for row in facts.get_rows(report, "fencing"):
         at = row.get("ended") or row.get("tried") or row.get("wanted")
         if at:
             by = f" by {row['executor']}" if row.get("executor") else ""
             how = f" ({row['action']})" if row.get("action") else ""
             what = f"fencing of {row.get('target')}{how}{by}: {row.get('outcome')}"
-            proof = facts.proof(row)
+            proof = facts.get_first_evidence(row)
             yield Moment(at, None, str((proof or {}).get("node") or "cluster"), what, proof, "fencing:")
 
 
 def _changes(report: Report) -> Iterator[Moment]:
-    for row in config_changes.by_hand(report):
-        what = f"configuration {config_changes.describe_author(row)}: {config_changes.what(row)}"
+    for row in config_changes.list_manual_changes(report):
+        what = f"configuration {config_changes.describe_author(row)}: {config_changes.describe_edits(row)}"
         yield Moment(row["at"], None, str(row.get("node") or "cluster"), what, row.get("evidence"), "change:")
 
 
 def _sequences(report: Report) -> Iterator[Moment]:
     """Give the first and the last step of each; those that went well on several nodes at about one time as one."""
     wave: list[Row] = []
-    for sequence in sorted(facts.rows(report, "sequences"), key=lambda row: str(row.get("began") or "")):
+    for sequence in sorted(facts.get_rows(report, "sequences"), key=lambda row: str(row.get("began") or "")):
         if not sequence.get("steps"):
             continue
-        if walk(sequence).well:
+        if build_timed_sequence(sequence).well:
             if wave and not _joins(sequence, wave):
                 yield from _ends(wave)
                 wave = []
@@ -123,22 +125,22 @@ def _sequences(report: Report) -> Iterator[Moment]:
 
 
 def _joins(sequence: Row, wave: list[Row]) -> bool:
-    apart = wording.seconds(wave[-1].get("began"), sequence.get("began"))
+    apart = wording.measure_seconds(wave[-1].get("began"), sequence.get("began"))
     alike = sequence.get("kind") == wave[0].get("kind") and sequence.get("node") not in {row["node"] for row in wave}
     return alike and apart is not None and apart < WAVE
 
 
 def _ends(wave: list[Row]) -> Iterator[Moment]:
-    said = walk(wave[0])
+    said = build_timed_sequence(wave[0])
     kind = str(wave[0].get("kind") or "sequence")
     bad = "" if said.well else "bad "
-    nodes = facts.enumerated(str(row.get("node") or "cluster") for row in wave)
+    nodes = facts.join_names(str(row.get("node") or "cluster") for row in wave)
     steps = [step for row in wave for step in row["steps"]]
     begin = wave[0]["steps"][0]
     end = max((row["steps"][-1] for row in wave), key=lambda step: str(step.get("at") or ""))
     yield _step(nodes, begin, f"{kind} begins: {begin.get('step')}", f"{bad}begin:{kind}")
     if len(steps) > len(wave):
-        took = wording.duration(wording.seconds(begin.get("at"), end.get("at")))
+        took = wording.format_exact_duration(wording.measure_seconds(begin.get("at"), end.get("at")))
         yield _step(nodes, end, f"{kind} {said.outcome} after {took}: {end.get('step')}", f"{bad}end:{kind}")
 
 
@@ -148,16 +150,16 @@ def _step(node: str, step: Row, what: str, sort: str) -> Moment:
 
 def _memberships(report: Report) -> Iterator[Moment]:
     last: dict[str, set[str]] = {}
-    for row in facts.rows(report, "memberships"):
+    for row in facts.get_rows(report, "memberships"):
         if not row.get("at"):
             continue
         members = [str(member) for member in row.get("members") or ()]
         before: set[str] = set().union(*(last.get(member, set()) for member in members))
         gone = sorted(before - {*members}) if row.get("left") else []
         last |= {member: {*members} for member in members}
-        left = f", without {facts.enumerated(gone)}" if gone else ""
+        left = f", without {facts.join_names(gone)}" if gone else ""
         ring = f" {row['ring']}" if row.get("ring") else ""
-        what = f"membership{ring}: {facts.enumerated(members)}{left}"
+        what = f"membership{ring}: {facts.join_names(members)}{left}"
         proof = row.get("evidence")
         where = str((proof or {}).get("node") or "cluster")
         yield Moment(row["at"], row.get("logged_at"), where, what, proof, "loss:" if gone else "ring:")

@@ -22,12 +22,12 @@ STEP, COMMAND = re.compile(r"\d+\. "), re.compile(r"\s*`([^`]+)`\s*")
 
 def plain(text: object) -> str:
     """Give foreign text on one line, all that Markdown could read as markup escaped."""
-    return _escaped(wording.one_line(str(text)))
+    return _escaped(wording.flatten_text(str(text)))
 
 
 def code(text: object) -> str:
     """Give foreign text as a code span; its fence is longer than any run of backticks inside."""
-    inside = wording.one_line(str(text))
+    inside = wording.flatten_text(str(text))
     fence = "`" * (_longest_run(inside) + 1)
     pad = " " if inside.startswith("`") or inside.endswith("`") else ""
     return f"{fence}{pad}{inside}{pad}{fence}" if inside else ""
@@ -35,7 +35,7 @@ def code(text: object) -> str:
 
 def block(lines: Iterable[str], language: str = "text") -> str:
     """Give lines as a code block; its fence is longer than any run of backticks inside."""
-    inside = "\n".join(wording.tame(line).replace("\n", " ") for line in lines)
+    inside = "\n".join(wording.escape_controls(line).replace("\n", " ") for line in lines)
     fence = "`" * max(3, _longest_run(inside) + 1)
     return f"{fence}{language}\n{inside}\n{fence}"
 
@@ -53,7 +53,7 @@ def prose(text: object) -> str:
     The rest is escaped, for log text may stand in it.
     """
     shown, inside = [], ""
-    for line in wording.tame(str(text or "")).strip().split("\n"):
+    for line in wording.escape_controls(str(text or "")).strip().split("\n"):
         inside = "   " if STEP.match(line) else inside if line.startswith(" ") else ""
         alone = COMMAND.fullmatch(line)
         shown.append(indent(f"\n{block([alone[1]], 'sh')}\n", inside) if alone else f"{_prose_line(line)}")
@@ -70,7 +70,7 @@ def _prose_line(line: str) -> str:
 
 def short(text: object, limit: int = 300) -> str:
     """Give foreign text on one line, escaped and cut after so many characters."""
-    return plain(wording.shorten(wording.one_line(str(text)), limit))
+    return plain(wording.shorten(wording.flatten_text(str(text)), limit))
 
 
 def _escaped(text: str) -> str:

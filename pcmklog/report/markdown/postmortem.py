@@ -35,15 +35,15 @@ def write_blocks(report: Report, room: int) -> list[str]:
 
 
 def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
-    bundle = facts.inner(report, "bundle")
+    bundle = facts.get_section(report, "bundle")
     first, last = bundle.get("span") or (None, None)
     yield f"# {plain(postmortem['title'])}"
-    span = f", logs of {wording.brief(first, last)}" if first and last else ""
-    software = f" {facts.releases(report)}." if facts.releases(report) != "not known" else ""
-    zone = f" All times are {wording.zone()}." if span else ""
+    span = f", logs of {wording.format_short_range(first, last)}" if first and last else ""
+    software = f" {facts.format_releases(report)}." if facts.format_releases(report) != "not known" else ""
+    zone = f" All times are {wording.get_zone_name()}." if span else ""
     yield f"From {code(bundle.get('name') or 'bundle')}{plain(f'{span}.{zone}{software}')}"
     yield plain(postmortem["assumed"])
-    yield plain(facts.window(report))
+    yield plain(facts.describe_time_range(report))
     if not postmortem["incidents"]:
         yield f"**{plain(postmortem['result'])}.**"
         yield from _write_entries(postmortem["summary"])
@@ -74,7 +74,7 @@ def _write_closing(postmortem: Postmortem) -> Iterator[str]:
         yield from ("## Risks in the configuration", _write_list(postmortem["traps"]))
     yield from _write_steps("## What to do now", postmortem["actions"])
     if postmortem["needed"]:
-        yield from ("## Still needed", _write_list(map(facts.capital, postmortem["needed"])))
+        yield from ("## Still needed", _write_list(map(facts.capitalize_sentence, postmortem["needed"])))
         yield from (f"{plain(one['text'])}\n\n{block(one['commands'], 'sh')}" for one in postmortem["requests"])
     yield from ("## What was checked", _write_list(postmortem["checked"]))
     if postmortem["not_covered"]:
@@ -87,7 +87,7 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         yield _write_text(entry["text"])
         for line in entry["lines"]:
-            yield block([facts.place(line), wording.log_line(entry["quote"] or line.get("text"))])
+            yield block([facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))])
 
 
 def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pcmklog.report import actions, facts, order, status_output, wording
-from pcmklog.report.excerpts import cut
+from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown import key_moments
 from pcmklog.report.markdown.markup import block, code, plain, prose, short, table
 from pcmklog.report.markdown.postmortem import LONGEST, write_blocks
-from pcmklog.report.order import Entry
-from pcmklog.report.steps import Walk, walks
+from pcmklog.report.order import LinkedFinding
+from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.words import IN_UTC, display_zone, in_utc, join_first
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
@@ -44,9 +44,10 @@ def render(report: Report) -> str:
 def _head(report: Report) -> Iterator[str]:
     yield from write_blocks(report, LONGEST // 2)
     yield "# Details"
-    bundle = facts.inner(report, "bundle")
-    yield f"- Bundle: {plain(bundle.get('kind') or wording.UNKNOWN)}\n- Stack: {plain(facts.stack(report))}" + (
-        f"\n- Findings: {facts.tally(report)}" if facts.tally(report) else ""
+    bundle = facts.get_section(report, "bundle")
+    yield (
+        f"- Bundle: {plain(bundle.get('kind') or wording.UNKNOWN)}\n- Stack: {plain(facts.format_cluster_stack(report))}"
+        + (f"\n- Findings: {facts.format_severity_counts(report)}" if facts.format_severity_counts(report) else "")
     )
     yield from _clusters(report)
     yield from _nodes(report)
@@ -54,17 +55,17 @@ def _head(report: Report) -> Iterator[str]:
 
 def _clusters(report: Report) -> Iterator[str]:
     """Tell the clusters apart where the bundle has several."""
-    several = facts.rows(report, "clusters")
+    several = facts.get_rows(report, "clusters")
     if several:
         rows = (
-            (one.get("name"), facts.enumerated(one.get("nodes") or []), len(one.get("findings") or ()))
+            (one.get("name"), facts.join_names(one.get("nodes") or []), len(one.get("findings") or ()))
             for one in several
         )
         yield table(("Cluster", "Nodes", "Findings"), ((short(cell, 200) for cell in row) for row in rows))
 
 
 def _nodes(report: Report) -> Iterator[str]:
-    nodes = facts.rows(report, "nodes")
+    nodes = facts.get_rows(report, "nodes")
     if nodes:
         yield table(
             ("Node", "Versions", "Startups", "Shutdowns", "Last", "Clock"),
@@ -74,11 +75,11 @@ def _nodes(report: Report) -> Iterator[str]:
 
 
 def _node(report: Report, node: Row) -> Iterator[str]:
-    lives = facts.lives(report, node.get("name"))
+    lives = facts.count_starts_and_stops(report, node.get("name"))
     version = ", ".join(
-        f"{name} {value}" for name, value in facts.versions(node).items() if name != "feature_set" and value
+        f"{name} {value}" for name, value in facts.get_versions(node).items() if name != "feature_set" and value
     )
-    cells = (node.get("name"), version, lives.starts, lives.stops, lives.last, facts.offset(node))
+    cells = (node.get("name"), version, lives.starts, lives.stops, lives.last, facts.format_clock_offset(node))
     return (short(cell or wording.UNKNOWN, 80) for cell in cells)
 
 
@@ -87,22 +88,24 @@ def _timeline(report: Report) -> Iterator[str]:
     if not told:
         return
     own, before = key_moments.faces(report, told), ""
-    yield f"## Timeline of {wording.stamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
+    yield f"## Timeline of {wording.format_timestamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
     if not own and in_utc() and key_moments.alike(report):
         zone = " and show UTC" if display_zone() == IN_UTC else ""
         yield f"All clocks agree{zone}: search the logs for these timestamps."
     rows = []
     for at, moment in enumerate(told):
-        stamp = wording.stamp(moment.at, before or (moment.at if _one_day(told) else None))
+        stamp = wording.format_timestamp(moment.at, before or (moment.at if _one_day(told) else None))
         before = moment.at
         proof = _cell(_at(moment.proof)) if moment.proof else ""
         rows.append((stamp, *own[at : at + 1], short(moment.node, 40), short(moment.what), proof))
-    yield table((f"Time ({wording.zone()})", *(["Node's clock"] if own else []), "Where", "What", "Proof"), rows)
+    yield table(
+        (f"Time ({wording.get_zone_name()})", *(["Node's clock"] if own else []), "Where", "What", "Proof"), rows
+    )
     yield from _more(left, "event")
 
 
 def _one_day(told: list[key_moments.Moment]) -> bool:
-    return len({wording.stamp(moment.at)[:10] for moment in told}) == 1
+    return len({wording.format_timestamp(moment.at)[:10] for moment in told}) == 1
 
 
 # ---------------------------------------------------------------------- findings
@@ -110,11 +113,11 @@ def _one_day(told: list[key_moments.Moment]) -> bool:
 
 def _findings(report: Report) -> Iterator[str]:
     """Tell the root causes, then what is grave or a warning by code, then what is worth a line."""
-    told = [(story.rank, entry) for story in order.stories(report) for entry in story.entries]
+    told = [(story.rank, entry) for story in order.list_causal_chains(report) for entry in story.entries]
     roots = [pair for pair in told if pair[0] and not pair[1].depth]
     others = [pair for pair in told if pair not in roots]
-    noted = _by_code([pair for pair in others if facts.severity(pair[1].finding) == "info"])
-    grave = [pair for pair in others if facts.severity(pair[1].finding) != "info"]
+    noted = _by_code([pair for pair in others if facts.get_severity(pair[1].finding) == "info"])
+    grave = [pair for pair in others if facts.get_severity(pair[1].finding) != "info"]
     for head, pairs in (("Root causes", roots), ("Consequences and other findings" if roots else "Findings", grave)):
         for number, group in enumerate(_by_code(pairs)):
             yield (f"## {head}\n\n" if number == 0 else "") + _group(group, whole=pairs is roots)
@@ -123,14 +126,14 @@ def _findings(report: Report) -> Iterator[str]:
         yield from _more(len(noted) - NOTED, "finding code")
 
 
-def _by_code(pairs: list[tuple[int, Entry]]) -> list[list[tuple[int, Entry]]]:
-    groups: dict[str, list[tuple[int, Entry]]] = {}
+def _by_code(pairs: list[tuple[int, LinkedFinding]]) -> list[list[tuple[int, LinkedFinding]]]:
+    groups: dict[str, list[tuple[int, LinkedFinding]]] = {}
     for pair in pairs:
         groups.setdefault(str(pair[1].finding.get("code")), []).append(pair)
     return [*groups.values()]
 
 
-def _group(group: list[tuple[int, Entry]], *, whole: bool) -> str:
+def _group(group: list[tuple[int, LinkedFinding]], *, whole: bool) -> str:
     """Tell the findings of one code: the first with its proof, each further one on a line."""
     _, entry = group[0]
     first, again = entry.finding, [later.finding for _, later in group[1:]]
@@ -156,32 +159,33 @@ def _advice(finding: Row) -> Iterator[str]:
 
 
 def _meta(finding: Row, causes: tuple[Row, ...]) -> str:
-    stretch = wording.span(finding.get("at"), finding.get("until") or finding.get("at"))
+    stretch = wording.format_time_range(finding.get("at"), finding.get("until") or finding.get("at"))
     because = f"; caused by {', '.join(plain(cause.get('code')) for cause in causes[:SEVERAL])}" if causes else ""
-    where = short(facts.whereabouts(finding), 120)
-    return f"**{facts.severity(finding)}** on {where}{f', {plain(stretch)}' if finding.get('at') else ''}{because}"
+    where = short(facts.format_finding_nodes(finding), 120)
+    return f"**{facts.get_severity(finding)}** on {where}{f', {plain(stretch)}' if finding.get('at') else ''}{because}"
 
 
 def _one(finding: Row) -> str:
     """Tell a finding on one line, with its first proof."""
-    proof = facts.proof(finding)
+    proof = facts.get_first_evidence(finding)
     place = f" ({_at(proof)})" if proof else ""
     name = f"{plain(finding.get('id'))} {plain(finding.get('code'))}"
     return f"{name} {_time(finding)}: {short(finding.get('title') or '', TITLE)}{place}"
 
 
-def _noted(group: list[tuple[int, Entry]]) -> str:
+def _noted(group: list[tuple[int, LinkedFinding]]) -> str:
     """Tell findings of one code on one line."""
     first, *again = [entry.finding for _, entry in group]
     others = [
-        f"{plain(row.get('id'))} {_time(row, first)} on {short(facts.whereabouts(row), 60)}" for row in again[:SEVERAL]
+        f"{plain(row.get('id'))} {_time(row, first)} on {short(facts.format_finding_nodes(row), 60)}"
+        for row in again[:SEVERAL]
     ]
     more = f" and {len(again) - SEVERAL} more" if len(again) > SEVERAL else ""
     return _one(first) + (f"; again {', '.join(others)}{more}" if again else "")
 
 
 def _time(finding: Row, after: Row | None = None) -> str:
-    return plain(wording.stamp(finding.get("at"), (after or {}).get("at")).split(".")[0])
+    return plain(wording.format_timestamp(finding.get("at"), (after or {}).get("at")).split(".")[0])
 
 
 def _proof(finding: Row) -> Iterator[str]:
@@ -202,12 +206,12 @@ def _proof(finding: Row) -> Iterator[str]:
 
 
 def _line(row: Row) -> str:
-    return f"{row.get('line') or '':>6}: {wording.shorten(cut(str(row.get('text') or '')), LINE)}"
+    return f"{row.get('line') or '':>6}: {wording.shorten(truncate_line(str(row.get('text') or '')), LINE)}"
 
 
 def _at(row: Row) -> str:
     """Give `file:line` as code; of a path without measure its end."""
-    place = facts.place(row)
+    place = facts.format_location(row)
     return code(place if len(place) <= PATH else f"…{place[-PATH:]}")
 
 
@@ -216,46 +220,47 @@ def _at(row: Row) -> str:
 
 def _status(report: Report) -> Iterator[str]:
     """Tell what status commands showed, a line each."""
-    taken = status_output.snapshots(report)
+    taken = status_output.list_snapshots(report)
     if taken:
         yield f"## {status_output.TITLE}"
         yield "\n".join(
-            f"- {short(f'{status_output.title(one)}: {status_output.summary(one)}')}" for one in taken[:CASES]
+            f"- {short(f'{status_output.format_title(one)}: {status_output.summarize_snapshot(one)}')}"
+            for one in taken[:CASES]
         )
         yield from _more(len(taken) - CASES, "status output")
 
 
 def _doings(report: Report) -> Iterator[str]:
     """Tell what the cluster did, a line each: upstream's questions with their answers, fencing, broken invariants."""
-    cases, fenced = facts.rows(report, "questions"), facts.rows(report, "fencing")
-    broken = [breach for check in actions.checks(report) for breach in check.breaches]
+    cases, fenced = facts.get_rows(report, "questions"), facts.get_rows(report, "fencing")
+    broken = [breach for check in actions.list_invariant_checks(report) for breach in check.breaches]
     if cases or fenced or broken:
         yield "## What the cluster did"
-    yield "\n".join(f"- {short(actions.short(case))}" for case in cases[:CASES])
+    yield "\n".join(f"- {short(actions.summarize_case(case))}" for case in cases[:CASES])
     yield from _more(len(cases) - CASES + (report.get("questions_left_out") or 0), "case")
-    yield "\n".join(f"- {short(actions.fencing(row), 400)} ({_place(row)})" for row in fenced[:CASES])
+    yield "\n".join(f"- {short(actions.describe_fencing(row), 400)} ({_place(row)})" for row in fenced[:CASES])
     yield from _more(len(fenced) - CASES, "request")
     yield "\n".join(f"- **violated:** {short(row.get('text') or '')} ({_place(row)})" for row in broken[:CASES])
     yield from _more(len(broken) - CASES, "violation")
-    if actions.checked(report):
-        yield f"Consistency checks: {plain(actions.checked(report))}."
+    if actions.summarize_invariants(report):
+        yield f"Consistency checks: {plain(actions.summarize_invariants(report))}."
 
 
 def _place(row: Row) -> str:
-    proof = facts.proof(row)
+    proof = facts.get_first_evidence(row)
     return _at(proof) if proof else "no line"
 
 
 def _sequences(report: Report) -> Iterator[str]:
-    bad = [each for each in walks(report) if not each.well]
+    bad = [each for each in list_timed_sequences(report) if not each.well]
     if bad:
         yield "## Startups and shutdowns that went wrong"
         yield "\n".join(f"- {_sequence(each)}" for each in bad[:SEQUENCES])
         yield from _more(len(bad) - SEQUENCES, "sequence")
 
 
-def _sequence(walk: Walk) -> str:
-    began = plain(wording.stamp(walk.sequence.get("began")).split(".")[0])
+def _sequence(walk: TimedSequence) -> str:
+    began = plain(wording.format_timestamp(walk.sequence.get("began")).split(".")[0])
     notes = [f"{stride.step} ({note})" for stride in walk.strides for note in stride.notes] + [*walk.loose]
     told = f": {short('; '.join(notes[:SEVERAL]))}" if notes else ""
     more = f" and {len(notes) - SEVERAL} more" if len(notes) > SEVERAL else ""
@@ -263,19 +268,19 @@ def _sequence(walk: Walk) -> str:
 
 
 def _left_out(report: Report) -> Iterator[str]:
-    texts = facts.rows(report, "unexplained")
+    texts = facts.get_rows(report, "unexplained")
     if texts:
         yield "## Errors that are not recognised"
         yield "\n".join(f"- {_text(row)}" for row in texts[:TEXTS])
         yield from _more(len(texts) - TEXTS, "text")
-    unread, missed = facts.rows(report, "unread"), facts.rows(report, "not_checked")
+    unread, missed = facts.get_rows(report, "unread"), facts.get_rows(report, "not_checked")
     lines = [f"- {code(row.get('path') or '?')}: {short(row.get('text') or row.get('code') or '')}" for row in unread]
     more = len(lines) - LEFT_OUT
     reasons: dict[tuple[str, str], list[str]] = {}
     for row in missed:
         reasons.setdefault((row.get("reason") or "", row.get("node") or ""), []).append(plain(row.get("code")))
     where = [
-        f"- {facts.enumerated(sorted(set(codes)))}{f' on {short(node, 80)}' if node else ''}: {short(reason)}"
+        f"- {facts.join_names(sorted(set(codes)))}{f' on {short(node, 80)}' if node else ''}: {short(reason)}"
         for (reason, node), codes in reasons.items()
     ]
     if lines or where:
@@ -309,4 +314,4 @@ def _length(parts: Iterable[str]) -> int:
 
 def _more(left: int, what: str) -> Iterator[str]:
     if left > 0:
-        yield f"*… and {wording.count(left, f'more {what}')}.*"
+        yield f"*… and {wording.format_count(left, f'more {what}')}.*"

@@ -128,7 +128,7 @@ class _Painter:
         back = [*self._ticks(), *self._holes(), *self._density(), *self._rings(), *self._bars()]
         front = [*self._marks(), *self._fencing(), *self._spans(), *self._findings(), *self._labels()]
         legend, height = self._legend({*self._looks()})
-        stretch = f"{_stamp(self.since)} to {_stamp(self.until)} {wording.zone()}"
+        stretch = f"{_stamp(self.since)} to {_stamp(self.until)} {wording.get_zone_name()}"
         head = [Text(12, 18, cut(title, self.width // 11), 15, bold=True), Text(12, 37, stretch, 11, QUIET)]
         whole = Scene(self.width, round(height), title)
         paper: list[Shape] = [Box(0, 0, self.width, whole.height, PAPER)]
@@ -398,4 +398,4 @@ def _wide(text: str, size: float) -> float:
 
 
 def _stamp(ms: float) -> str:
-    return wording.stamp(datetime.fromtimestamp(ms / 1000, UTC).isoformat())
+    return wording.format_timestamp(datetime.fromtimestamp(ms / 1000, UTC).isoformat())

@@ -8,7 +8,7 @@ from typing import Any
 
 import plotly.graph_objects as go
 
-from pcmklog.report import in_report_zone
+from pcmklog.report import use_report_zone
 from pcmklog.report.facts import Report
 from pcmklog.report.picture import timeline
 from pcmklog.report.picture.styles import BANDS, LIVES, LOOKS, SEVERITY
@@ -28,7 +28,7 @@ def plot(report: Report) -> go.Figure:
     Times are UTC on the cluster's common clock.  What stands in a hover text is escaped, for plotly reads a kind of
     HTML; `customdata` of a finding is its id.
     """
-    with in_report_zone(report):
+    with use_report_zone(report):
         data = timeline.figure(report)
     if data is None:
         return go.Figure()

@@ -59,26 +59,34 @@ class Mark(NamedTuple):
 
 def nodes(report: Report) -> list[str]:
     """Give all nodes that anything is known of, those of the report first."""
-    named = [row.get("name") for row in facts.rows(report, "nodes")]
-    told = (row for key in ("timeline", "marks", "state", "logs") for row in facts.rows(report, key))
+    named = [row.get("name") for row in facts.get_rows(report, "nodes")]
+    told = (row for key in ("timeline", "marks", "state", "logs") for row in facts.get_rows(report, key))
     named += [row.get("node") for row in told if not row.get("finding")]  # findings have a place of their own
-    named += [row.get("node") for row in facts.rows(report, "findings")]
-    named += [row.get("target") for row in facts.rows(report, "fencing")]
+    named += [row.get("node") for row in facts.get_rows(report, "findings")]
+    named += [row.get("target") for row in facts.get_rows(report, "fencing")]
     return [str(name) for name in dict.fromkeys(named) if name]
 
 
 def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
     """Give the lanes; `banded` are the nodes that have a band of their own."""
-    cluster, several = facts.inner(report, "cluster").get("name"), facts.rows(report, "clusters")
-    rows = [Lane(CLUSTER, "name", facts.name(report) if several else f"Cluster {cluster}" if cluster else "Cluster")]
-    rows += [Lane(CLUSTER, "service", str(row.get("resource"))) for row in services.down(report)[:SERVICES]]
+    cluster, several = facts.get_section(report, "cluster").get("name"), facts.get_rows(report, "clusters")
+    rows = [
+        Lane(
+            CLUSTER,
+            "name",
+            facts.format_cluster_name(report) if several else f"Cluster {cluster}" if cluster else "Cluster",
+        )
+    ]
+    rows += [
+        Lane(CLUSTER, "service", str(row.get("resource"))) for row in services.list_failed_services(report)[:SERVICES]
+    ]
     rows += [Lane(CLUSTER, "band", "membership")] if banded else []
     rows += [Lane(CLUSTER, "rings", "changes")] if any(rings(report)) else []
-    rows += [Lane(CLUSTER, "edits", "configuration")] if config_changes.by_hand(report) else []
-    owners = {owner(finding) for finding in facts.rows(report, "findings") if finding.get("at")}
+    rows += [Lane(CLUSTER, "edits", "configuration")] if config_changes.list_manual_changes(report) else []
+    owners = {owner(finding) for finding in facts.get_rows(report, "findings") if finding.get("at")}
     rows += [Lane(CLUSTER, "findings", "findings")] if None in owners else []
     ran, placed, faulty = _daemons(report), _resources(report), _find_faulty_daemons(report)
-    fenced = {str(row.get("target")) for row in facts.rows(report, "fencing")}
+    fenced = {str(row.get("target")) for row in facts.get_rows(report, "fencing")}
     rows += [Lane(CLUSTER, "fencing", "fencing")] if fenced - {*names} else []
     for place, name in enumerate(names):
         rows.append(Lane(place, "name", name))
@@ -90,7 +98,7 @@ def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
             main = daemons.role(daemon) in ("messaging", "mcp")
             is_needed = main and ((name, None) in faulty or name not in banded)  # nothing else shows that it ran
             rows.append(Lane(place, "life", daemon, main, is_needed or (name, daemon) in faulty))
-    logged = {str(row.get("node")) for strip in facts.rows(report, "density") for row in strip.get("nodes") or ()}
+    logged = {str(row.get("node")) for strip in facts.get_rows(report, "density") for row in strip.get("nodes") or ()}
     rows += [Lane(CLUSTER, "name", "Recognised lines (errors in red)")] if logged else []
     return rows + [Lane(place, "lines", name) for place, name in enumerate(names) if name in logged]
 
@@ -103,15 +111,15 @@ def owner(finding: Row) -> str | None:
 def marks(report: Report, places: dict[tuple[str, str], int]) -> list[Mark]:
     """Give the steps of starts and stops, and the key events that are none of them; `places` are the lanes of lives."""
     found = {(mark.lane, mark.at, mark.said): mark for mark in _steps(report, places)}
-    for row in facts.rows(report, "marks"):
-        lane, at = places.get((str(row.get("node")), str(row.get("lane")))), wording.ms(row.get("at"))
+    for row in facts.get_rows(report, "marks"):
+        lane, at = places.get((str(row.get("node")), str(row.get("lane")))), wording.parse_epoch_ms(row.get("at"))
         if row.get("finding") or lane is None or at is None:
             continue
-        until = wording.ms(row.get("until"))
+        until = wording.parse_epoch_ms(row.get("until"))
         proof = row.get("evidence") or {}
-        said = wording.one_line(str(proof.get("text") or row.get("text") or ""))
-        place = facts.place(proof) if proof else ""
-        title = wording.one_line(str(row.get("kind") or "event"))
+        said = wording.flatten_text(str(proof.get("text") or row.get("text") or ""))
+        place = facts.format_location(proof) if proof else ""
+        title = wording.flatten_text(str(row.get("kind") or "event"))
         mark = Mark(lane, at, at if until is None else until, row.get("count") or 1, "event", title, said, place)
         found.setdefault((lane, at, said), mark)
     return sorted(found.values(), key=lambda mark: (mark.at, mark.lane))
@@ -120,11 +128,13 @@ def marks(report: Report, places: dict[tuple[str, str], int]) -> list[Mark]:
 def edits(report: Report, lane: int | None) -> list[Mark]:
     """Give the changes that people made to the configuration."""
     found = []
-    for row in config_changes.by_hand(report) if lane is not None else ():
-        at, proof = wording.ms(row["at"]) or 0, row.get("evidence") or {}
-        title = f"{config_changes.what(row)}, {config_changes.describe_author(row)}"
-        place = facts.place(proof) if proof else ""
-        found.append(Mark(lane or 0, at, at, 1, "edit", title, wording.one_line(str(proof.get("text") or "")), place))
+    for row in config_changes.list_manual_changes(report) if lane is not None else ():
+        at, proof = wording.parse_epoch_ms(row["at"]) or 0, row.get("evidence") or {}
+        title = f"{config_changes.describe_edits(row)}, {config_changes.describe_author(row)}"
+        place = facts.format_location(proof) if proof else ""
+        found.append(
+            Mark(lane or 0, at, at, 1, "edit", title, wording.flatten_text(str(proof.get("text") or "")), place)
+        )
     return found
 
 
@@ -144,7 +154,7 @@ def thinned(every: list[Mark], most: int) -> list[Mark]:
 def rings(report: Report) -> Iterator[Row]:
     """Give the memberships that have a time, each ring once."""
     seen: set[Any] = set()
-    for row in facts.rows(report, "memberships"):
+    for row in facts.get_rows(report, "memberships"):
         key = (row.get("ring"), row.get("at"), *(row.get("members") or ()))
         if row.get("at") and key not in seen:
             seen.add(key)
@@ -153,18 +163,22 @@ def rings(report: Report) -> Iterator[Row]:
 
 def extent(report: Report) -> tuple[int, int] | None:
     """Give the first and the last moment that the timeline shows."""
-    times = list(facts.inner(report, "bundle").get("span") or ())
-    for row in (*facts.rows(report, "timeline"), *facts.rows(report, "nodes")):
+    times = list(facts.get_section(report, "bundle").get("span") or ())
+    for row in (*facts.get_rows(report, "timeline"), *facts.get_rows(report, "nodes")):
         times += [row.get("began"), row.get("ended"), *(row.get("span") or ())]
-    times += [row.get("at") for key in ("marks", "memberships", "findings") for row in facts.rows(report, key)]
-    known = [at for text in times if (at := wording.ms(text)) is not None]
+    times += [row.get("at") for key in ("marks", "memberships", "findings") for row in facts.get_rows(report, key)]
+    known = [at for text in times if (at := wording.parse_epoch_ms(text)) is not None]
     return (min(known), max(known)) if known else None
 
 
 def focus(report: Report) -> tuple[int, int] | None:
     """Give the stretch that holds the findings of error and above (else all findings), with room at both ends."""
-    rows = [(at, row) for row in facts.rows(report, "findings") if (at := wording.ms(row.get("at"))) is not None]
-    times = [at for at, row in rows if facts.severity(row) in {"critical", "error"}] or [at for at, _ in rows]
+    rows = [
+        (at, row)
+        for row in facts.get_rows(report, "findings")
+        if (at := wording.parse_epoch_ms(row.get("at"))) is not None
+    ]
+    times = [at for at, row in rows if facts.get_severity(row) in {"critical", "error"}] or [at for at, _ in rows]
     if not times:
         return None
     room = max((max(times) - min(times)) * 15 // 100, 20_000)
@@ -173,12 +187,12 @@ def focus(report: Report) -> tuple[int, int] | None:
 
 def _resources(report: Report) -> dict[str, list[tuple[str, bool]]]:
     """Give by node the resources that ran there, and whether each is shown at first."""
-    down = {str(row.get("resource")) for row in services.down(report)[:SERVICES]}
+    down = {str(row.get("resource")) for row in services.list_failed_services(report)[:SERVICES]}
     places = set()
-    for row in facts.rows(report, "services"):
+    for row in facts.get_rows(report, "services"):
         name = str(row.get("resource"))
         order = name not in down, str(row.get("parent") or name)
-        places |= {(order, name, str(run.get("node"))) for run in facts.rows(row, "runs")}
+        places |= {(order, name, str(run.get("node"))) for run in facts.get_rows(row, "runs")}
     found: dict[str, list[tuple[str, bool]]] = {}
     for _, resource, node in sorted(places)[:RESOURCES]:
         found.setdefault(node, []).append((resource, resource in down or len(places) <= FEW_RESOURCES))
@@ -190,14 +204,14 @@ def _find_faulty_daemons(report: Report) -> set[tuple[str, str | None]]:
 
     Daemons that only went down with their node had no fault of their own.
     """
-    ended = (row for row in facts.rows(report, "timeline") if row.get("how") in ("killed", "exited"))
+    ended = (row for row in facts.get_rows(report, "timeline") if row.get("how") in ("killed", "exited"))
     found: set[tuple[str, str | None]] = {(str(row.get("node")), str(row.get("lane"))) for row in ended}
-    lost = {str(row.get("node")) for row in facts.rows(report, "timeline") if row.get("how") == "lost"}
-    for row in facts.rows(report, "findings"):
+    lost = {str(row.get("node")) for row in facts.get_rows(report, "timeline") if row.get("how") == "lost"}
+    for row in facts.get_rows(report, "findings"):
         node, code = str(row.get("node")), str(row.get("code"))
-        if facts.severity(row) != "info" and code.startswith(STACK_FAMILIES) and node not in lost:
+        if facts.get_severity(row) != "info" and code.startswith(STACK_FAMILIES) and node not in lost:
             found.add((node, None))
-        if facts.severity(row) != "info" and code.startswith((*STACK_FAMILIES, "FRK")) and row.get("daemon"):
+        if facts.get_severity(row) != "info" and code.startswith((*STACK_FAMILIES, "FRK")) and row.get("daemon"):
             found.add((node, str(row["daemon"])))
     return found
 
@@ -205,12 +219,12 @@ def _find_faulty_daemons(report: Report) -> set[tuple[str, str | None]]:
 def _daemons(report: Report) -> dict[str, list[str]]:
     """Give the daemons of each node in the order in which they appear."""
     found: dict[str, dict[str, None]] = {}
-    rows = [(str(row.get("began") or row.get("ended") or ""), row) for row in facts.rows(report, "timeline")]
-    rows += [(str(row.get("at") or ""), row) for row in facts.rows(report, "marks") if not row.get("finding")]
+    rows = [(str(row.get("began") or row.get("ended") or ""), row) for row in facts.get_rows(report, "timeline")]
+    rows += [(str(row.get("at") or ""), row) for row in facts.get_rows(report, "marks") if not row.get("finding")]
     for _, row in sorted(rows, key=lambda pair: pair[0]):
         if row.get("node"):
             found.setdefault(str(row["node"]), {}).setdefault(str(row.get("lane") or "node"))
-    for sequence in facts.rows(report, "sequences"):
+    for sequence in facts.get_rows(report, "sequences"):
         for step in sequence.get("steps") or ():
             if step.get("daemon") and step.get("at"):
                 found.setdefault(str(sequence.get("node")), {}).setdefault(str(step["daemon"]))
@@ -218,16 +232,19 @@ def _daemons(report: Report) -> dict[str, list[str]]:
 
 
 def _steps(report: Report, places: dict[tuple[str, str], int]) -> Iterator[Mark]:
-    for sequence in facts.rows(report, "sequences"):
+    for sequence in facts.get_rows(report, "sequences"):
         node, steps = str(sequence.get("node")), list(sequence.get("steps") or ())
         for number, step in enumerate(steps, 1):
-            lane, at = places.get((node, str(step.get("daemon")))), wording.ms(step.get("at"))
+            lane, at = places.get((node, str(step.get("daemon")))), wording.parse_epoch_ms(step.get("at"))
             if lane is None or at is None:
                 continue
             proof = step.get("evidence") or {}
             title = f"{step.get('step')}: step {number} of {len(steps)} of this {sequence.get('kind') or 'sequence'}"
-            said, place = wording.one_line(str(proof.get("text") or "")), facts.place(proof) if proof else ""
-            yield Mark(lane, at, at, 1, "step", wording.one_line(title), said, place)
+            said, place = (
+                wording.flatten_text(str(proof.get("text") or "")),
+                facts.format_location(proof) if proof else "",
+            )
+            yield Mark(lane, at, at, 1, "step", wording.flatten_text(title), said, place)
 
 
 def _one(group: list[Mark]) -> Mark:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from html import escape
 
-from pcmklog.report import facts, in_report_zone, wording
+from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.drawing import WIDTH, Box, Dot, Path, Scene, Shape, Text, scene
 from pcmklog.report.picture.timeline import figure
@@ -27,7 +27,7 @@ def render(report: Report) -> str:
 
 def paper(report: Report, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, most: int = 2000) -> Scene:
     """Give the drawing of a report; one sentence where nothing has a time."""
-    with in_report_zone(report):
+    with use_report_zone(report):
         return _paper(report, nodes, span, most)
 
 
@@ -42,8 +42,8 @@ def _paper(report: Report, nodes: Sequence[str], span: tuple[int, int] | None, m
 
 def title(report: Report) -> str:
     """Give what stands above the drawing."""
-    name = str(facts.inner(report, "bundle").get("name") or "cluster")
-    return wording.one_line(f"{name}: {facts.headline(report)}")
+    name = str(facts.get_section(report, "bundle").get("name") or "cluster")
+    return wording.flatten_text(f"{name}: {facts.format_headline(report)}")
 
 
 def draw(drawn: Scene) -> str:
@@ -96,4 +96,4 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
 
 def _text(text: str) -> str:
     """Escape text, without what XML cannot hold."""
-    return escape(wording.tame(text).encode("utf-8", "replace").decode())
+    return escape(wording.escape_controls(text).encode("utf-8", "replace").decode())

@@ -1,8 +1,8 @@
 """What the timeline shows, as plain data: lanes, bars, marks, findings, fencing and density.
 
 The script of the page makes plotly traces of it, `scene` a drawing for paper: both show the same.  Nothing in it is
-markup; texts have been made visible (`wording.one_line`), and who draws them escapes them.  Times are milliseconds
-since 1970 UTC, lanes and nodes are told by their place in the lists of this name.
+markup; texts have been made visible (`wording.flatten_text`), and who draws them escapes them.  Times are
+milliseconds since 1970 UTC, lanes and nodes are told by their place in the lists of this name.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import Any
 
 from pcmklog.report import actions, facts, node_states, order, services, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.node_states import Spell
+from pcmklog.report.node_states import StateInterval
 from pcmklog.report.picture import lanes
 from pcmklog.report.picture.lanes import CLUSTER, HEIGHTS
 from pcmklog.report.picture.styles import FAMILIES, LIVES, LOOKS
@@ -37,7 +37,7 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
     reach = lanes.extent(report)
     if not reach:
         return None
-    names, seen = lanes.nodes(report), node_states.views(report)
+    names, seen = lanes.nodes(report), node_states.collect_membership_views(report)
     rows = lanes.lanes(report, names, set(seen))
     spot = {
         (lane.node, lane.kind, lane.label if lane.kind in ("life", "service", "resource") else ""): at
@@ -49,16 +49,16 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
     bars = [*_bands(seen, names, spot), *_services(report, spot, reach), *_lives(report, lives, reach[1])]
     bars += _resources(report, names, spot, reach)
     told, edited = _findings(report, names, spot), lanes.edits(report, spot.get((CLUSTER, "edits", "")))
-    rings = [[wording.ms(row["at"]), _ring(row)] for row in lanes.rings(report)]
+    rings = [[wording.parse_epoch_ms(row["at"]), _ring(row)] for row in lanes.rings(report)]
     return {
         "all": [reach[0] - room, reach[1] + room],
         "near": near,
-        "nodes": [{"name": wording.one_line(name), "note": _note(report, name)} for name in names],
+        "nodes": [{"name": wording.flatten_text(name), "note": _note(report, name)} for name in names],
         "lanes": [
             {
                 "node": lane.node,
                 "kind": lane.kind,
-                "label": wording.one_line(lane.label),
+                "label": wording.flatten_text(lane.label),
                 "main": lane.main,
                 "faulty": lane.faulty,
                 "height": HEIGHTS[lane.kind],
@@ -87,16 +87,19 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
 
 def _note(report: Report, name: str) -> str:
     """Say in short what a node ran."""
-    row = next((row for row in facts.rows(report, "nodes") if str(row.get("name")) == name), {})
-    versions = facts.inner(row, "versions")
+    row = next((row for row in facts.get_rows(report, "nodes") if str(row.get("name")) == name), {})
+    versions = facts.get_section(row, "versions")
     told = [f"{key} {versions[key]}" for key in ("cman", "corosync", "pacemaker") if versions.get(key)]
-    return wording.one_line(" · ".join(told))
+    return wording.flatten_text(" · ".join(told))
 
 
 def _bands(seen: node_states.Views, names: list[str], spot: dict[tuple[int, str, str], int]) -> list[list[Any]]:
     """Give the bars of the bands; a DC has a second, thin one."""
-    own = node_states.node_bands(seen)
-    owners = [(CLUSTER, node_states.cluster_band(seen)), *((at, own.get(name, [])) for at, name in enumerate(names))]
+    own = node_states.list_node_intervals(seen)
+    owners = [
+        (CLUSTER, node_states.list_cluster_intervals(seen)),
+        *((at, own.get(name, [])) for at, name in enumerate(names)),
+    ]
     bars = []
     for node, spells in owners:
         lane = spot.get((node, "band", ""))
@@ -106,30 +109,32 @@ def _bands(seen: node_states.Views, names: list[str], spot: dict[tuple[int, str,
     return bars
 
 
-def _bar(lane: int, spell: Spell, look: str) -> list[Any]:
-    text = wording.one_line(spell.text) if look != "dc" else ""
-    return [lane, spell.since, spell.until, look, text, [wording.one_line(line) for line in spell.told]]
+def _bar(lane: int, spell: StateInterval, look: str) -> list[Any]:
+    text = wording.flatten_text(spell.text) if look != "dc" else ""
+    return [lane, spell.since, spell.until, look, text, [wording.flatten_text(line) for line in spell.told]]
 
 
 def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tuple[int, int]) -> Iterator[list[Any]]:
     """Give where the services that had an outage ran, and over that when they were down."""
-    for row in services.down(report):
+    for row in services.list_failed_services(report):
         lane = spot.get((CLUSTER, "service", str(row.get("resource"))))
         if lane is None:
             continue
-        name = wording.one_line(str(row.get("resource")))
+        name = wording.flatten_text(str(row.get("resource")))
         for since, until, nodes in _list_placements(row, reach):
-            where = wording.one_line(facts.enumerated(nodes))
+            where = wording.flatten_text(facts.join_names(nodes))
             yield [lane, since, until, "serving", f"on {where}", [f"{name} ran on {where}"]]
-        for outage in facts.rows(row, "outages"):
-            if (began := wording.ms(outage.get("down"))) is None:
+        for outage in facts.get_rows(row, "outages"):
+            if (began := wording.parse_epoch_ms(outage.get("down"))) is None:
                 continue
-            until = max(wording.ms(outage.get("up")) or reach[1], began)
-            told = [f"{name} was unavailable", wording.one_line(services.length(outage))]
+            until = max(wording.parse_epoch_ms(outage.get("up")) or reach[1], began)
+            told = [f"{name} was unavailable", wording.flatten_text(services.describe_outage(outage))]
             if outage.get("cause") in services.REQUESTED:
                 yield [lane, began, until, "down", "", [f"{name} was stopped", *told[1:]]]
                 continue
-            earliest, latest = (wording.ms(outage.get(key)) or began for key in ("down_earliest", "down_latest"))
+            earliest, latest = (
+                wording.parse_epoch_ms(outage.get(key)) or began for key in ("down_earliest", "down_latest")
+            )
             certain = min(max(latest, began), until)
             if earliest < certain:
                 yield [
@@ -145,7 +150,7 @@ def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tupl
 
 def _list_placements(service: Row, reach: tuple[int, int]) -> Iterator[tuple[int, int, list[str]]]:
     """Give the periods in which a service ran on the same nodes; of a promotable one, where it was promoted."""
-    runs = facts.rows(service, "runs")
+    runs = facts.get_rows(service, "runs")
     runs = [run for run in runs if run.get("role") == "promoted"] or runs
     steps = [(at, by, str(run.get("node"))) for run in runs for at, by in zip(_span(run, reach), (1, -1), strict=True)]
     running: Counter[str] = Counter()
@@ -156,8 +161,8 @@ def _list_placements(service: Row, reach: tuple[int, int]) -> Iterator[tuple[int
 
 
 def _span(run: Row, reach: tuple[int, int]) -> tuple[int, int]:
-    since = wording.ms(run.get("since")) or reach[0]
-    return since, max(wording.ms(run.get("until")) or reach[1], since)
+    since = wording.parse_epoch_ms(run.get("since")) or reach[0]
+    return since, max(wording.parse_epoch_ms(run.get("until")) or reach[1], since)
 
 
 def _resources(
@@ -165,8 +170,8 @@ def _resources(
 ) -> Iterator[list[Any]]:
     """Give when each resource ran on each node."""
     index = {name: at for at, name in enumerate(names)}
-    for row in facts.rows(report, "services"):
-        for run in facts.rows(row, "runs"):
+    for row in facts.get_rows(report, "services"):
+        for run in facts.get_rows(row, "runs"):
             lane = spot.get((index.get(str(run.get("node")), CLUSTER), "resource", str(row.get("resource"))))
             if lane is None:
                 continue
@@ -175,46 +180,46 @@ def _resources(
             told += [] if run.get("since") else ["its start is not in these logs"]
             told += [ENDINGS.get(run.get("ending"), f"ended: {run.get('ending')}")]
             look, label = ("promoted", "promoted") if promoted else ("serving", "")
-            yield [lane, *_span(run, reach), look, label, [*map(wording.one_line, told)]]
+            yield [lane, *_span(run, reach), look, label, [*map(wording.flatten_text, told)]]
 
 
 def _lives(report: Report, places: dict[tuple[str, str], int], last: int) -> list[list[Any]]:
-    ends = {str(row.get("node")): wording.ms(row.get("ended")) for row in facts.rows(report, "logs")}
+    ends = {str(row.get("node")): wording.parse_epoch_ms(row.get("ended")) for row in facts.get_rows(report, "logs")}
     bars: list[list[Any]] = []
-    for row in facts.rows(report, "timeline"):
+    for row in facts.get_rows(report, "timeline"):
         lane = places.get((str(row.get("node")), str(row.get("lane") or "node")))
-        began, ended = wording.ms(row.get("began")), wording.ms(row.get("ended"))
+        began, ended = wording.parse_epoch_ms(row.get("began")), wording.parse_epoch_ms(row.get("ended"))
         since = ended if began is None else began
         if lane is None or since is None:
             continue
         until = ended if ended is not None else ends.get(str(row.get("node"))) or last
         look = str(row.get("how")) if str(row.get("how")) in LIVES else "unknown"
-        length = wording.duration((until - since) / 1000)
-        name = wording.one_line(str(row.get("title") or row.get("lane") or ""))
-        stretch = wording.span(row.get("began"), row.get("ended"))
-        told = [f"{wording.one_line(str(row.get('node')))}: {name}", f"{LOOKS[look].words}, {stretch} ({length})"]
+        length = wording.format_exact_duration((until - since) / 1000)
+        name = wording.flatten_text(str(row.get("title") or row.get("lane") or ""))
+        stretch = wording.format_time_range(row.get("began"), row.get("ended"))
+        told = [f"{wording.flatten_text(str(row.get('node')))}: {name}", f"{LOOKS[look].words}, {stretch} ({length})"]
         bars.append([lane, since, max(until, since), look, "", told])
     return bars
 
 
 def _mark(mark: lanes.Mark) -> list[Any]:
     said = wording.shorten(mark.said, LONGEST)
-    return [mark.lane, mark.at, mark.until, mark.times, mark.look, mark.title, said, wording.one_line(mark.place)]
+    return [mark.lane, mark.at, mark.until, mark.times, mark.look, mark.title, said, wording.flatten_text(mark.place)]
 
 
 def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str], int]) -> list[Row]:
     """Give the findings that have a time, with their numbers, the gravest first."""
-    told = order.stories(report)
-    numbers = order.numbers(told)
+    told = order.list_causal_chains(report)
+    numbers = order.map_finding_numbers(told)
     ranks = {str(story.root.get("id")): story.rank for story in told}
     index = {name: at for at, name in enumerate(names)}
     found = []
-    for row in facts.rows(report, "findings"):
-        key, at, owner = str(row.get("id")), wording.ms(row.get("at")), lanes.owner(row)
+    for row in facts.get_rows(report, "findings"):
+        key, at, owner = str(row.get("id")), wording.parse_epoch_ms(row.get("at")), lanes.owner(row)
         if at is None:
             continue
-        code = wording.one_line(str(row.get("code") or ""))
-        proof = facts.proof(row) or {}
+        code = wording.flatten_text(str(row.get("code") or ""))
+        proof = facts.get_first_evidence(row) or {}
         found.append(
             {
                 "id": key,
@@ -222,15 +227,15 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
                 "lane": spot[(index[owner] if owner is not None else CLUSTER, "findings", "")],
                 "nodes": [index[str(node)] for node in row.get("nodes") or () if str(node) in index],
                 "at": at,
-                "until": wording.ms(row.get("until")) or at,
-                "severity": facts.severity(row),
+                "until": wording.parse_epoch_ms(row.get("until")) or at,
+                "severity": facts.get_severity(row),
                 "family": code.rstrip("0123456789") or "?",
                 "code": code,
-                "title": wording.shorten(wording.one_line(str(row.get("title") or "")), LONGEST),
-                "where": wording.one_line(facts.whereabouts(row)),
+                "title": wording.shorten(wording.flatten_text(str(row.get("title") or "")), LONGEST),
+                "where": wording.flatten_text(facts.format_finding_nodes(row)),
                 "rank": ranks.get(key, 0),
-                "said": wording.shorten(wording.one_line(str(proof.get("text") or "")), LONGEST),
-                "place": wording.one_line(facts.place(proof)) if proof else "",
+                "said": wording.shorten(wording.flatten_text(str(proof.get("text") or "")), LONGEST),
+                "place": wording.flatten_text(facts.format_location(proof)) if proof else "",
             }
         )
     return sorted(found, key=lambda row: (facts.rank_severity(row["severity"]), row["n"]))
@@ -239,24 +244,24 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
 def _holes(report: Report, names: list[str], reach: tuple[int, int]) -> list[list[Any]]:
     """Give where nodes have no log: before the first line, after the last, where a rotated file lacks, or at all."""
     least = max((reach[1] - reach[0]) // 400, 1000)
-    rows = facts.rows(report, "logs") or [
+    rows = facts.get_rows(report, "logs") or [
         {"node": row.get("name"), "began": ends[0], "ended": ends[-1], "holes": []}
-        for row in facts.rows(report, "nodes")
+        for row in facts.get_rows(report, "nodes")
         if (ends := list(row.get("span") or (None,)))
     ]
     logs = {str(row.get("node")): row for row in rows}
     found: list[list[Any]] = []
     for place, name in enumerate(names):
         row = logs.get(name, {})
-        began, ended = wording.ms(row.get("began")), wording.ms(row.get("ended"))
+        began, ended = wording.parse_epoch_ms(row.get("began")), wording.parse_epoch_ms(row.get("ended"))
         if began is None or ended is None:
             found.append([place, *reach, "no log of this node"])
             continue
         found += [[place, reach[0], began, "no log before this"]] if began - reach[0] > least else []
         found += [[place, ended, reach[1], "no log after this"]] if reach[1] - ended > least else []
         for hole in row.get("holes") or ():
-            files = wording.count(hole.get("files") or 1, "rotated file")
-            since, until = wording.ms(hole.get("began")), wording.ms(hole.get("until"))
+            files = wording.format_count(hole.get("files") or 1, "rotated file")
+            since, until = wording.parse_epoch_ms(hole.get("began")), wording.parse_epoch_ms(hole.get("until"))
             found += [[place, since, until, f"{files} missing"]] if since is not None and until is not None else []
     return found
 
@@ -265,35 +270,40 @@ def _fencing(report: Report, names: list[str], spot: dict[tuple[int, str, str], 
     """Give the arrows: each on the lane of its target, from the request to the result."""
     index = {name: at for at, name in enumerate(names)}
     arrows: list[Row] = []
-    for row in facts.rows(report, "fencing"):
-        times = [at for key in ("wanted", "tried", "ended") if (at := wording.ms(row.get(key))) is not None]
+    for row in facts.get_rows(report, "fencing"):
+        times = [at for key in ("wanted", "tried", "ended") if (at := wording.parse_epoch_ms(row.get(key))) is not None]
         if not times:
             continue
         lane = spot[index.get(str(row.get("target")), CLUSTER), "fencing", ""]
         outcome = str(row.get("outcome") or "no result")
         look = {"succeeded": "fenced", "confirmed": "fenced", "failed": "unfenced"}.get(outcome, "fencing")
         by = f" by {row['executor']}" if row.get("executor") and look == "fenced" else ""
-        words = wording.one_line(f"{row.get('action') or 'fencing'}{by}: {outcome}")
+        words = wording.flatten_text(f"{row.get('action') or 'fencing'}{by}: {outcome}")
         points = [[times[0], lane], [max(times), lane]]
-        arrows.append({"points": points, "look": look, "text": words, "told": wording.one_line(actions.fencing(row))})
+        arrows.append(
+            {"points": points, "look": look, "text": words, "told": wording.flatten_text(actions.describe_fencing(row))}
+        )
     return arrows
 
 
 def _ring(row: Row) -> list[str]:
     ring = f" {row['ring']}" if row.get("ring") else ""
-    told = [f"membership{ring} formed at {wording.stamp(row.get('at'))}{'' if ring else ', no ring id is logged'}"]
+    told = [
+        f"membership{ring} formed at {wording.format_timestamp(row.get('at'))}"
+        f"{'' if ring else ', no ring id is logged'}"
+    ]
     named = {key: [str(node) for node in row.get(key) or ()] for key in ("members", "joined", "left")}
-    told += [f"{key}: {facts.enumerated(nodes) or 'none'}" for key, nodes in named.items() if nodes or key == "members"]
-    return [wording.one_line(line) for line in told]
+    told += [f"{key}: {facts.join_names(nodes) or 'none'}" for key, nodes in named.items() if nodes or key == "members"]
+    return [wording.flatten_text(line) for line in told]
 
 
 def _densities(report: Report, names: list[str]) -> list[Row]:
     index = {name: at for at, name in enumerate(names)}
     return [
         {
-            "began": wording.ms(strip.get("began")),
+            "began": wording.parse_epoch_ms(strip.get("began")),
             "step": float(strip.get("step") or 1) * 1000,
             "nodes": [[index[str(row["node"])], row.get("lines")] for row in strip.get("nodes") or ()],
         }
-        for strip in facts.rows(report, "density")
+        for strip in facts.get_rows(report, "density")
     ]

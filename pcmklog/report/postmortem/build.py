@@ -32,11 +32,11 @@ def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postm
     entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
-    checks = facts.inner(report, "checks")
+    checks = facts.get_section(report, "checks")
     return {
         "title": _write_title(report, incidents),
-        "result": facts.headline(report, counts_info=False),
-        "mood": facts.mood(report),
+        "result": facts.format_headline(report, counts_info=False),
+        "mood": facts.classify_health(report),
         "assumed": describe_assumed_year(report),
         "summary": [] if reports else _summarize(report),
         "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
@@ -44,13 +44,15 @@ def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postm
         "further_incidents": _list_further(report, reports, len(incidents)),
         "notes": _list_notes(report),
         "configuration": str(checks.get("summary") or ""),
-        "traps": _list_traps([row for row in facts.rows(checks, "failed") if named.isdisjoint(row["ids"])]),
+        "traps": _list_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])]),
         "checked": list_checked(report),
-        "not_covered": list_not_covered(report, {facts.place(line) for entry in entries for line in entry["lines"]}),
-        "needed": [str(row.get("what")) for row in facts.rows(report, "lacks")],
+        "not_covered": list_not_covered(
+            report, {facts.format_location(line) for entry in entries for line in entry["lines"]}
+        ),
+        "needed": [str(row.get("what")) for row in facts.get_rows(report, "lacks")],
         "requests": [
             {"text": f"Run this on {step['on']} and send the result:", "commands": [*step["commands"]]}
-            for step in facts.rows(report, "collect_steps")
+            for step in facts.get_rows(report, "collect_steps")
         ],
     }
 
@@ -77,14 +79,14 @@ def _write_incidents(report: Report, reports: Sequence[IncidentReport]) -> Itera
 def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
     dates = sorted({incident["date"] for incident in incidents} - {""})
     when = f", {' to '.join(dict.fromkeys((dates[0], dates[-1])))}" if dates else ""
-    return f"{'Post-mortem' if incidents else 'Log review'}: {facts.name(report)}{when}"
+    return f"{'Post-mortem' if incidents else 'Log review'}: {facts.format_cluster_name(report)}{when}"
 
 
 def _summarize(report: Report) -> list[Entry]:
     """Return what there is to say where nothing failed; findings, errors and checks have parts of their own."""
-    if facts.logless(report):
+    if facts.has_no_logs(report):
         return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
-    if facts.rows(report, "nodes") or facts.rows(report, "findings"):
+    if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
         return []
     return [make_entry("The bundle has no cluster logs.")]
 
@@ -93,16 +95,16 @@ def suggest_reading(report: Report) -> str:
     """Return how to read on where no finding has advice: that nothing was found does not show that nothing is wrong."""
     if not report["nodes"]:
         return ""
-    bundle = str(facts.inner(report, "bundle").get("name") or "")
+    bundle = str(facts.get_section(report, "bundle").get("name") or "")
     bundle = shlex.quote(bundle) if bundle.isprintable() and bundle and "`" not in bundle else "<bundle>"
-    errors = facts.rows(report, "open_lines")
+    errors = facts.get_rows(report, "open_lines")
     if errors and errors[0].get("at"):
-        at = wording.stamp(errors[0]["at"]).split(".")[0]
+        at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
         command = f"`pcmklog timeline {bundle} --around '{at}'`"
         return f"Read what was logged around the first error that is not explained:\n{command}"
-    if facts.inner(facts.inner(report, "window"), "outside").get("findings"):
+    if facts.get_section(facts.get_section(report, "window"), "outside").get("findings"):
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
-    if facts.logless(report):
+    if facts.has_no_logs(report):
         return "Add the logs of the nodes, if a service failed: most faults show only there."
     command = f"`pcmklog timeline {bundle} --around '<time>'`"
     return f"If a service failed all the same, read what was logged at that time:\n{command}"
@@ -117,7 +119,7 @@ def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: in
     notes: list[Note] = []
     for (number, one), *alike in groups.values():
         headline = one.headline.finding
-        date = "" if headline.at is None or wording.only_day(report) else f"{day(headline.at)}: "
+        date = "" if headline.at is None or wording.find_single_date(report) else f"{day(headline.at)}: "
         title = _count_alike(f"{date}{describe_claim(one.headline)}", len(alike))
         text = " ".join((title, *map(describe_claim, one.outages[:1])))
         notes.append({"severity": one.incident.severity, "text": text, "finding": headline.id, "incident": number})
@@ -134,12 +136,12 @@ def _list_traps(failed: Sequence[Row]) -> list[str]:
 
 def _list_notes(report: Report) -> list[Note]:
     """Return the findings that belong to no incident, the gravest first and one for each code."""
-    told = {name for row in facts.rows(report, "incidents") for name in row.get("findings") or ()}
+    told = {name for row in facts.get_rows(report, "incidents") for name in row.get("findings") or ()}
     groups: dict[tuple[str, object], list[Row]] = {}
-    for finding in (entry.finding for story in order.stories(report) for entry in story.entries):
+    for finding in (entry.finding for story in order.list_causal_chains(report) for entry in story.entries):
         is_echo = restates_cause(str(finding.get("code")), finding.get("severity"), finding.get("caused_by") or ())
         if not (finding.get("id") in told or is_echo or _is_requested(report, finding)):
-            groups.setdefault((facts.severity(finding), finding.get("code")), []).append(finding)
+            groups.setdefault((facts.get_severity(finding), finding.get("code")), []).append(finding)
     notes: list[Note] = [
         {
             "severity": severity,
@@ -154,7 +156,7 @@ def _list_notes(report: Report) -> list[Note]:
 
 def _is_requested(report: Report, finding: Row) -> bool:
     """Return whether a finding only says that logs are missing, which the post-mortem asks for."""
-    return finding["code"] == "LOG001" and any(row["kind"] == "logs" for row in facts.rows(report, "lacks"))
+    return finding["code"] == "LOG001" and any(row["kind"] == "logs" for row in facts.get_rows(report, "lacks"))
 
 
 def _locate(finding: Row) -> str:
@@ -180,5 +182,5 @@ def _name_alike(first: Row, alike: Sequence[Row]) -> str:
 def _limit(notes: list[Note], most: int, noun: str) -> list[Note]:
     if len(notes) <= most:
         return notes
-    text = f"The full report has {wording.count(len(notes) - most, 'more kind')} of {noun}."
+    text = f"The full report has {wording.format_count(len(notes) - most, 'more kind')} of {noun}."
     return [*notes[:most], {**notes[most], "text": text, "finding": None, "incident": None}]

@@ -65,7 +65,7 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
     return make_entry(
         sentence.text,
         [line._asdict() | {"node": node}] if line else [],
-        quote=wording.one_line(sentence.quote),
+        quote=wording.flatten_text(sentence.quote),
         at=format_iso(claim.at),
         finding=claim.finding.id if claim.finding else None,
         basis=claim.basis,
@@ -133,4 +133,4 @@ def _limit(entries: Sequence[Entry], most: int, noun: str) -> list[Entry]:
 
 
 def _count_rest(left: int, noun: str) -> list[Entry]:
-    return [make_entry(f"The full report has {wording.count(left, f'more {noun}')}.")] if left > 0 else []
+    return [make_entry(f"The full report has {wording.format_count(left, f'more {noun}')}.")] if left > 0 else []

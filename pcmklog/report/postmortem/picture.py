@@ -25,9 +25,9 @@ class Painter:
 
     def __init__(self, report: Report) -> None:
         self.report = report
-        self.views = node_states.views(report)
+        self.views = node_states.collect_membership_views(report)
         self.no_pacemaker: dict[str, list[tuple[int, int]]] = {}
-        for row in facts.rows(report, "state"):
+        for row in facts.get_rows(report, "state"):
             if row.get("aspect") == "daemon.controller" and row.get("value") in node_states.DOWN:
                 self.no_pacemaker.setdefault(row["node"], []).append((_ms(row["since"]), _ms(row["until"])))
 
@@ -35,7 +35,7 @@ class Painter:
         """Return the picture and number the entries in it; None where it would show nothing out of order."""
         outages = [one for one in self.report["impact"] if one["incident"] == row["id"]]
         headline = next(
-            (one for one in facts.rows(self.report, "findings") if one.get("id") == row.get("headline")), {}
+            (one for one in facts.get_rows(self.report, "findings") if one.get("id") == row.get("headline")), {}
         )
         ends = [row.get("began"), headline.get("until"), incident["title"]["at"]]
         ends += (one.get(key) for one in outages for key in ("down", "up"))
@@ -64,7 +64,7 @@ class Painter:
         by_service: dict[str, list[Row]] = {}
         for outage in outages:
             by_service.setdefault(outage["service"], []).append(outage)
-        first, last = facts.inner(self.report, "bundle").get("span") or (None, None)
+        first, last = facts.get_section(self.report, "bundle").get("span") or (None, None)
         since, until = max(since, _ms(first) if first else since), min(until, _ms(last) if last else until)
         for name, own in [*by_service.items()][:MAX_SERVICES]:
             periods = _follow_service(sorted(own, key=lambda one: one["down"]), since, until)
@@ -146,7 +146,7 @@ def _number(entries: Sequence[Entry]) -> list[Mark]:
 
 
 def _ms(iso: str | None) -> int:
-    return wording.ms(iso) or 0
+    return wording.parse_epoch_ms(iso) or 0
 
 
 def _iso(ms: int) -> str:

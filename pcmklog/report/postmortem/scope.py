@@ -19,8 +19,10 @@ MAX_ERROR_LINES_ALONE = 8  # where no incident is told
 
 def describe_assumed_year(report: Report) -> str:
     """Return a sentence if the year of all dates is a guess."""
-    assumed = {facts.inner(node, "clock").get("year_assumed") for node in facts.rows(report, "nodes")} - {None}
-    first = wording.shown(next(iter(facts.inner(report, "bundle").get("span") or ()), None))
+    assumed = {facts.get_section(node, "clock").get("year_assumed") for node in facts.get_rows(report, "nodes")} - {
+        None
+    }
+    first = wording.parse_display_time(next(iter(facts.get_section(report, "bundle").get("span") or ()), None))
     return (
         f"The logs name no year; {first.year} is assumed (set it with --year)." if assumed == {True} and first else ""
     )
@@ -28,10 +30,10 @@ def describe_assumed_year(report: Report) -> str:
 
 def list_checked(report: Report) -> list[str]:
     """Return what was read and compared."""
-    checked = [full_stop(facts.capital(sentence)) for sentence in facts.checked(report)]
-    if facts.rows(report, "incidents"):  # what was read and applied; the rest stands in the incidents
+    checked = [full_stop(facts.capitalize_sentence(sentence)) for sentence in facts.describe_coverage(report)]
+    if facts.get_rows(report, "incidents"):  # what was read and applied; the rest stands in the incidents
         return [*dict.fromkeys((checked[0], checked[-1]))]
-    statuses = [row.get("status") for row in facts.rows(report, "invariants")]
+    statuses = [row.get("status") for row in facts.get_rows(report, "invariants")]
     if "holds" in statuses and "violated" not in statuses:
         checked.append(
             f"{statuses.count('holds')} of {len(statuses)} consistency checks across all nodes (membership, DC, "
@@ -42,14 +44,14 @@ def list_checked(report: Report) -> list[str]:
 
 def list_not_covered(report: Report, quoted: Collection[str]) -> list[Entry]:
     """Return the limits of the logs and of the analysis; requests and the places `quoted` are not repeated."""
-    has_incidents = bool(facts.rows(report, "incidents"))
+    has_incidents = bool(facts.get_rows(report, "incidents"))
     texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
     entries = [make_entry(text) for text in texts]
-    rows = facts.rows(report, "open_lines")
-    if errors := [row for row in rows if facts.place(facts.inner(row, "evidence")) not in quoted]:
+    rows = facts.get_rows(report, "open_lines")
+    if errors := [row for row in rows if facts.format_location(facts.get_section(row, "evidence")) not in quoted]:
         count = sum(int(row.get("count") or 1) for row in errors)
         shown = errors[: MAX_ERROR_LINES if has_incidents else MAX_ERROR_LINES_ALONE]
-        text = f"{wording.count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"
+        text = f"{wording.format_count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"
         lines = [row["evidence"] for row in shown if row.get("evidence")]
         end = "." if not lines else ":" if len(lines) == len(errors) else ", among them:"
         entries.insert(0, make_entry(f"{text}{end}", lines))
@@ -58,21 +60,21 @@ def list_not_covered(report: Report, quoted: Collection[str]) -> list[Entry]:
 
 def list_log_limits(report: Report) -> list[str]:
     """Return which logs of failed services could not be used, or only on an assumption, and why."""
-    diagnoses = (facts.inner(incident, "diagnosis") for incident in facts.rows(report, "incidents"))
+    diagnoses = (facts.get_section(incident, "diagnosis") for incident in facts.get_rows(report, "incidents"))
     return [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
 
 
 def _describe_limits(report: Report) -> Iterator[str]:
     """Yield what no result without faults says anything about."""
-    first, last = facts.inner(report, "bundle").get("span") or (None, None)
-    if facts.logless(report) or not (first and last):
+    first, last = facts.get_section(report, "bundle").get("span") or (None, None)
+    if facts.has_no_logs(report) or not (first and last):
         return
-    yield f"Anything before {_second(first)} or after {_second(last, first)} {wording.zone()}."
+    yield f"Anything before {_second(first)} or after {_second(last, first)} {wording.get_zone_name()}."
     short = [
-        f"The logs of {node['name']} cover only {wording.brief(*span)}."
-        for node in facts.rows(report, "nodes")
+        f"The logs of {node['name']} cover only {wording.format_short_range(*span)}."
+        for node in facts.get_rows(report, "nodes")
         if all(span := node.get("span") or [None])
-        and max(wording.seconds(first, span[0]) or 0, wording.seconds(span[1], last) or 0) > SHORTER_S
+        and max(wording.measure_seconds(first, span[0]) or 0, wording.measure_seconds(span[1], last) or 0) > SHORTER_S
     ]
     yield from short[:MAX_LISTED]
     yield "Whether the services answered their clients: the cluster logs only what its monitors see."
@@ -80,20 +82,20 @@ def _describe_limits(report: Report) -> Iterator[str]:
 
 def _describe_gaps(report: Report) -> Iterator[str]:
     formats: dict[str, set[bool]] = {}
-    for source in facts.rows(report, "sources"):
+    for source in facts.get_rows(report, "sources"):
         if source.get("role") == "log" and source.get("node"):
             formats.setdefault(source["node"], set()).add(str(source.get("format")).startswith(CLUSTER_FORMATS))
     without = sorted(node for node, own in formats.items() if own == {True} and node != NOBODY)
     # An excerpt has only the lines that somebody chose, whatever file they are from.
-    if without and (facts.inner(report, "bundle").get("lines") or 0) > MAX_EXCERPT_LINES:
+    if without and (facts.get_section(report, "bundle").get("lines") or 0) > MAX_EXCERPT_LINES:
         yield f"There is no system log of {listing(without)}: messages of the kernel and the services are missing."
-    if unread := facts.rows(report, "unread"):
+    if unread := facts.get_rows(report, "unread"):
         only = f"{unread[0].get('path')}: {unread[0].get('text')}"
         yield full_stop(only) if len(unread) == 1 else f"{len(unread):,} items of the bundle were not read completely."
-    if not facts.rows(report, "lacks"):
-        unknown = facts.inner(report, "verdict").get("unknown") or ()
+    if not facts.get_rows(report, "lacks"):
+        unknown = facts.get_section(report, "verdict").get("unknown") or ()
         yield from (full_stop(f"Not known: {text}") for text in unknown[:MAX_LISTED])
 
 
 def _second(iso: str, after: str | None = None) -> str:
-    return wording.stamp(iso, after).split(".")[0]
+    return wording.format_timestamp(iso, after).split(".")[0]

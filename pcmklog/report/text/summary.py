@@ -110,7 +110,7 @@ class _Screen:
     def __init__(self, report: Report, width: int) -> None:
         self.report, self.width = report, width
         self.postmortem: Postmortem = report["postmortem"]
-        self.by_id = {finding.get("id"): finding for finding in facts.rows(report, "findings")}
+        self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
     def write_blocks(self) -> Iterator[Block]:
@@ -138,38 +138,40 @@ class _Screen:
     def wrap(self, text: str, *start: Piece, indent: str = INDENT, style: str = "") -> list[Line]:
         """Return text in lines; the first begins with `start`, the others with `indent`."""
         lead = "".join(piece.text for piece in start)
-        first, *rest = wrap(BLANK.split(wording.one_line(text)), self.width - taken(lead), self.width - len(indent))
+        first, *rest = wrap(BLANK.split(wording.flatten_text(text)), self.width - taken(lead), self.width - len(indent))
         return [(*start, Piece(first, style)), *((Piece(indent + line, style),) for line in rest)]
 
     def _write_head(self) -> Iterator[Line]:
         """Yield whose logs these are, from when to when, and the result in a few words."""
-        bundle = facts.inner(self.report, "bundle")
+        bundle = facts.get_section(self.report, "bundle")
         first, last = bundle.get("span") or (None, None)
-        span = f", {wording.brief(first, last)} {wording.zone()}" if first and last else ""
+        span = f", {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
         yield from self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
         alike = _list_releases(self.report)
         runs = f"{alike.pop()}; " if len(alike) == 1 else ""
-        yield from self.wrap(f"{runs}{facts.stack(self.report)}", style="quiet")
-        if several := facts.rows(self.report, "clusters"):
-            named = (f"{one.get('name')} ({wording.count(len(one['findings']), 'finding')})" for one in several)
-            yield from self.wrap(f"{len(several)} clusters: {facts.enumerated(named)}", style="quiet")
-        if zones := wording.other_zones(self.report):
+        yield from self.wrap(f"{runs}{facts.format_cluster_stack(self.report)}", style="quiet")
+        if several := facts.get_rows(self.report, "clusters"):
+            named = (f"{one.get('name')} ({wording.format_count(len(one['findings']), 'finding')})" for one in several)
+            yield from self.wrap(f"{len(several)} clusters: {facts.join_names(named)}", style="quiet")
+        if zones := wording.format_other_zones(self.report):
             yield from self.wrap(f"Local time of the nodes: {zones}", style="quiet")
         if assumed := self.postmortem["assumed"]:
             yield from self.wrap(assumed, style="quiet")
-        if window := facts.window(self.report):
+        if window := facts.describe_time_range(self.report):
             yield from self.wrap(window, style="head")
         yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
         for entry in self.postmortem["summary"]:
             yield from self.wrap(entry["text"], indent="")
 
     def _write_incidents(self) -> Iterator[Block]:
-        count = len(facts.rows(self.report, "incidents"))
+        count = len(facts.get_rows(self.report, "incidents"))
         heading = "What happened" if count == 1 else f"{count} incidents, the most severe and latest first"
         title = None
         for incident in self.postmortem["incidents"]:
             is_first = title is None
-            date = f"{incident['date']}: " if incident["date"] not in ("", wording.only_day(self.report)) else ""
+            date = (
+                f"{incident['date']}: " if incident["date"] not in ("", wording.find_single_date(self.report)) else ""
+            )
             text = date + self._refer(incident["title"]["text"], incident["title"]["finding"])
             lines = self._write_title(incident["number"], incident["severity"], text)
             title = (
@@ -219,21 +221,21 @@ class _Screen:
     def _write_entry(self, label: str, entry: Entry, *, has_place: bool) -> list[Line]:
         if not entry["text"] and not entry["quote"]:  # the evidence of the title
             line, indent = entry["lines"][0], self.below_label
-            place = self.wrap(facts.place(line), self._label(label), indent=indent, style="quiet")
-            return [*place, *self.wrap(wording.log_line(line["text"]), Piece(indent), indent=indent)]
-        text = f"{entry['text']} {wording.log_line(entry['quote'])}" if entry["quote"] else entry["text"]
+            place = self.wrap(facts.format_location(line), self._label(label), indent=indent, style="quiet")
+            return [*place, *self.wrap(wording.format_log_line(line["text"]), Piece(indent), indent=indent)]
+        text = f"{entry['text']} {wording.format_log_line(entry['quote'])}" if entry["quote"] else entry["text"]
         lines = self.wrap(self._refer(text, entry["finding"]), self._label(label), indent=self.below_label)
         return [*lines, *(self._write_place(entry["lines"][0]) if has_place else ())]
 
     def _write_place(self, line: Row, indent: str | None = None) -> list[Line]:
         indent = self.below_label if indent is None else indent
-        return self.wrap(facts.place(line), Piece(indent), indent=indent, style="quiet")
+        return self.wrap(facts.format_location(line), Piece(indent), indent=indent, style="quiet")
 
     def _write_log_line(self, line: Row, indent: str | None = None) -> list[Line]:
         indent = self.below_label if indent is None else indent
         return [
             *self._write_place(line, indent),
-            *self.wrap(wording.log_line(line["text"]), Piece(indent), indent=indent),
+            *self.wrap(wording.format_log_line(line["text"]), Piece(indent), indent=indent),
         ]
 
     def _refer(self, text: str, finding: str | None) -> str:
@@ -242,7 +244,7 @@ class _Screen:
 
     def _write_related(self, entries: Sequence[Entry]) -> Iterator[Block]:
         """Yield the other findings of the first incident in order of time; critical ones get room first."""
-        title = "Related events" + " of incident 1" * (len(facts.rows(self.report, "incidents")) > 1)
+        title = "Related events" + " of incident 1" * (len(facts.get_rows(self.report, "incidents")) > 1)
         first = None
         for entry in entries:
             lines = self.wrap(self._refer(entry["text"], entry["finding"]), Piece("- "), indent="  ")
@@ -264,7 +266,7 @@ class _Screen:
 
     def _write_step(self, label: Piece, step: str, indent: str) -> list[Line]:
         """Return a step; a command stands on a line of its own."""
-        text, *rest = wording.tame(step).split("\n")
+        text, *rest = wording.escape_controls(step).split("\n")
         lines = self.wrap(text, label, indent=indent)
         for line in rest:
             if COMMAND.fullmatch(line.strip()):
@@ -300,11 +302,11 @@ class _Screen:
 
     def _write_nodes(self) -> Iterator[list[Line]]:
         """Yield a line for each node whose last startup or shutdown failed, whose clock was off, or that differs."""
-        nodes = facts.rows(self.report, "nodes")
+        nodes = facts.get_rows(self.report, "nodes")
         remarks = [(node, said) for node in nodes if (said := _remark_on(self.report, node))]
         widest = min(max((taken(str(node.get("name"))) for node, _ in remarks), default=0), MAX_NODE_NAME)
         for node, said in remarks:
-            name = wording.one_line(str(node.get("name") or "?"))
+            name = wording.flatten_text(str(node.get("name") or "?"))
             if taken(name) > min(widest, self.width // 2):
                 yield self.wrap(f"{name}: {said}")
             else:
@@ -317,17 +319,21 @@ def _heading(text: str) -> list[Line]:
 
 def _list_releases(report: Report) -> set[str]:
     """Return what the nodes run, in words; one for all when they are alike."""
-    return {_name_releases(node) for node in facts.rows(report, "nodes")} - {""}
+    return {_name_releases(node) for node in facts.get_rows(report, "nodes")} - {""}
 
 
 def _name_releases(node: Row) -> str:
-    known = facts.versions(node)
-    runs = ", ".join(f"{facts.product(name)} {known[name]}" for name in PRODUCTS if known.get(name))
+    known = facts.get_versions(node)
+    runs = ", ".join(f"{facts.format_product_name(name)} {known[name]}" for name in PRODUCTS if known.get(name))
     return runs.replace(facts.ESTIMATED, " (estimated)")
 
 
 def _remark_on(report: Report, node: Row) -> str:
-    nodes, lives, clock = facts.rows(report, "nodes"), facts.lives(report, node.get("name")), facts.inner(node, "clock")
+    nodes, lives, clock = (
+        facts.get_rows(report, "nodes"),
+        facts.count_starts_and_stops(report, node.get("name")),
+        facts.get_section(node, "clock"),
+    )
     offset = clock.get("offset_s")
     parts = [_name_releases(node)] if len(_list_releases(report)) > 1 else []
     if lives.last != wording.UNKNOWN and not lives.well:
@@ -340,7 +346,7 @@ def _remark_on(report: Report, node: Row) -> str:
 
 
 def _paint(line: Line, *, colour: bool) -> str:
-    texts = (re.sub(r"[\n\t]", " ", wording.tame(piece.text)) for piece in line)
+    texts = (re.sub(r"[\n\t]", " ", wording.escape_controls(piece.text)) for piece in line)
     return "".join(
         f"\x1b[{STYLES[piece.style]}m{text}\x1b[0m" if colour and text and piece.style in STYLES else text
         for piece, text in zip(line, texts, strict=True)

@@ -16,7 +16,7 @@ from pcmklog.report.html import process_tree, repeats, settings, startup_compari
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
-from pcmklog.report.steps import walks
+from pcmklog.report.steps import list_timed_sequences
 from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
@@ -113,7 +113,7 @@ def test_address_of_a_folded_finding_opens_it(browser):
 
 
 def test_repetitions_are_folded_and_none_is_lost():
-    told = order.stories(vast())
+    told = order.list_causal_chains(vast())
     chapters = repeats.chapters(told)
     ids = [each.finding["id"] for c in chapters for f in c.folds for each in (f.entry, *f.repeats)]
     assert sorted(ids) == sorted(entry.finding["id"] for story in told for entry in story.entries)
@@ -237,7 +237,7 @@ def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is
         "logs": [log | {"node": f"node{n}", "holes": [hole] if n == 3 else []} for n in (1, 2, 3)]
         + [log | {"node": "node4", "ended": "2026-11-22T07:00:06.000Z"}],
     }
-    (table,) = startup_comparison.tables(walks(report), report)
+    (table,) = startup_comparison.tables(list_timed_sequences(report), report)
     marks = {step: [cell.mark for cell in cells] for step, cells in table.rows}
     assert marks == {"one": ["✓"] * 4, "two": ["✓", "?", "▨", "✓"], "three": ["✓", "✓", "✓", "▨"]}
 
