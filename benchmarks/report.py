@@ -80,7 +80,7 @@ def watched(page: Path, folder: Path) -> dict[str, Any]:
     """What the page tells of itself."""
     program = shutil.which("chromium")
     assert program, "this benchmark needs chromium"
-    text = page.read_text("utf-8").replace("script-src ", f"script-src 'sha256-{html.digest(WATCH)}' ", 1)
+    text = page.read_text("utf-8").replace("script-src ", f"script-src 'sha256-{html.hash_script(WATCH)}' ", 1)
     (folder / "watched.html").write_text(text.replace("</body>", f"<script>{WATCH}</script></body>"), "utf-8")
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         command = [program, *BROWSER, f"--user-data-dir={profile}", (folder / "watched.html").as_uri()]

@@ -15,7 +15,7 @@ def stop(outcome):
 
 
 def state(**report):
-    (card,) = node_cards.cards({"nodes": [{"name": "node1"}], **report})
+    (card,) = node_cards.list_node_cards({"nodes": [{"name": "node1"}], **report})
     return card.state, card.mood, card.told
 
 
@@ -69,7 +69,7 @@ def test_node_that_was_fenced_after_its_last_line_is_not_said_to_run():
     node = {"name": "node1", "span": [AT.format(0), AT.format(3)]}
     fenced = {"target": "node1", "outcome": "succeeded", "ended": AT.format(5)}
     report = {"nodes": [node], "timeline": [life("corosync", "running", 0)]}
-    (card,) = node_cards.cards({**report, "fencing": [fenced]})
+    (card,) = node_cards.list_node_cards({**report, "fencing": [fenced]})
     assert (card.state, card.told) == ("fenced", ("fenced at 07:05:00",))
-    (card,) = node_cards.cards({**report, "fencing": [{**fenced, "ended": AT.format(2)}]})
+    (card,) = node_cards.list_node_cards({**report, "fencing": [{**fenced, "ended": AT.format(2)}]})
     assert card.state == "fenced, running at the end"

@@ -89,7 +89,7 @@ def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monke
     whole = build_report(examined)["raw_lines"]
     monkeypatch.setattr(module, limit, value)
     report = build_report(examined)
-    packed = embedded_lines.pack(report)
+    packed = embedded_lines.pack_lines(report)
     texts = {*unpack_lines(html.render(report))["texts"]}
     assert len(texts) == packed.lines < packed.total == whole["total"]
     assert len(packed.data) <= embedded_lines.MAX_PACKED_BYTES
@@ -106,7 +106,7 @@ def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monke
 
 def test_lines_that_are_too_many_to_scan_are_counted_and_not_promised(examined, monkeypatch):
     monkeypatch.setattr(raw_lines, "MAX_SCANNED", 100)
-    packed = embedded_lines.pack(build_report(examined))
+    packed = embedded_lines.pack_lines(build_report(examined))
     assert packed.complete_ms == 0
     assert f"of about {packed.total + packed.not_scanned:,} lines" in packed.describe()
     assert f"among {packed.total:,} that were looked at" in packed.describe()

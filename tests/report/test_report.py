@@ -79,8 +79,8 @@ def test_page_asks_for_nothing_from_elsewhere(make: Callable[[], Report]) -> Non
 
 
 def test_key_of_a_finding_is_its_address() -> None:
-    assert html.anchor({"id": "f1", "key": "ORD101-a96e2c11"}) == "ORD101-a96e2c11"
-    assert html.anchor({"id": "f1<", "key": None}) == "finding-f1_3c_"
+    assert html.make_anchor({"id": "f1", "key": "ORD101-a96e2c11"}) == "ORD101-a96e2c11"
+    assert html.make_anchor({"id": "f1<", "key": None}) == "finding-f1_3c_"
 
 
 @every_report
@@ -140,10 +140,10 @@ def test_findings_of_one_incident_do_not_hang_beneath_those_of_another() -> None
 
 
 def test_steps_are_numbered_and_commands_stand_alone() -> None:
-    said = html.prose("1. Look `here`.\n   `ls -l | wc`\n2. Then <there>.\n   `cat '<a>'`")
+    said = html.format_prose("1. Look `here`.\n   `ls -l | wc`\n2. Then <there>.\n   `cat '<a>'`")
     assert said.startswith('<ol><li>Look <code>here</code>.<div class="command"><code>ls -l | wc</code>')
     assert "<li>Then &lt;there&gt;.<div" in said
-    assert html.prose("Read it.\n`ls`").startswith('<p>Read it.</p><div class="command"><code>ls</code>')
+    assert html.format_prose("Read it.\n`ls`").startswith('<p>Read it.</p><div class="command"><code>ls</code>')
 
 
 def test_tells_each_finding_once_even_in_circles() -> None:

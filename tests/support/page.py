@@ -10,7 +10,7 @@ def driven(browser, page, script, **options):
     """What a script finds in the page, as it fills the object `seen`; nothing may be logged to the console."""
     whole = f"addEventListener('load', async () => {{ const seen = {{}}; await window.report.logReady; {script}\n"
     whole += "document.documentElement.dataset.seen = JSON.stringify(seen); });"
-    page = page.replace("script-src ", f"script-src 'sha256-{html.digest(whole)}' ", 1)
+    page = page.replace("script-src ", f"script-src 'sha256-{html.hash_script(whole)}' ", 1)
     dom, console = browser.load(page.replace("</body>", f"<script>{whole}</script></body>"), **options)
     assert console == ""
     found = re.search(r'data-seen="([^"]*)"', dom)

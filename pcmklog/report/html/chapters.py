@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import repeats
-from pcmklog.report.html.repeats import Chapter, Fold
+from pcmklog.report.html.repeats import FoldedChain, RepeatedFinding
 from pcmklog.report.order import CausalChain
 from pcmklog.words import natural
 
@@ -20,13 +20,13 @@ WHOLE = 8
 """Findings of an incident that stand open where there are many; the others are one click away."""
 
 
-class Part(NamedTuple):
-    """An incident with its findings; None for those that belong to no incident."""
+class IncidentSection(NamedTuple):
+    """The section of the page for one incident and its findings; `incident` is None for all other findings."""
 
     incident: Row | None
     number: int
     anchor: str
-    chapters: tuple[Chapter, ...]
+    chapters: tuple[FoldedChain, ...]
     findings: tuple[Row, ...]
 
     @property
@@ -35,8 +35,8 @@ class Part(NamedTuple):
         return min((facts.get_severity(row) for row in self.findings), key=facts.rank_severity, default="info")
 
 
-def parts(report: Report, told: Iterable[CausalChain]) -> list[Part]:
-    """Give the stories by incident, in the order of telling."""
+def group_by_incident(report: Report, told: Iterable[CausalChain]) -> list[IncidentSection]:
+    """Group causal chains into one section for each incident, in report order."""
     stories = list(told)
     many = sum(len(story.entries) for story in stories) > MANY
     groups = order.map_findings_to_incidents(report)
@@ -47,15 +47,15 @@ def parts(report: Report, told: Iterable[CausalChain]) -> list[Part]:
     return [_part(known.get(name), some, many=many) for name, some in sorted(found.items(), key=lambda one: not one[0])]
 
 
-def _part(known: tuple[int, Row] | None, stories: Sequence[CausalChain], *, many: bool) -> Part:
+def _part(known: tuple[int, Row] | None, stories: Sequence[CausalChain], *, many: bool) -> IncidentSection:
     number, incident = known or (0, None)
     rows = tuple(entry.finding for story in stories for entry in story.entries)
     anchor = f"incident-{number}" if number else "other-findings"
-    return Part(incident, number, anchor, tuple(repeats.chapters(stories, anywhere=many)), rows)
+    return IncidentSection(incident, number, anchor, tuple(repeats.fold_repeats(stories, anywhere=many)), rows)
 
 
-def title(report: Report, part: Part) -> str:
-    """Name a part of the page."""
+def format_title(report: Report, part: IncidentSection) -> str:
+    """Return the heading of an incident's section."""
     if part.incident:
         return name_incident(report, part.incident)
     return "Other findings" if part.findings else ""
@@ -66,35 +66,35 @@ def name_incident(report: Report, incident: Row) -> str:
     return wording.flatten_text(incident["sentence"] if wording.find_single_date(report) else incident["title"])
 
 
-def again(fold: Fold) -> str:
-    """Say how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: CODE`."""
+def describe_repeats(fold: RepeatedFinding) -> str:
+    """Describe how often and where a finding repeats: `7 more on pcmk-2, pcmk-3: CODE`."""
     where = sorted({facts.format_finding_nodes(each.finding) for each in fold.repeats}, key=natural)
     return f"{len(fold.repeats):,} more on {facts.join_names(where)}: {fold.entry.finding.get('code')}"
 
 
-def size(chapters: Iterable[Chapter]) -> int:
-    """Count the findings of chapters."""
+def count_findings(chapters: Iterable[FoldedChain]) -> int:
+    """Count the findings in some chains, including repeats."""
     return sum(1 + len(fold.repeats) for chapter in chapters for fold in chapter.folds)
 
 
-def codes(chapters: Iterable[Chapter]) -> str:
-    """Name the codes of the findings of chapters."""
+def format_codes(chapters: Iterable[FoldedChain]) -> str:
+    """List the distinct rule codes of the findings in some chains."""
     named = dict.fromkeys(str(fold.entry.finding.get("code")) for chapter in chapters for fold in chapter.folds)
     return facts.join_names(named)
 
 
-def cut(part: Part, *, many: bool) -> tuple[list[Chapter], list[Chapter]]:
-    """Give the chapters of a part that stand open, and the others; no chapter is torn where there are few findings."""
+def split_visible_chains(part: IncidentSection, *, many: bool) -> tuple[list[FoldedChain], list[FoldedChain]]:
+    """Split the chains of a section into those that are visible and those that are collapsed."""
     if not many:
         return [*part.chapters], []
     return [*_until(part.chapters, 0, WHOLE)], [*_until(part.chapters, WHOLE, len(part.findings))]
 
 
-def _until(chapters: Iterable[Chapter], first: int, last: int) -> Iterator[Chapter]:
+def _until(chapters: Iterable[FoldedChain], first: int, last: int) -> Iterator[FoldedChain]:
     """Give what lies between two places, counted in folds."""
     at = 0
     for chapter in chapters:
         folds = chapter.folds[max(first - at, 0) : max(last - at, 0)]
         if folds:
-            yield Chapter(chapter.rank, folds)
+            yield FoldedChain(chapter.rank, folds)
         at += len(chapter.folds)

@@ -22,8 +22,8 @@ COPIES = "Identical lines of several files are shown once."
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
 
 
-class Packed(NamedTuple):
-    """The embedded lines, and what the page says about them.
+class PackedLines(NamedTuple):
+    """The compressed log lines that are embedded in the page, with their counts and time ranges.
 
     `ranges` are in milliseconds since 1970 and have `total` lines, and about `not_scanned` more.
     Every line nearer to a finding than `complete_ms` is embedded; that is None if all are.  If it `is_reduced`, the
@@ -60,8 +60,8 @@ class Packed(NamedTuple):
         )
 
 
-def pack(report: Report) -> Packed | None:
-    """Return as many of the lines as the budget holds; None if the report has none."""
+def pack_lines(report: Report) -> PackedLines | None:
+    """Compress as many raw log lines as fit the size budget; return None if the report has none."""
     raw = facts.get_section(report, "raw_lines")
     if not raw:
         return None
@@ -71,7 +71,9 @@ def pack(report: Report) -> Packed | None:
         count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
     missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
     is_reduced = bool(facts.get_section(report, "applications").get("only_evidence"))
-    return Packed(data, count, raw["total"], raw["not_scanned"], raw["ranges"], min(missing, default=None), is_reduced)
+    return PackedLines(
+        data, count, raw["total"], raw["not_scanned"], raw["ranges"], min(missing, default=None), is_reduced
+    )
 
 
 def _format_iso(ms: int) -> str:

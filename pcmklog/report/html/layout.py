@@ -47,8 +47,8 @@ class Layout(NamedTuple):
     legend: list[Shape]
 
 
-def lay_out(picture: Picture) -> Layout:
-    """Return the shapes of a picture."""
+def lay_out_picture(picture: Picture) -> Layout:
+    """Compute the positions of the bars, marks and labels in an incident's picture."""
     since, until = wording.parse_epoch_ms(picture["since"]) or 0, wording.parse_epoch_ms(picture["until"]) or 0
 
     def place(iso: str) -> float:

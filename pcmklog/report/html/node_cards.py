@@ -16,8 +16,8 @@ CARDS = 48
 """More nodes than these are in the table only, those that were well first to go."""
 
 
-class Card(NamedTuple):
-    """A node at a glance; `state` in one word, `mood` as bad, ok or quiet, `told` what happened to it."""
+class NodeCard(NamedTuple):
+    """The summary of a node: its state in one word, a status (bad, ok or quiet) and what happened to it."""
 
     node: Row
     state: str
@@ -25,8 +25,8 @@ class Card(NamedTuple):
     told: tuple[str, ...]
 
 
-def cards(report: Report) -> list[Card]:
-    """Give the cards in the order of the nodes; of very many those that were not well."""
+def list_node_cards(report: Report) -> list[NodeCard]:
+    """Return a card for each node; if there are too many, prefer the unhealthy nodes."""
     found = [_card(report, node) for node in facts.get_rows(report, "nodes")]
     if len(found) <= CARDS:
         return found
@@ -34,14 +34,14 @@ def cards(report: Report) -> list[Card]:
     return (bad + [card for card in found if card.mood != "bad"])[:CARDS]
 
 
-def _card(report: Report, node: Row) -> Card:
+def _card(report: Report, node: Row) -> NodeCard:
     told = tuple(_happened(report, node))
     state, mood = _state(report, node, told)
-    return Card(node, state, mood, told)
+    return NodeCard(node, state, mood, told)
 
 
-def local(finding: Row) -> str:
-    """Give the time that the node's own clock showed, with its zone.
+def format_local_time(finding: Row) -> str:
+    """Format the time of a finding as the node's own clock had it, with its zone.
 
     Empty where nothing tells the zone, and where it is what the cluster's clock says in UTC.
     """

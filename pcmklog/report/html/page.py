@@ -21,8 +21,8 @@ from pcmklog.report import actions, config_changes, facts, order, services, stat
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
-from pcmklog.report.html.layout import BAR, lay_out
-from pcmklog.report.html.prose import coded, command, file, path, prose
+from pcmklog.report.html.layout import BAR, lay_out_picture
+from pcmklog.report.html.prose import format_command, format_file_name, format_inline_code, format_path, format_prose
 from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
@@ -65,8 +65,8 @@ MOST_BYTES = 4_800_000
 """A page that grows past this is rendered again with less in it."""
 
 
-class Limits(NamedTuple):
-    """How much of each a page holds; the JSON report has all.
+class PageLimits(NamedTuple):
+    """The maximum number of items of each kind in the HTML page; the JSON report has all of them.
 
     `context` is in bytes: past it findings show their bare proof, past twice that none.
     """
@@ -79,17 +79,17 @@ class Limits(NamedTuple):
     cases: int = 60
     context: int = 900_000
 
-    def divided(self, by: int) -> Limits:
+    def divided(self, by: int) -> PageLimits:
         """Give limits that are so many times smaller."""
-        return Limits(*(limit // by for limit in self))
+        return PageLimits(*(limit // by for limit in self))
 
 
 def render(report: Report) -> str:
-    """Give the page, with as much of the report as five megabytes hold; raw lines have a budget of their own."""
+    """Render the report as an HTML page of at most five megabytes; raw lines have a budget of their own."""
     page, by = "", 1
-    packed = embedded_lines.pack(report)
+    packed = embedded_lines.pack_lines(report)
     while by <= LEAST:
-        page = _page(report, Limits().divided(by), packed)
+        page = _page(report, PageLimits().divided(by), packed)
         size = len(page.encode("utf-8", "replace")) - len(packed.data if packed else "")
         if size <= MOST_BYTES:
             break
@@ -97,20 +97,20 @@ def render(report: Report) -> str:
     return page
 
 
-def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) -> str:
+def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines | None) -> str:
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
     figure = timeline.figure(report, limits.marks)
-    scripts = [*map(asset, SCRIPTS)]
-    parts = chapters.parts(report, shown)
+    scripts = [*map(read_asset, SCRIPTS)]
+    parts = chapters.group_by_incident(report, shown)
     return (
-        environment()
+        make_jinja_environment()
         .get_template("report.html.j2")
         .render(
             report=report,
             postmortem=report["postmortem"],
-            policy=policy(scripts),
-            style=Markup("".join(map(asset, STYLES))),  # noqa: S704 - our own files
+            policy=build_security_policy(scripts),
+            style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files
             figure=figure,
             paper=Markup(svg.draw(drawing.scene(figure, svg.title(report), width=PAPER))) if figure else "",  # noqa: S704 - escaped there
@@ -131,14 +131,14 @@ def _page(report: Report, limits: Limits, packed: embedded_lines.Packed | None) 
 
 
 @cache
-def asset(name: str) -> str:
+def read_asset(name: str) -> str:
     """Read a file of `assets/`."""
     return (files("pcmklog.report.html") / "assets" / name).read_text("utf-8")
 
 
-def policy(scripts: list[str]) -> str:
-    """Give the Content-Security-Policy: nothing but these scripts, styles of the page itself and embedded images."""
-    hashes = " ".join(f"'sha256-{digest(script)}'" for script in scripts)
+def build_security_policy(scripts: list[str]) -> str:
+    """Build a Content-Security-Policy that allows only these scripts, inline styles and embedded images."""
+    hashes = " ".join(f"'sha256-{hash_script(script)}'" for script in scripts)
     return (
         f"default-src 'none'; script-src {hashes}; style-src 'unsafe-inline'; img-src data: blob:; "
         "connect-src 'none'; form-action 'none'; base-uri 'none'"
@@ -146,8 +146,8 @@ def policy(scripts: list[str]) -> str:
 
 
 @cache
-def environment() -> Environment:
-    """Give the jinja2 environment: autoescape for all, no silent misspelling, no invisible characters."""
+def make_jinja_environment() -> Environment:
+    """Return the Jinja environment, which autoescapes, rejects undefined names and escapes invisible characters."""
     env = Environment(
         loader=PackageLoader("pcmklog.report.html", "templates"),
         bytecode_cache=TemplateCache(),
@@ -163,17 +163,24 @@ def environment() -> Environment:
         "EVIDENCE": EVIDENCE,
         "BAR": BAR,
         "LABELS": LABELS,
-        "lay_out": lay_out,
+        "lay_out_picture": lay_out_picture,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
     }
-    env.filters |= {"anchor": anchor, "coded": coded, "command": command, "file": file, "path": path, "prose": prose}
+    env.filters |= {
+        "anchor": make_anchor,
+        "coded": format_inline_code,
+        "command": format_command,
+        "file": format_file_name,
+        "path": format_path,
+        "prose": format_prose,
+    }
     env.filters |= {"stamp": wording.format_timestamp, "duration": wording.format_exact_duration}
     return env
 
 
-def anchor(finding: Row) -> str:
-    """Give the id of a finding's element, safe in an address: its key, which stays, or the id that it has this time."""
+def make_anchor(finding: Row) -> str:
+    """Return a URL-safe HTML id for a finding, from its stable key or else from its id."""
     key = finding.get("key") or f"finding-{finding.get('id')}"
     return re.sub(r"[^A-Za-z0-9-]", lambda char: f"_{ord(char[0]):x}_", str(key))
 
@@ -193,7 +200,7 @@ def _browsable(report: Report) -> Row:
     return events
 
 
-def _shown(told: list[CausalChain], limits: Limits) -> list[CausalChain]:
+def _shown(told: list[CausalChain], limits: PageLimits) -> list[CausalChain]:
     """Keep as many stories, and of each as many findings, as a page holds."""
     room, kept = limits.findings, []
     for story in told:
@@ -203,7 +210,7 @@ def _shown(told: list[CausalChain], limits: Limits) -> list[CausalChain]:
     return kept
 
 
-def _proofs(report: Report, told: list[CausalChain], limits: Limits) -> dict[str, list[Excerpt]]:
+def _proofs(report: Report, told: list[CausalChain], limits: PageLimits) -> dict[str, list[Excerpt]]:
     """Give the excerpts by finding, root causes first, while the budget lasts."""
     spent, given = 0, {}
     for finding in _by_need(told):
@@ -223,7 +230,7 @@ def _by_need(told: list[CausalChain]) -> list[Row]:
     return roots + sorted(rest, key=lambda row: facts.rank_severity(facts.get_severity(row)))
 
 
-def _walks(report: Report, limits: Limits) -> list[TimedSequence]:
+def _walks(report: Report, limits: PageLimits) -> list[TimedSequence]:
     """Give the sequences in their order; when there are too many, those that went wrong."""
     found = list_timed_sequences(report)
     if len(found) > limits.sequences:
@@ -232,6 +239,6 @@ def _walks(report: Report, limits: Limits) -> list[TimedSequence]:
     return found
 
 
-def digest(script: str) -> str:
-    """Give the hash by which the policy knows a script."""
+def hash_script(script: str) -> str:
+    """Return the Base64 SHA-256 hash by which the Content-Security-Policy allows a script."""
     return base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()

@@ -28,21 +28,21 @@ ENDS = {
 }
 
 
-class Branch(NamedTuple):
-    """A process, what became of it, and its children; `again` says that an earlier incarnation ended before it."""
+class ProcessBranch(NamedTuple):
+    """A process, how it ended, and its children; `again` is set if it replaced an earlier run."""
 
     process: Row
     end: str
     well: bool
     again: bool
-    children: tuple[Branch, ...]
+    children: tuple[ProcessBranch, ...]
 
 
-class Tree(NamedTuple):
+class ProcessTree(NamedTuple):
     """The processes of a node, and how many were left out."""
 
     node: str
-    branches: tuple[Branch, ...]
+    branches: tuple[ProcessBranch, ...]
     left_out: int
 
     @property
@@ -51,24 +51,24 @@ class Tree(NamedTuple):
         return all(map(_all_well, self.branches))
 
 
-def trees(report: Report) -> list[Tree]:
-    """Give the processes by node."""
+def build_process_trees(report: Report) -> list[ProcessTree]:
+    """Build the process tree of each node."""
     by_node: dict[str, list[Row]] = {}
     for row in facts.get_rows(report, "processes"):
         by_node.setdefault(str(row.get("node")), []).append(row)
     named = sorted(by_node.items(), key=lambda item: natural(item[0]))
-    return [Tree(node, _tree(_most(rows)), max(0, len(rows) - MOST)) for node, rows in named]
+    return [ProcessTree(node, _tree(_most(rows)), max(0, len(rows) - MOST)) for node, rows in named]
 
 
-def parted(found: Sequence[Tree]) -> tuple[list[Tree], list[Tree]]:
-    """Give the trees that stand open, those with a process that failed before others, and the rest."""
+def split_visible_trees(found: Sequence[ProcessTree]) -> tuple[list[ProcessTree], list[ProcessTree]]:
+    """Split process trees into visible and collapsed ones, preferring to show those with a failed process."""
     if len(found) <= OPEN:
         return [*found], []
     chosen = {tree.node for tree in sorted(found, key=lambda tree: tree.well)[:OPEN]}
     return [tree for tree in found if tree.node in chosen], [tree for tree in found if tree.node not in chosen]
 
 
-def _all_well(branch: Branch) -> bool:
+def _all_well(branch: ProcessBranch) -> bool:
     return branch.well and all(map(_all_well, branch.children))
 
 
@@ -79,7 +79,7 @@ def _most(rows: Sequence[Row]) -> list[Row]:
     return [rows[place] for place in sorted(order[:MOST])]
 
 
-def _tree(rows: Sequence[Row]) -> tuple[Branch, ...]:
+def _tree(rows: Sequence[Row]) -> tuple[ProcessBranch, ...]:
     known = {row.get("id") for row in rows}
     below: dict[object, list[Row]] = {}
     for row in rows:
@@ -88,7 +88,7 @@ def _tree(rows: Sequence[Row]) -> tuple[Branch, ...]:
     return tuple(_branches(None, below))
 
 
-def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int = 0) -> Iterator[Branch]:
+def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int = 0) -> Iterator[ProcessBranch]:
     """Incarnations of one daemon stand together, in the order of their first."""
     rows = below.get(parent, ())
     first: dict[object, int] = {}
@@ -97,11 +97,13 @@ def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int 
     ordered = sorted(enumerate(rows), key=lambda each: (first[each[1].get("role") or each[1].get("daemon")], each[0]))
     for _, row in ordered:
         children = tuple(_branches(row.get("id"), below, depth + 1)) if depth < 5 else ()
-        yield Branch(row, end(row), row.get("how") in WELL or _well_exit(row), (row.get("run") or 1) > 1, children)
+        yield ProcessBranch(
+            row, describe_exit(row), row.get("how") in WELL or _well_exit(row), (row.get("run") or 1) > 1, children
+        )
 
 
-def end(row: Row) -> str:
-    """Say how a process ended: `killed by signal 9 at 07:00:00.240`."""
+def describe_exit(row: Row) -> str:
+    """Describe how a process ended: `killed by signal 9 at 07:00:00.240`."""
     how = ENDS.get(str(row.get("how")), "end not known")
     if row.get("signal"):
         how += f" by signal {row['signal']}"

@@ -15,40 +15,40 @@ NUMBERED = re.compile(r"[ \t]*\d+\. ")
 COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
 
 
-def prose(text: object) -> Markup:
-    """Give paragraphs and lists of plain text, with `code` set as code; a command alone on its line can be copied."""
+def format_prose(text: object) -> Markup:
+    """Convert plain text to HTML paragraphs and lists; a command alone on its line gets a copy button."""
     blocks = re.split(r"\n\s*\n", wording.escape_controls(str(text or "")))
     return Markup("").join(_block(block) for block in blocks if block.strip())
 
 
-def coded(text: object) -> Markup:
-    """Give one line of plain text, with `code` set as code."""
+def format_inline_code(text: object) -> Markup:
+    """Convert one line of plain text to HTML, with text in backticks as code."""
     pieces = re.split(r"`([^`\n]+)`", wording.escape_controls(str(text or "")).strip())
     return Markup("").join(
         Markup("<code>{}</code>").format(piece) if at % 2 else escape(piece) for at, piece in enumerate(pieces)
     )
 
 
-def command(words: object) -> Markup:
-    """Give a command on a line of its own, with a button that copies it."""
+def format_command(words: object) -> Markup:
+    """Return HTML for a command on a line of its own, with a button that copies it."""
     return Markup(
         '<div class="command"><code>{}</code><button type="button" class="copy" data-copy hidden>Copy</button></div>'
     ).format(wording.escape_controls(str(words)))
 
 
-def path(text: object) -> Markup:
-    """Give a path that may be broken behind each slash."""
+def format_path(text: object) -> Markup:
+    """Return HTML for a path that may wrap after each slash."""
     return escape(wording.escape_controls(str(text or ""))).replace("/", BREAK)
 
 
-def file(place: object) -> Markup:
-    """Give a path by its last part; the folders before it are shown when it is clicked, pointed at or printed."""
+def format_file_name(place: object) -> Markup:
+    """Return HTML that shows a file's name, and its folders only on click, on hover or in print."""
     text = wording.escape_controls(str(place or ""))
     folders, slash, name = text.rpartition("/")
     if not slash:
         return Markup('<span class="file">{}</span>').format(text)
     return Markup('<span class="file short" title="{}"><span class="folders">{}/</span>{}</span>').format(
-        text, path(folders), name
+        text, format_path(folders), name
     )
 
 
@@ -73,8 +73,8 @@ def _lines(lines: Iterable[str], frame: str) -> Markup:
             words.append(line)
             continue
         if "".join(words).strip():
-            shown += Markup(frame).format(coded("\n".join(words)))  # noqa: S704 - a frame of ours
+            shown += Markup(frame).format(format_inline_code("\n".join(words)))  # noqa: S704 - a frame of ours
         words = []
         if alone:
-            shown += command(alone[1])
+            shown += format_command(alone[1])
     return shown

@@ -9,23 +9,23 @@ from pcmklog.report.facts import Row
 from pcmklog.report.order import CausalChain, LinkedFinding
 
 
-class Fold(NamedTuple):
-    """A finding in its story, and those that only repeat it."""
+class RepeatedFinding(NamedTuple):
+    """A finding and the findings that only repeat it."""
 
     entry: LinkedFinding
     repeats: tuple[LinkedFinding, ...]
 
 
-class Chapter(NamedTuple):
-    """A story without its repetitions; several stories of one finding each are one chapter when they repeat."""
+class FoldedChain(NamedTuple):
+    """A causal chain with its repeats folded; repeated chains of one finding each are merged into one."""
 
     rank: int
-    folds: tuple[Fold, ...]
+    folds: tuple[RepeatedFinding, ...]
 
 
-def chapters(stories: Iterable[CausalChain], *, anywhere: bool = False) -> list[Chapter]:
-    """Give the stories in their order; no finding is lost.  `anywhere` folds those of several nodes together."""
-    found: list[Chapter] = []
+def fold_repeats(stories: Iterable[CausalChain], *, anywhere: bool = False) -> list[FoldedChain]:
+    """Fold the repeated findings of causal chains, in order; `anywhere` also folds across nodes."""
+    found: list[FoldedChain] = []
     for story in stories:
         folds = tuple(_folds(story.entries, anywhere=anywhere))
         last = found[-1] if found else None
@@ -37,16 +37,16 @@ def chapters(stories: Iterable[CausalChain], *, anywhere: bool = False) -> list[
             and _alike(last, folds[0], anywhere=anywhere)
         ):
             both = (*last.folds[0].repeats, folds[0].entry, *folds[0].repeats)
-            found[-1] = Chapter(0, (Fold(last.folds[0].entry, both),))
+            found[-1] = FoldedChain(0, (RepeatedFinding(last.folds[0].entry, both),))
         else:
-            found.append(Chapter(story.rank, folds))
+            found.append(FoldedChain(story.rank, folds))
     return found
 
 
-def _folds(entries: Iterable[LinkedFinding], *, anywhere: bool) -> Iterator[Fold]:
+def _folds(entries: Iterable[LinkedFinding], *, anywhere: bool) -> Iterator[RepeatedFinding]:
     """A finding that led to nothing is a repetition of an earlier one with the same cause."""
     firsts: dict[tuple[object, ...], int] = {}
-    folds: list[Fold] = []
+    folds: list[RepeatedFinding] = []
     for entry in entries:
         kind = (*_kind(entry.finding, anywhere=anywhere), entry.depth, _cause(entry, anywhere=anywhere))
         place = firsts.get(kind)
@@ -54,11 +54,11 @@ def _folds(entries: Iterable[LinkedFinding], *, anywhere: bool) -> Iterator[Fold
             folds[place] = folds[place]._replace(repeats=(*folds[place].repeats, entry))
         else:
             firsts[kind] = len(folds)
-            folds.append(Fold(entry, ()))
+            folds.append(RepeatedFinding(entry, ()))
     yield from folds
 
 
-def _alike(chapter: Chapter, fold: Fold, *, anywhere: bool) -> bool:
+def _alike(chapter: FoldedChain, fold: RepeatedFinding, *, anywhere: bool) -> bool:
     first = chapter.folds[0].entry
     return (
         _kind(first.finding, anywhere=anywhere) == _kind(fold.entry.finding, anywhere=anywhere)

@@ -15,21 +15,21 @@ NAMES = {"packages": "Installed packages", "cib.xml": "Cluster properties (cib.x
 WHOLE = "the cluster"
 
 
-class Line(NamedTuple):
-    """A value by node, in the order of the columns; None where a node has none."""
+class SettingRow(NamedTuple):
+    """The value of one setting on each node, in column order; None where a node has none."""
 
     path: str
     differs: bool
     cells: tuple[str | None, ...]
 
 
-class Sheet(NamedTuple):
-    """One kind of file; `columns` are its nodes, or one column of words."""
+class SettingsTable(NamedTuple):
+    """The settings of one kind of file, with a column for each node or a single shared column."""
 
     file: str
     nodes: tuple[str, ...]
     columns: tuple[str, ...]
-    lines: tuple[Line, ...]
+    lines: tuple[SettingRow, ...]
 
     @property
     def differing(self) -> int:
@@ -37,8 +37,8 @@ class Sheet(NamedTuple):
         return sum(line.differs for line in self.lines)
 
 
-def sheets(report: Report) -> list[Sheet]:
-    """Give the sheets of the report, those with differences first."""
+def list_settings_tables(report: Report) -> list[SettingsTable]:
+    """Return a table of settings for each kind of file, starting with those that differ between nodes."""
     by_file: dict[str, list[Row]] = {}
     for row in facts.get_rows(report, "settings"):
         by_file.setdefault(str(row.get("file")), []).append(row)
@@ -46,8 +46,8 @@ def sheets(report: Report) -> list[Sheet]:
     return sorted(found, key=lambda sheet: not sheet.differing)
 
 
-def sentence(found: Sequence[Sheet]) -> str:
-    """Say how much differs."""
+def summarize_differences(found: Sequence[SettingsTable]) -> str:
+    """Return a sentence on how many settings differ between the nodes."""
     differing = sum(sheet.differing for sheet in found)
     if any(len(sheet.nodes) > 1 for sheet in found):
         return (
@@ -58,22 +58,22 @@ def sentence(found: Sequence[Sheet]) -> str:
     return "The bundle has these files of one node only: nothing can be compared."
 
 
-def _sheet(file: str, rows: Sequence[Row]) -> Sheet:
+def _sheet(file: str, rows: Sequence[Row]) -> SettingsTable:
     nodes = tuple(sorted({node for row in rows for node in row.get("values") or {}}))
     wide = len(nodes) > COLUMNS
     lines = [_line(row, nodes, wide=wide) for row in rows]
     lines.sort(key=lambda line: not line.differs)
     named = tuple(node or WHOLE for node in nodes)
-    return Sheet(NAMES.get(file, file), named, ("Values, with their nodes",) if wide else named, tuple(lines))
+    return SettingsTable(NAMES.get(file, file), named, ("Values, with their nodes",) if wide else named, tuple(lines))
 
 
-def _line(row: Row, nodes: Sequence[str], *, wide: bool) -> Line:
+def _line(row: Row, nodes: Sequence[str], *, wide: bool) -> SettingRow:
     values = {str(node): str(value) for node, value in (row.get("values") or {}).items()}
     differs, path = bool(row.get("differs")), str(row.get("path"))
     if not wide:
-        return Line(path, differs, tuple(values.get(node) for node in nodes))
+        return SettingRow(path, differs, tuple(values.get(node) for node in nodes))
     having: dict[str, list[str]] = {}
     for node in nodes:
         having.setdefault(values.get(node, "nothing"), []).append(node or WHOLE)
     told = (f"{value} ({facts.join_names(found)})" if differs else value for value, found in having.items())
-    return Line(path, differs, ("; ".join(told),))
+    return SettingRow(path, differs, ("; ".join(told),))

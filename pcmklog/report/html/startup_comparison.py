@@ -19,8 +19,8 @@ COLUMNS = 6
 """More than this side by side nobody reads; those that went wrong stay."""
 
 
-class Cell(NamedTuple):
-    """A step in one sequence: its mark, in words, and when it came after the sequence began."""
+class StepCell(NamedTuple):
+    """The table cell for one step of one startup or shutdown: its symbol, its text and the time since the start."""
 
     mark: str
     words: str
@@ -29,12 +29,12 @@ class Cell(NamedTuple):
     at: int | None = None
 
 
-class Table(NamedTuple):
-    """The sequences of one kind and stack; `rows` are a step and its cells, `left_out` how many columns were."""
+class ComparisonTable(NamedTuple):
+    """Startups or shutdowns of one stack side by side; `left_out` counts the omitted columns."""
 
     title: str
     walks: tuple[TimedSequence, ...]
-    rows: tuple[tuple[str, tuple[Cell, ...]], ...]
+    rows: tuple[tuple[str, tuple[StepCell, ...]], ...]
     left_out: int
 
     @property
@@ -43,12 +43,12 @@ class Table(NamedTuple):
         return "".join(sorted({cell.mark for _, cells in self.rows for cell in cells}))
 
 
-NOT_LOGGED = Cell("?", "not in the logs", "", "quiet")
-NO_LOG = Cell("▨", "no log of this time", "", "quiet")
+NOT_LOGGED = StepCell("?", "not in the logs", "", "quiet")
+NO_LOG = StepCell("▨", "no log of this time", "", "quiet")
 
 
-def tables(walks: Sequence[TimedSequence], report: Report) -> list[Table]:
-    """Give a table for each kind of sequence of which there are two or more."""
+def list_comparison_tables(walks: Sequence[TimedSequence], report: Report) -> list[ComparisonTable]:
+    """Return a table for each kind of startup or shutdown that occurs at least twice."""
     holes = {str(row.get("node")): _holes(row) for row in facts.get_rows(report, "logs")}
     by_kind: dict[tuple[str, str], list[TimedSequence]] = {}
     for walk in walks:
@@ -58,14 +58,18 @@ def tables(walks: Sequence[TimedSequence], report: Report) -> list[Table]:
     return [_table(kind, stack, found, holes) for (kind, stack), found in by_kind.items() if len(found) > 1]
 
 
-def _table(kind: str, stack: str, found: Sequence[TimedSequence], holes: Mapping[str, Sequence[Hole]]) -> Table:
+def _table(
+    kind: str, stack: str, found: Sequence[TimedSequence], holes: Mapping[str, Sequence[Hole]]
+) -> ComparisonTable:
     places = sorted(range(len(found)), key=lambda place: found[place].well)[:COLUMNS]
     shown = sorted((found[place] for place in sorted(places)), key=lambda walk: natural(walk.sequence.get("node")))
     steps = _steps(shown)
     columns = [list(_column(walk, steps, holes.get(str(walk.sequence.get("node")), ()))) for walk in shown]
     rows = tuple(zip(steps, zip(*columns, strict=True), strict=True))
     words = {"startup": "Startups", "shutdown": "Shutdowns"}.get(kind, kind.capitalize())
-    return Table(f"{words} side by side{f' ({stack})' if stack else ''}", tuple(shown), rows, len(found) - len(shown))
+    return ComparisonTable(
+        f"{words} side by side{f' ({stack})' if stack else ''}", tuple(shown), rows, len(found) - len(shown)
+    )
 
 
 def _holes(log: Row) -> list[Hole]:
@@ -78,7 +82,7 @@ def _holes(log: Row) -> list[Hole]:
     return [(since, until) for since, until in (*ends, *found) if since is not None and until is not None]
 
 
-def _column(walk: TimedSequence, steps: Sequence[str], holes: Sequence[Hole]) -> Iterator[Cell]:
+def _column(walk: TimedSequence, steps: Sequence[str], holes: Sequence[Hole]) -> Iterator[StepCell]:
     """The cells of a sequence; a step that is not seen may lie in a hole, if one is where it should be."""
     known = dict(_cells(walk))
     whole = walk.sequence.get("outcome") == "complete"  # then nothing is lacking at its ends
@@ -95,7 +99,7 @@ def _column(walk: TimedSequence, steps: Sequence[str], holes: Sequence[Hole]) ->
         yield NO_LOG if lost else NOT_LOGGED
 
 
-def _cells(walk: TimedSequence) -> Iterator[tuple[str, Cell]]:
+def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
     """The first time of each step."""
     seen: set[str] = set()
     for stride in walk.strides:
@@ -103,7 +107,7 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, Cell]]:
             continue
         seen.add(stride.step)
         if stride.row is None:
-            yield stride.step, Cell("✗", "; ".join(stride.notes) or "missing", "", "bad")
+            yield stride.step, StepCell("✗", "; ".join(stride.notes) or "missing", "", "bad")
             continue
         after = wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at"))
         told = f"+{wording.format_exact_duration(max(after, 0.0))}" if after is not None else ""
@@ -111,7 +115,7 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, Cell]]:
         words = "; ".join(stride.notes) or ("done, later than usual" if stride.long else "done")
         yield (
             stride.step,
-            Cell("✓" if mood == "ok" else "!", words, told, mood, wording.parse_epoch_ms(stride.row.get("at"))),
+            StepCell("✓" if mood == "ok" else "!", words, told, mood, wording.parse_epoch_ms(stride.row.get("at"))),
         )
 
 

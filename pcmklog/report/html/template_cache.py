@@ -12,7 +12,7 @@ from pcmklog import __version__, packaged
 
 
 class TemplateCache(jinja2.BytecodeCache):
-    """A cache for jinja2 on top of `packaged`; a bucket notices by itself that its template has changed."""
+    """A Jinja bytecode cache that is stored through `packaged`; Jinja itself detects a changed template."""
 
     def get_cache_key(self, name: str, filename: str | None = None) -> str:
         return str(Path(cache_from_source(filename or name)).with_suffix(".template"))

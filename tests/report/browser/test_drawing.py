@@ -34,7 +34,7 @@ def asked(browser: Browser, page: str, script: str, **options: Any) -> Any:
         "document.documentElement.dataset.answer = JSON.stringify(value);"
         "}, 600));</script>"
     )
-    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", page, count=1)
+    page = re.sub(r"script-src ", f"script-src 'sha256-{html.hash_script(driver[8:-9])}' ", page, count=1)
     dom, console = browser.load(page.replace("</body>", driver + "</body>"), **options)
     assert console == ""
     answer = re.search(r'data-answer="([^"]*)"', dom)
@@ -219,7 +219,7 @@ def test_browser_draws_the_page_without_a_complaint(make: Callable[[], Report], 
 def test_browser_runs_nothing_that_came_with_the_logs(browser: Browser) -> None:
     probe = "<script>document.documentElement.dataset.probe = String(window.hacked);document.onload</script>"
     page = html.render(evil())
-    told = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(probe[8:-9])}' ", page, count=1)
+    told = re.sub(r"script-src ", f"script-src 'sha256-{html.hash_script(probe[8:-9])}' ", page, count=1)
     dom, console = browser.load(told.replace("</body>", probe + "</body>"))
     assert console == ""
     assert 'data-probe="undefined"' in dom
@@ -242,8 +242,10 @@ def test_browser_goes_to_the_finding_of_a_mark(browser: Browser) -> None:
         document.documentElement.dataset.seen = String(top >= 0 && top < innerHeight);
       }, 2000);
     }, 800));</script>"""
-    page = re.sub(r"script-src ", f"script-src 'sha256-{html.digest(driver[8:-9])}' ", html.render(rich()), count=1)
+    page = re.sub(
+        r"script-src ", f"script-src 'sha256-{html.hash_script(driver[8:-9])}' ", html.render(rich()), count=1
+    )
     dom, console = browser.load(page.replace("</body>", driver + "</body>"))
     assert console == ""
-    assert f'data-active="{html.anchor({"id": "f4"})}"' in dom
+    assert f'data-active="{html.make_anchor({"id": "f4"})}"' in dom
     assert 'data-seen="true"' in dom

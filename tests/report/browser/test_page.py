@@ -114,7 +114,7 @@ def test_address_of_a_folded_finding_opens_it(browser):
 
 def test_repetitions_are_folded_and_none_is_lost():
     told = order.list_causal_chains(vast())
-    chapters = repeats.chapters(told)
+    chapters = repeats.fold_repeats(told)
     ids = [each.finding["id"] for c in chapters for f in c.folds for each in (f.entry, *f.repeats)]
     assert sorted(ids) == sorted(entry.finding["id"] for story in told for entry in story.entries)
 
@@ -152,7 +152,7 @@ def test_axe_finds_no_serious_fault(browser, sample, make, dark):
     """
     axe = (files("axe_core_python") / "axe.min.js").read_text("utf-8")
     page = html.render({"sample": sample, "rich": rich(), "evil": evil()}[make])
-    page = page.replace("script-src ", f"script-src 'sha256-{html.digest(axe)}' ", 1)
+    page = page.replace("script-src ", f"script-src 'sha256-{html.hash_script(axe)}' ", 1)
     page = page.replace("</body>", f"<script>{axe}</script></body>")
     seen = driven(
         browser,
@@ -188,15 +188,20 @@ def test_settings_that_differ_stand_first_and_are_marked():
             },
         ]
     }
-    (sheet,) = settings.sheets(report)
+    (sheet,) = settings.list_settings_tables(report)
     assert [line.path for line in sheet.lines] == ["service[0].ver", "totem.token"]
     assert sheet.lines[0].cells == ("0", "1")
-    assert settings.sentence([sheet]) == "1 value not the same on all nodes."
+    assert settings.summarize_differences([sheet]) == "1 value not the same on all nodes."
 
 
 def test_tree_has_children_beneath_their_parent_and_incarnations_behind_each_other():
     report = sample_report(BUNDLES / "plugin-v0-child-killed.tar.bz2")
-    children = [child for tree in process_tree.trees(report) for branch in tree.branches for child in branch.children]
+    children = [
+        child
+        for tree in process_tree.build_process_trees(report)
+        for branch in tree.branches
+        for child in branch.children
+    ]
     assert children
     assert any(child.again for child in children)
 
@@ -237,7 +242,7 @@ def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is
         "logs": [log | {"node": f"node{n}", "holes": [hole] if n == 3 else []} for n in (1, 2, 3)]
         + [log | {"node": "node4", "ended": "2026-11-22T07:00:06.000Z"}],
     }
-    (table,) = startup_comparison.tables(list_timed_sequences(report), report)
+    (table,) = startup_comparison.list_comparison_tables(list_timed_sequences(report), report)
     marks = {step: [cell.mark for cell in cells] for step, cells in table.rows}
     assert marks == {"one": ["✓"] * 4, "two": ["✓", "?", "▨", "✓"], "three": ["✓", "✓", "✓", "▨"]}
 
