@@ -21,8 +21,8 @@ from pcmklog.report import facts, wording
 from pcmklog.report.data.settings_matrix import TOLD
 from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
-from pcmklog.report.markdown.markup import plain
-from pcmklog.report.markdown.markup import table as as_table
+from pcmklog.report.markdown.markup import escape_markdown
+from pcmklog.report.markdown.markup import format_table as as_table
 from pcmklog.store import Store
 
 FORMATS = ("text", "md", "json")
@@ -360,11 +360,13 @@ def _lay_out(rows: Sequence[tuple[str, ...]], width: int) -> list[str]:
 def _markdown(compared: Row) -> Iterator[str]:
     yield "# Two bundles compared" if compared["a"] is not compared["b"] else "# Two sequences compared"
     for line in _heads(compared):
-        yield f"\n{plain(line)}"
+        yield f"\n{escape_markdown(line)}"
     for title, heads, rows in _tables(compared):
-        yield f"\n## {plain(title)}"
+        yield f"\n## {escape_markdown(title)}"
         if rows:
-            yield "\n" + as_table(heads, ([plain(wording.shorten(cell, 300)) for cell in row] for row in rows[:MOST]))
+            yield "\n" + as_table(
+                heads, ([escape_markdown(wording.shorten(cell, 300)) for cell in row] for row in rows[:MOST])
+            )
         if len(rows) > MOST:
             yield f"\n*… and {len(rows) - MOST} more.*"
     if not _differ(compared):

@@ -140,7 +140,7 @@ def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
         finding(number, "SYS956", "warning", "pcmk-1", f"06:30:{number}.000", "The load was high")
         for number in range(10, 60)
     ]
-    told, left = key_moments.moments(report)
+    told, left = key_moments.select_key_events(report)
     assert len(told) == key_moments.LINES
     assert left > 30
     assert [moment.at for moment in told] == sorted(moment.at for moment in told)
@@ -164,12 +164,12 @@ def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
     ],
 )  # fmt: skip
 def test_no_tracker_finds_somebody_to_tell_or_something_to_link(said: str) -> None:
-    assert ticket.plain(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
+    assert ticket.escape_markdown(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
 
 
 @pytest.mark.parametrize("said", ["resource vip#1", "4 # 5", "a @ b", "100%", "state=3"])
 def test_what_no_tracker_links_is_no_code(said: str) -> None:
-    assert "`" not in ticket.plain(said)
+    assert "`" not in ticket.escape_markdown(said)
 
 
 def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:

@@ -26,8 +26,8 @@ AGAIN = 6
 """What each further moment of one sort weighs less: twenty of one sort tell less than some of each."""
 
 
-class Moment(NamedTuple):
-    """Something that happened: when on the cluster's clock, what the node wrote then (None: not known), where, what."""
+class KeyEvent(NamedTuple):
+    """An event in a ticket's timeline; `at` is cluster time, `own` the time that the node logged, if any."""
 
     at: str
     own: str | None
@@ -37,8 +37,8 @@ class Moment(NamedTuple):
     sort: str
 
 
-def moments(report: Report, most: int = LINES) -> tuple[list[Moment], int]:
-    """Give the most telling moments in the order of time, and how many there are besides."""
+def select_key_events(report: Report, most: int = LINES) -> tuple[list[KeyEvent], int]:
+    """Return the most important events in chronological order, and the number of those left out."""
     every = [*_findings(report), *_fencing(report), *_sequences(report), *_memberships(report), *_changes(report)]
     seen: Counter[str] = Counter()
     ranked = []
@@ -49,8 +49,8 @@ def moments(report: Report, most: int = LINES) -> tuple[list[Moment], int]:
     return sorted(chosen, key=_order), len(every) - len(chosen)
 
 
-def faces(report: Report, told: list[Moment]) -> list[str]:
-    """Give for each moment what the node's own clock showed; an empty list where all clocks went alike, in UTC."""
+def format_local_times(report: Report, told: list[KeyEvent]) -> list[str]:
+    """Return each event's time on its node's own clock; an empty list if all clocks agree and are in UTC."""
     clocks = {node.get("name"): facts.get_section(node, "clock") for node in facts.get_rows(report, "nodes")}
     zones = {name: _zone(str(clock.get("timezone") or "")) for name, clock in clocks.items()}
     apart = any(zones.values())
@@ -65,32 +65,32 @@ def faces(report: Report, told: list[Moment]) -> list[str]:
     return shown if apart else []
 
 
-def alike(report: Report) -> bool:
-    """Whether it is known that all clocks went alike and showed UTC."""
+def do_clocks_agree_in_utc(report: Report) -> bool:
+    """Return whether all clocks were measured to agree and to be in UTC."""
     clocks = [facts.get_section(node, "clock") for node in facts.get_rows(report, "nodes")]
     right = [clock.get("offset_s") is not None and abs(clock["offset_s"]) <= APART for clock in clocks]
     return all(right) and {clock.get("timezone") for clock in clocks} == {"UTC"}
 
 
-def _order(moment: Moment) -> tuple[str, int]:
+def _order(moment: KeyEvent) -> tuple[str, int]:
     """Of one moment, what begins is told before what came of it."""
     sort = moment.sort.partition(":")[0].split()[-1]
     return moment.at, FIRST.index(sort) if sort in FIRST else len(FIRST) + (sort == "end")
 
 
-def _findings(report: Report) -> Iterator[Moment]:
+def _findings(report: Report) -> Iterator[KeyEvent]:
     roots = {str(root) for root in facts.get_section(report, "verdict").get("root_causes") or ()}
     for finding in facts.get_rows(report, "findings"):
         sort = "root" if str(finding.get("id")) in roots else facts.get_severity(finding)
         if finding.get("at"):
             what = f"{finding.get('code')} {finding.get('title') or ''}".rstrip(".")
             where = facts.format_finding_nodes(finding)
-            yield Moment(
+            yield KeyEvent(
                 finding["at"], None, where, what, facts.get_first_evidence(finding), f"{sort}:{finding.get('code')}"
             )
 
 
-def _fencing(report: Report) -> Iterator[Moment]:
+def _fencing(report: Report) -> Iterator[KeyEvent]:
     for row in facts.get_rows(report, "fencing"):
         at = row.get("ended") or row.get("tried") or row.get("wanted")
         if at:
@@ -98,16 +98,16 @@ def _fencing(report: Report) -> Iterator[Moment]:
             how = f" ({row['action']})" if row.get("action") else ""
             what = f"fencing of {row.get('target')}{how}{by}: {row.get('outcome')}"
             proof = facts.get_first_evidence(row)
-            yield Moment(at, None, str((proof or {}).get("node") or "cluster"), what, proof, "fencing:")
+            yield KeyEvent(at, None, str((proof or {}).get("node") or "cluster"), what, proof, "fencing:")
 
 
-def _changes(report: Report) -> Iterator[Moment]:
+def _changes(report: Report) -> Iterator[KeyEvent]:
     for row in config_changes.list_manual_changes(report):
         what = f"configuration {config_changes.describe_author(row)}: {config_changes.describe_edits(row)}"
-        yield Moment(row["at"], None, str(row.get("node") or "cluster"), what, row.get("evidence"), "change:")
+        yield KeyEvent(row["at"], None, str(row.get("node") or "cluster"), what, row.get("evidence"), "change:")
 
 
-def _sequences(report: Report) -> Iterator[Moment]:
+def _sequences(report: Report) -> Iterator[KeyEvent]:
     """Give the first and the last step of each; those that went well on several nodes at about one time as one."""
     wave: list[Row] = []
     for sequence in sorted(facts.get_rows(report, "sequences"), key=lambda row: str(row.get("began") or "")):
@@ -130,7 +130,7 @@ def _joins(sequence: Row, wave: list[Row]) -> bool:
     return alike and apart is not None and apart < WAVE
 
 
-def _ends(wave: list[Row]) -> Iterator[Moment]:
+def _ends(wave: list[Row]) -> Iterator[KeyEvent]:
     said = build_timed_sequence(wave[0])
     kind = str(wave[0].get("kind") or "sequence")
     bad = "" if said.well else "bad "
@@ -144,11 +144,11 @@ def _ends(wave: list[Row]) -> Iterator[Moment]:
         yield _step(nodes, end, f"{kind} {said.outcome} after {took}: {end.get('step')}", f"{bad}end:{kind}")
 
 
-def _step(node: str, step: Row, what: str, sort: str) -> Moment:
-    return Moment(str(step.get("at") or ""), step.get("logged_at"), node, what, step.get("evidence"), sort)
+def _step(node: str, step: Row, what: str, sort: str) -> KeyEvent:
+    return KeyEvent(str(step.get("at") or ""), step.get("logged_at"), node, what, step.get("evidence"), sort)
 
 
-def _memberships(report: Report) -> Iterator[Moment]:
+def _memberships(report: Report) -> Iterator[KeyEvent]:
     last: dict[str, set[str]] = {}
     for row in facts.get_rows(report, "memberships"):
         if not row.get("at"):
@@ -162,7 +162,7 @@ def _memberships(report: Report) -> Iterator[Moment]:
         what = f"membership{ring}: {facts.join_names(members)}{left}"
         proof = row.get("evidence")
         where = str((proof or {}).get("node") or "cluster")
-        yield Moment(row["at"], row.get("logged_at"), where, what, proof, "loss:" if gone else "ring:")
+        yield KeyEvent(row["at"], row.get("logged_at"), where, what, proof, "loss:" if gone else "ring:")
 
 
 def _zone(name: str) -> float:

@@ -20,35 +20,35 @@ STEP, COMMAND = re.compile(r"\d+\. "), re.compile(r"\s*`([^`]+)`\s*")
 """How a numbered step begins, and a line that is a command."""
 
 
-def plain(text: object) -> str:
-    """Give foreign text on one line, all that Markdown could read as markup escaped."""
+def escape_markdown(text: object) -> str:
+    """Return untrusted text on one line, with all Markdown syntax escaped."""
     return _escaped(wording.flatten_text(str(text)))
 
 
-def code(text: object) -> str:
-    """Give foreign text as a code span; its fence is longer than any run of backticks inside."""
+def format_code_span(text: object) -> str:
+    """Format untrusted text as a code span whose fence is longer than any run of backticks inside."""
     inside = wording.flatten_text(str(text))
     fence = "`" * (_longest_run(inside) + 1)
     pad = " " if inside.startswith("`") or inside.endswith("`") else ""
     return f"{fence}{pad}{inside}{pad}{fence}" if inside else ""
 
 
-def block(lines: Iterable[str], language: str = "text") -> str:
-    """Give lines as a code block; its fence is longer than any run of backticks inside."""
+def format_code_block(lines: Iterable[str], language: str = "text") -> str:
+    """Format lines as a code block whose fence is longer than any run of backticks inside."""
     inside = "\n".join(wording.escape_controls(line).replace("\n", " ") for line in lines)
     fence = "`" * max(3, _longest_run(inside) + 1)
     return f"{fence}{language}\n{inside}\n{fence}"
 
 
-def table(heads: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
-    """Give a table of cells that are Markdown already."""
+def format_table(heads: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
+    """Format a Markdown table from cells that are already escaped."""
     heads = list(heads)
     lines = [heads, ["---"] * len(heads), *([str(cell) for cell in row] for row in rows)]
     return "\n".join(f"| {' | '.join(line)} |" for line in lines)
 
 
-def prose(text: object) -> str:
-    """Give paragraphs and steps of ours with `code` kept and each command that has a line as a block to copy.
+def format_prose(text: object) -> str:
+    """Convert paragraphs and steps to Markdown; a command alone on its line becomes a code block.
 
     The rest is escaped, for log text may stand in it.
     """
@@ -56,7 +56,7 @@ def prose(text: object) -> str:
     for line in wording.escape_controls(str(text or "")).strip().split("\n"):
         inside = "   " if STEP.match(line) else inside if line.startswith(" ") else ""
         alone = COMMAND.fullmatch(line)
-        shown.append(indent(f"\n{block([alone[1]], 'sh')}\n", inside) if alone else f"{_prose_line(line)}")
+        shown.append(indent(f"\n{format_code_block([alone[1]], 'sh')}\n", inside) if alone else f"{_prose_line(line)}")
     return re.sub(r"\n{3,}", "\n\n", "\n".join(shown)).strip()
 
 
@@ -65,18 +65,20 @@ def _prose_line(line: str) -> str:
     step = STEP.match(line)
     start = "- " if bullet else step[0] if step else ""
     pieces = re.split(r"`([^`]+)`", line[bullet.end() :] if bullet else line[len(start) :].strip())
-    return start + "".join(code(piece) if at % 2 else _escaped(piece) for at, piece in enumerate(pieces))
+    return start + "".join(format_code_span(piece) if at % 2 else _escaped(piece) for at, piece in enumerate(pieces))
 
 
-def short(text: object, limit: int = 300) -> str:
-    """Give foreign text on one line, escaped and cut after so many characters."""
-    return plain(wording.shorten(wording.flatten_text(str(text)), limit))
+def escape_and_shorten(text: object, limit: int = 300) -> str:
+    """Return untrusted text on one line, cut to `limit` characters and escaped for Markdown."""
+    return escape_markdown(wording.shorten(wording.flatten_text(str(text)), limit))
 
 
 def _escaped(text: str) -> str:
     """Give text that Markdown leaves as it is, and in which a tracker finds nobody to be told and nothing to link."""
     pieces = LINKED.split(text)
-    return "".join(code(piece) if at % 2 else SPECIAL.sub(r"\\\1", piece) for at, piece in enumerate(pieces))
+    return "".join(
+        format_code_span(piece) if at % 2 else SPECIAL.sub(r"\\\1", piece) for at, piece in enumerate(pieces)
+    )
 
 
 def _longest_run(text: str) -> int:

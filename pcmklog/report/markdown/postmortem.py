@@ -7,7 +7,7 @@ from textwrap import indent
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
-from pcmklog.report.markdown.markup import block, code, plain, prose
+from pcmklog.report.markdown.markup import escape_markdown, format_code_block, format_code_span, format_prose
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem
 
 LONGEST = 30_000
@@ -15,12 +15,12 @@ LONGEST = 30_000
 
 
 def render(report: Report) -> str:
-    """Return the post-mortem and nothing else."""
+    """Render only the post-mortem of a report as Markdown."""
     return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
 
 
 def write_blocks(report: Report, room: int) -> list[str]:
-    """Return the paragraphs; incidents for which `room` characters do not suffice have only their heading."""
+    """Return the post-mortem's Markdown blocks; incidents that exceed `room` characters get only a heading."""
     postmortem = report["postmortem"]
     blocks, closing = [*_write_opening(report, postmortem)], [*_write_closing(postmortem)]
     room -= sum(len(part) + 2 for part in (*blocks, *closing))
@@ -37,15 +37,15 @@ def write_blocks(report: Report, room: int) -> list[str]:
 def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     bundle = facts.get_section(report, "bundle")
     first, last = bundle.get("span") or (None, None)
-    yield f"# {plain(postmortem['title'])}"
+    yield f"# {escape_markdown(postmortem['title'])}"
     span = f", logs of {wording.format_short_range(first, last)}" if first and last else ""
     software = f" {facts.format_releases(report)}." if facts.format_releases(report) != "not known" else ""
     zone = f" All times are {wording.get_zone_name()}." if span else ""
-    yield f"From {code(bundle.get('name') or 'bundle')}{plain(f'{span}.{zone}{software}')}"
-    yield plain(postmortem["assumed"])
-    yield plain(facts.describe_time_range(report))
+    yield f"From {format_code_span(bundle.get('name') or 'bundle')}{escape_markdown(f'{span}.{zone}{software}')}"
+    yield escape_markdown(postmortem["assumed"])
+    yield escape_markdown(facts.describe_time_range(report))
     if not postmortem["incidents"]:
-        yield f"**{plain(postmortem['result'])}.**"
+        yield f"**{escape_markdown(postmortem['result'])}.**"
         yield from _write_entries(postmortem["summary"])
 
 
@@ -75,7 +75,10 @@ def _write_closing(postmortem: Postmortem) -> Iterator[str]:
     yield from _write_steps("## What to do now", postmortem["actions"])
     if postmortem["needed"]:
         yield from ("## Still needed", _write_list(map(facts.capitalize_sentence, postmortem["needed"])))
-        yield from (f"{plain(one['text'])}\n\n{block(one['commands'], 'sh')}" for one in postmortem["requests"])
+        yield from (
+            f"{escape_markdown(one['text'])}\n\n{format_code_block(one['commands'], 'sh')}"
+            for one in postmortem["requests"]
+        )
     yield from ("## What was checked", _write_list(postmortem["checked"]))
     if postmortem["not_covered"]:
         yield "## Not covered"
@@ -87,7 +90,9 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         yield _write_text(entry["text"])
         for line in entry["lines"]:
-            yield block([facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))])
+            yield format_code_block(
+                [facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))]
+            )
 
 
 def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:
@@ -99,9 +104,9 @@ def _write_steps(heading: str, steps: Sequence[str]) -> Iterator[str]:
     if steps:
         yield heading
     if len(steps) == 1:
-        yield prose(steps[0])
+        yield format_prose(steps[0])
     else:
-        yield from (f"{at}. {indent(prose(step), '   ').lstrip()}" for at, step in enumerate(steps, 1))
+        yield from (f"{at}. {indent(format_prose(step), '   ').lstrip()}" for at, step in enumerate(steps, 1))
 
 
 def _write_list(texts: Iterable[str]) -> str:
@@ -110,6 +115,6 @@ def _write_list(texts: Iterable[str]) -> str:
 
 def _write_text(text: str) -> str:
     """Return a sentence in which nothing is markup; a number at its beginning starts no list."""
-    written = plain(text)
+    written = escape_markdown(text)
     number, dot, rest = written.partition(". ")
     return f"{number}\\. {rest}" if dot and number.isdigit() else written

@@ -12,7 +12,14 @@ from pcmklog.report import actions, facts, order, status_output, wording
 from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown import key_moments
-from pcmklog.report.markdown.markup import block, code, plain, prose, short, table
+from pcmklog.report.markdown.markup import (
+    escape_and_shorten,
+    escape_markdown,
+    format_code_block,
+    format_code_span,
+    format_prose,
+    format_table,
+)
 from pcmklog.report.markdown.postmortem import LONGEST, write_blocks
 from pcmklog.report.order import LinkedFinding
 from pcmklog.report.steps import TimedSequence, list_timed_sequences
@@ -31,7 +38,7 @@ REST = "The HTML and the JSON report have all of it; `pcmklog rules show CODE` e
 
 
 def render(report: Report) -> str:
-    """Give the report as Markdown (CommonMark with tables), of `LONGEST` characters at most."""
+    """Render the report as Markdown (CommonMark with tables) of at most `LONGEST` characters."""
     blocks = [*_head(report), *_timeline(report)]
     tail = [*_status(report), *_doings(report), *_sequences(report), *_left_out(report), f"*{REST}*"]
     blocks += _fitting(list(_findings(report)), LONGEST - _length(blocks) - _length(tail))
@@ -46,7 +53,8 @@ def _head(report: Report) -> Iterator[str]:
     yield "# Details"
     bundle = facts.get_section(report, "bundle")
     yield (
-        f"- Bundle: {plain(bundle.get('kind') or wording.UNKNOWN)}\n- Stack: {plain(facts.format_cluster_stack(report))}"
+        f"- Bundle: {escape_markdown(bundle.get('kind') or wording.UNKNOWN)}\n"
+        f"- Stack: {escape_markdown(facts.format_cluster_stack(report))}"
         + (f"\n- Findings: {facts.format_severity_counts(report)}" if facts.format_severity_counts(report) else "")
     )
     yield from _clusters(report)
@@ -61,13 +69,15 @@ def _clusters(report: Report) -> Iterator[str]:
             (one.get("name"), facts.join_names(one.get("nodes") or []), len(one.get("findings") or ()))
             for one in several
         )
-        yield table(("Cluster", "Nodes", "Findings"), ((short(cell, 200) for cell in row) for row in rows))
+        yield format_table(
+            ("Cluster", "Nodes", "Findings"), ((escape_and_shorten(cell, 200) for cell in row) for row in rows)
+        )
 
 
 def _nodes(report: Report) -> Iterator[str]:
     nodes = facts.get_rows(report, "nodes")
     if nodes:
-        yield table(
+        yield format_table(
             ("Node", "Versions", "Startups", "Shutdowns", "Last", "Clock"),
             (_node(report, node) for node in nodes[:NODES]),
         )
@@ -80,16 +90,16 @@ def _node(report: Report, node: Row) -> Iterator[str]:
         f"{name} {value}" for name, value in facts.get_versions(node).items() if name != "feature_set" and value
     )
     cells = (node.get("name"), version, lives.starts, lives.stops, lives.last, facts.format_clock_offset(node))
-    return (short(cell or wording.UNKNOWN, 80) for cell in cells)
+    return (escape_and_shorten(cell or wording.UNKNOWN, 80) for cell in cells)
 
 
 def _timeline(report: Report) -> Iterator[str]:
-    told, left = key_moments.moments(report)
+    told, left = key_moments.select_key_events(report)
     if not told:
         return
-    own, before = key_moments.faces(report, told), ""
+    own, before = key_moments.format_local_times(report, told), ""
     yield f"## Timeline of {wording.format_timestamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
-    if not own and in_utc() and key_moments.alike(report):
+    if not own and in_utc() and key_moments.do_clocks_agree_in_utc(report):
         zone = " and show UTC" if display_zone() == IN_UTC else ""
         yield f"All clocks agree{zone}: search the logs for these timestamps."
     rows = []
@@ -97,14 +107,16 @@ def _timeline(report: Report) -> Iterator[str]:
         stamp = wording.format_timestamp(moment.at, before or (moment.at if _one_day(told) else None))
         before = moment.at
         proof = _cell(_at(moment.proof)) if moment.proof else ""
-        rows.append((stamp, *own[at : at + 1], short(moment.node, 40), short(moment.what), proof))
-    yield table(
+        rows.append(
+            (stamp, *own[at : at + 1], escape_and_shorten(moment.node, 40), escape_and_shorten(moment.what), proof)
+        )
+    yield format_table(
         (f"Time ({wording.get_zone_name()})", *(["Node's clock"] if own else []), "Where", "What", "Proof"), rows
     )
     yield from _more(left, "event")
 
 
-def _one_day(told: list[key_moments.Moment]) -> bool:
+def _one_day(told: list[key_moments.KeyEvent]) -> bool:
     return len({wording.format_timestamp(moment.at)[:10] for moment in told}) == 1
 
 
@@ -139,7 +151,8 @@ def _group(group: list[tuple[int, LinkedFinding]], *, whole: bool) -> str:
     first, again = entry.finding, [later.finding for _, later in group[1:]]
     often = f" ({len(group)} of them)" if again else ""
     parts = [
-        f"### {plain(first.get('id'))} {plain(first.get('code'))}{often}: {short(first.get('title') or '', TITLE)}"
+        f"### {escape_markdown(first.get('id'))} {escape_markdown(first.get('code'))}{often}: "
+        f"{escape_and_shorten(first.get('title') or '', TITLE)}"
     ]
     parts.append(_meta(first, entry.causes))
     if again:
@@ -147,37 +160,41 @@ def _group(group: list[tuple[int, LinkedFinding]], *, whole: bool) -> str:
         more = [f"- and {len(again) - SEVERAL} more like it"] if len(again) > SEVERAL else []
         parts.append("\n".join((*lines, *more)))
     if whole:
-        parts += [prose(first.get("explanation")), *_advice(first)]
+        parts += [format_prose(first.get("explanation")), *_advice(first)]
     return "\n\n".join(part for part in (*parts, *_proof(first)) if part)
 
 
 def _advice(finding: Row) -> Iterator[str]:
     """Tell what to do; steps begin on a line of their own, for a list is none behind other words."""
-    steps = prose(finding.get("advice"))
+    steps = format_prose(finding.get("advice"))
     if steps:
         yield f"**What to do**\n\n{steps}"
 
 
 def _meta(finding: Row, causes: tuple[Row, ...]) -> str:
     stretch = wording.format_time_range(finding.get("at"), finding.get("until") or finding.get("at"))
-    because = f"; caused by {', '.join(plain(cause.get('code')) for cause in causes[:SEVERAL])}" if causes else ""
-    where = short(facts.format_finding_nodes(finding), 120)
-    return f"**{facts.get_severity(finding)}** on {where}{f', {plain(stretch)}' if finding.get('at') else ''}{because}"
+    because = (
+        f"; caused by {', '.join(escape_markdown(cause.get('code')) for cause in causes[:SEVERAL])}" if causes else ""
+    )
+    where = escape_and_shorten(facts.format_finding_nodes(finding), 120)
+    when = f", {escape_markdown(stretch)}" if finding.get("at") else ""
+    return f"**{facts.get_severity(finding)}** on {where}{when}{because}"
 
 
 def _one(finding: Row) -> str:
     """Tell a finding on one line, with its first proof."""
     proof = facts.get_first_evidence(finding)
     place = f" ({_at(proof)})" if proof else ""
-    name = f"{plain(finding.get('id'))} {plain(finding.get('code'))}"
-    return f"{name} {_time(finding)}: {short(finding.get('title') or '', TITLE)}{place}"
+    name = f"{escape_markdown(finding.get('id'))} {escape_markdown(finding.get('code'))}"
+    return f"{name} {_time(finding)}: {escape_and_shorten(finding.get('title') or '', TITLE)}{place}"
 
 
 def _noted(group: list[tuple[int, LinkedFinding]]) -> str:
     """Tell findings of one code on one line."""
     first, *again = [entry.finding for _, entry in group]
     others = [
-        f"{plain(row.get('id'))} {_time(row, first)} on {short(facts.format_finding_nodes(row), 60)}"
+        f"{escape_markdown(row.get('id'))} {_time(row, first)} "
+        f"on {escape_and_shorten(facts.format_finding_nodes(row), 60)}"
         for row in again[:SEVERAL]
     ]
     more = f" and {len(again) - SEVERAL} more" if len(again) > SEVERAL else ""
@@ -185,7 +202,7 @@ def _noted(group: list[tuple[int, LinkedFinding]]) -> str:
 
 
 def _time(finding: Row, after: Row | None = None) -> str:
-    return plain(wording.format_timestamp(finding.get("at"), (after or {}).get("at")).split(".")[0])
+    return escape_markdown(wording.format_timestamp(finding.get("at"), (after or {}).get("at")).split(".")[0])
 
 
 def _proof(finding: Row) -> Iterator[str]:
@@ -199,7 +216,7 @@ def _proof(finding: Row) -> Iterator[str]:
         lines.append(file)
         lines += [_line(row) for row in sorted(found, key=lambda row: row.get("line") or 0)]
     if lines:
-        yield block(lines)
+        yield format_code_block(lines)
     rest = rows[EVIDENCE:]
     if rest:
         yield f"Also {join_first([*map(_at, rest)], PLACES)}."
@@ -212,7 +229,7 @@ def _line(row: Row) -> str:
 def _at(row: Row) -> str:
     """Give `file:line` as code; of a path without measure its end."""
     place = facts.format_location(row)
-    return code(place if len(place) <= PATH else f"…{place[-PATH:]}")
+    return format_code_span(place if len(place) <= PATH else f"…{place[-PATH:]}")
 
 
 # ---------------------------------------------------------------------- the rest
@@ -224,7 +241,7 @@ def _status(report: Report) -> Iterator[str]:
     if taken:
         yield f"## {status_output.TITLE}"
         yield "\n".join(
-            f"- {short(f'{status_output.format_title(one)}: {status_output.summarize_snapshot(one)}')}"
+            f"- {escape_and_shorten(f'{status_output.format_title(one)}: {status_output.summarize_snapshot(one)}')}"
             for one in taken[:CASES]
         )
         yield from _more(len(taken) - CASES, "status output")
@@ -236,14 +253,18 @@ def _doings(report: Report) -> Iterator[str]:
     broken = [breach for check in actions.list_invariant_checks(report) for breach in check.breaches]
     if cases or fenced or broken:
         yield "## What the cluster did"
-    yield "\n".join(f"- {short(actions.summarize_case(case))}" for case in cases[:CASES])
+    yield "\n".join(f"- {escape_and_shorten(actions.summarize_case(case))}" for case in cases[:CASES])
     yield from _more(len(cases) - CASES + (report.get("questions_left_out") or 0), "case")
-    yield "\n".join(f"- {short(actions.describe_fencing(row), 400)} ({_place(row)})" for row in fenced[:CASES])
+    yield "\n".join(
+        f"- {escape_and_shorten(actions.describe_fencing(row), 400)} ({_place(row)})" for row in fenced[:CASES]
+    )
     yield from _more(len(fenced) - CASES, "request")
-    yield "\n".join(f"- **violated:** {short(row.get('text') or '')} ({_place(row)})" for row in broken[:CASES])
+    yield "\n".join(
+        f"- **violated:** {escape_and_shorten(row.get('text') or '')} ({_place(row)})" for row in broken[:CASES]
+    )
     yield from _more(len(broken) - CASES, "violation")
     if actions.summarize_invariants(report):
-        yield f"Consistency checks: {plain(actions.summarize_invariants(report))}."
+        yield f"Consistency checks: {escape_markdown(actions.summarize_invariants(report))}."
 
 
 def _place(row: Row) -> str:
@@ -260,11 +281,11 @@ def _sequences(report: Report) -> Iterator[str]:
 
 
 def _sequence(walk: TimedSequence) -> str:
-    began = plain(wording.format_timestamp(walk.sequence.get("began")).split(".")[0])
+    began = escape_markdown(wording.format_timestamp(walk.sequence.get("began")).split(".")[0])
     notes = [f"{stride.step} ({note})" for stride in walk.strides for note in stride.notes] + [*walk.loose]
-    told = f": {short('; '.join(notes[:SEVERAL]))}" if notes else ""
+    told = f": {escape_and_shorten('; '.join(notes[:SEVERAL]))}" if notes else ""
     more = f" and {len(notes) - SEVERAL} more" if len(notes) > SEVERAL else ""
-    return f"{short(walk.title, 80)} at {began}, {plain(walk.outcome)}{told}{more}"
+    return f"{escape_and_shorten(walk.title, 80)} at {began}, {escape_markdown(walk.outcome)}{told}{more}"
 
 
 def _left_out(report: Report) -> Iterator[str]:
@@ -274,13 +295,19 @@ def _left_out(report: Report) -> Iterator[str]:
         yield "\n".join(f"- {_text(row)}" for row in texts[:TEXTS])
         yield from _more(len(texts) - TEXTS, "text")
     unread, missed = facts.get_rows(report, "unread"), facts.get_rows(report, "not_checked")
-    lines = [f"- {code(row.get('path') or '?')}: {short(row.get('text') or row.get('code') or '')}" for row in unread]
+    lines = [
+        f"- {format_code_span(row.get('path') or '?')}: {escape_and_shorten(row.get('text') or row.get('code') or '')}"
+        for row in unread
+    ]
     more = len(lines) - LEFT_OUT
     reasons: dict[tuple[str, str], list[str]] = {}
     for row in missed:
-        reasons.setdefault((row.get("reason") or "", row.get("node") or ""), []).append(plain(row.get("code")))
+        reasons.setdefault((row.get("reason") or "", row.get("node") or ""), []).append(
+            escape_markdown(row.get("code"))
+        )
     where = [
-        f"- {facts.join_names(sorted(set(codes)))}{f' on {short(node, 80)}' if node else ''}: {short(reason)}"
+        f"- {facts.join_names(sorted(set(codes)))}{f' on {escape_and_shorten(node, 80)}' if node else ''}: "
+        f"{escape_and_shorten(reason)}"
         for (reason, node), codes in reasons.items()
     ]
     if lines or where:
@@ -292,7 +319,7 @@ def _left_out(report: Report) -> Iterator[str]:
 def _text(row: Row) -> str:
     place = _at(row.get("evidence") or {})
     who = f"{row.get('count')} times {row.get('daemon') or wording.UNKNOWN} {row.get('level') or ''}".strip()
-    return f"{plain(who)}: {code(wording.shorten(str(row.get('text') or ''), LINE))} ({place})"
+    return f"{escape_markdown(who)}: {format_code_span(wording.shorten(str(row.get('text') or ''), LINE))} ({place})"
 
 
 def _fitting(parts: list[str], room: int) -> list[str]:
