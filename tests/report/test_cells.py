@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report.text.cells import cut, fitting, padded, taken
+from pcmklog.report.text.cells import crop_to_width, measure_width, pad_to_width, shorten_to_width
 
 
 @pytest.mark.parametrize(
@@ -19,8 +19,8 @@ from pcmklog.report.text.cells import cut, fitting, padded, taken
     ],
 )
 def test_only_whole_characters_fit(text, cells, beginning):
-    assert fitting(text, cells) == beginning
+    assert crop_to_width(text, cells) == beginning
 
 
 def test_wide_text_is_cut_and_padded_to_its_column():
-    assert (taken("节点1"), cut("节点1", 4), padded("节点1", 7)) == (5, "节…", "节点1  ")
+    assert (measure_width("节点1"), shorten_to_width("节点1", 4), pad_to_width("节点1", 7)) == (5, "节…", "节点1  ")

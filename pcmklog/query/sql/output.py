@@ -17,7 +17,7 @@ from itertools import chain, islice
 from typing import Any
 
 from pcmklog.query.sql.questions import Answer
-from pcmklog.report.text.cells import cut, padded, taken
+from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
 
@@ -70,7 +70,7 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
     heads = [flatten_text(name) for name in answer.names]
     rows = chain.from_iterable(map(_cells, answer.batches))
     first = list(islice(rows, SAMPLE))
-    widths = [max(map(taken, column)) for column in zip(heads, *first, strict=True)]
+    widths = [max(map(measure_width, column)) for column in zip(heads, *first, strict=True)]
     narrow = width and sum(min(cells, LEAST) + len(GAP) for cells in widths) > width
     if not narrow:
         right = [NUMBERS.fullmatch(kind) is not None for kind in answer.types]
@@ -82,7 +82,7 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
         if narrow:
             yield "".join(_record(number + n, heads, row) for n, row in enumerate(some, 1))
         else:
-            texts = [tuple(map(cut, row, widths)) for row in some] if width else some
+            texts = [tuple(map(shorten_to_width, row, widths)) for row in some] if width else some
             shortened = shortened or texts != some
             yield _lines(texts, widths, right)
         number += len(some)
@@ -92,8 +92,8 @@ def _table(answer: Answer, width: int | None) -> Iterator[str]:
 
 
 def _record(number: int, heads: Sequence[str], row: Sequence[str]) -> str:
-    room = max(map(taken, heads))
-    lines = [f"{padded(head, room)}{GAP}{text}\n" for head, text in zip(heads, row, strict=True) if text]
+    room = max(map(measure_width, heads))
+    lines = [f"{pad_to_width(head, room)}{GAP}{text}\n" for head, text in zip(heads, row, strict=True) if text]
     return f"-- {number} --\n{''.join(lines)}"
 
 
@@ -118,9 +118,9 @@ def _lines(rows: Sequence[Sequence[str]], widths: Sequence[int], right: Sequence
     columns = []
     for place, (column, room, to_right) in enumerate(zip(zip(*rows, strict=True), widths, right, strict=True), 1):
         if to_right:
-            columns.append([" " * (room - taken(text)) + text for text in column])
+            columns.append([" " * (room - measure_width(text)) + text for text in column])
         elif place < len(widths):
-            filled = {text: padded(text, room) for text in {*column}}
+            filled = {text: pad_to_width(text, room) for text in {*column}}
             columns.append([filled[text] for text in column])
         else:  # behind it nothing has to be filled up
             columns.append([*column])

@@ -18,7 +18,7 @@ from datetime import UTC, datetime, timedelta
 from pcmklog.model import Finding
 from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Entry, Timeline
 from pcmklog.query.timeline.topics import topics
-from pcmklog.report.text.cells import cut, padded, taken
+from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import flatten_text, format_count, format_exact_duration
 from pcmklog.words import IN_UTC, Zone, local
 
@@ -67,20 +67,20 @@ class _Page:
         self.time = f"time ({self.zone.name})" if self.zone == IN_UTC else "time"
         self.names = _short(timeline.nodes)
         self.listed = self.cell < NARROWEST and len(timeline.nodes) > 1
-        longest = max((taken(name) for name in self.names.values()), default=0)
+        longest = max((measure_width(name) for name in self.names.values()), default=0)
         self.name = min(LONGEST_NAME, longest)
 
     def head(self) -> Iterator[str]:
         """What is shown, what the bars mean, whose clock was corrected, and the names of the columns."""
         line = self.timeline
         stretch = f"{_day(line.since, self.zone)} {_clock(line.since, self.zone)} to {_until(line)} {self.zone.name}"
-        yield self._in(cut(f"{flatten_text(line.bundle)}, {stretch}", self.width), HEAD)
+        yield self._in(shorten_to_width(f"{flatten_text(line.bundle)}, {stretch}", self.width), HEAD)
         seen = {_bar(line.state(node, at)) for node in line.nodes for at in self._moments()}
         legend = [f"{self._in(shape, style)} {words}" for name, (shape, style, words) in BARS.items() if name in seen]
         yield from _filled(legend, self.width)
         for clock in line.clocks:
             if clock.node in line.nodes and (said := _corrected(clock)):
-                yield cut(f"clock of {flatten_text(clock.node)}: {said}", self.width)
+                yield shorten_to_width(f"clock of {flatten_text(clock.node)}: {said}", self.width)
         yield ""
         if self.brief and (grave := _gravest(line.findings)):
             yield from (self._finding(finding.at or 0.0, finding) for finding in grave)
@@ -90,8 +90,8 @@ class _Page:
         if self.listed:
             yield from self._listed_head()
         else:
-            names = (padded(cut(name, self.cell), self.cell) for name in self.names.values())
-            yield self._in(" ".join((padded(self.time, TIME), *names)).rstrip(), HEAD)
+            names = (pad_to_width(shorten_to_width(name, self.cell), self.cell) for name in self.names.values())
+            yield self._in(" ".join((pad_to_width(self.time, TIME), *names)).rstrip(), HEAD)
 
     def _listed_head(self) -> Iterator[str]:
         """Which bar is whose: a line for each node, from the last to the first, that leads to its bar."""
@@ -99,7 +99,7 @@ class _Page:
         for n, name in reversed([*enumerate(self.names.values())]):
             lead = "  " * n + "┌" + "──" * (count - 1 - n)
             lead = "".join("│" if at % 2 == 0 and at < 2 * n else char for at, char in enumerate(lead))
-            yield cut(f"{self.time if n == 0 else '':{TIME}} {lead} {self._in(name, HEAD)}", self.width)
+            yield shorten_to_width(f"{self.time if n == 0 else '':{TIME}} {lead} {self._in(name, HEAD)}", self.width)
 
     def body(self) -> Iterator[str]:
         """The rows in the order of time, with a line for each new day, and for silences and routine events between."""
@@ -146,7 +146,7 @@ class _Page:
         )
         told += [f"{format_count(line.timeless, 'event')} without a time not shown"] if line.timeless else []
         yield ""
-        yield self._in(cut("; ".join(told), self.width), QUIET)
+        yield self._in(shorten_to_width("; ".join(told), self.width), QUIET)
 
     def _moments(self) -> list[float]:
         return [self.timeline.since, *(entry.ts for entry in self.timeline.entries)]
@@ -156,9 +156,9 @@ class _Page:
         for node in self.timeline.nodes:
             shape, style, _ = BARS[_bar(self.timeline.state(node, at))]
             entry = entries.get(node)
-            text = cut(_said(entry, self.zone), self.cell - 2) if entry else ""
+            text = shorten_to_width(_said(entry, self.zone), self.cell - 2) if entry else ""
             shown = self._in(text, _style(entry)) if entry else text
-            cells.append(f"{self._in(shape, style)} {shown}{' ' * (self.cell - 2 - taken(text))}")
+            cells.append(f"{self._in(shape, style)} {shown}{' ' * (self.cell - 2 - measure_width(text))}")
         return f"{_clock(at, self.zone)} {' '.join(cells)}".rstrip()
 
     def _list(self, at: float, entries: dict[str, Entry]) -> Iterator[str]:
@@ -166,22 +166,22 @@ class _Page:
         bars = " ".join(self._in(*BARS[_bar(self.timeline.state(node, at))][:2]) for node in self.timeline.nodes)
         left = TIME + 2 * len(self.names) + self.name + 2
         for node, entry in entries.items():
-            text = cut(_said(entry, self.zone), max(NARROWEST, self.width - left))
+            text = shorten_to_width(_said(entry, self.zone), max(NARROWEST, self.width - left))
             shown = self._in(text, _style(entry))
-            name = padded(cut(self.names.get(node, node), self.name), self.name)
+            name = pad_to_width(shorten_to_width(self.names.get(node, node), self.name), self.name)
             yield f"{_clock(at, self.zone)} {bars} {name} {shown}".rstrip()
 
     def _finding(self, at: float, finding: Finding) -> str:
         whose = finding.node or ", ".join(finding.nodes) or "cluster"
         text = f"▶ {finding.id} {finding.severity} {finding.code} {whose}: {finding.title}"
         style = FINDING.get(finding.severity or "", "")
-        return f"{_clock(at, self.zone)} {self._in(cut(flatten_text(text), self.width - TIME - 1), style)}"
+        return f"{_clock(at, self.zone)} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), style)}"
 
     def _change(self, at: float, entry: Entry) -> str:
         """Who changed the configuration, and then what, for the end may be cut."""
         what, _, who = entry.text.rpartition(" (")
         text = f"± {entry.node}: configuration {who.removesuffix(')')}: {what}"
-        return f"{_clock(at, self.zone)} {self._in(cut(flatten_text(text), self.width - TIME - 1), HEAD)}"
+        return f"{_clock(at, self.zone)} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), HEAD)}"
 
     def _in(self, text: str, style: str) -> str:
         return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
@@ -218,7 +218,7 @@ def _filled(parts: list[str], width: int) -> Iterator[str]:
     """The parts in as few lines as they fit into."""
     line = ""
     for part in parts:
-        if line and taken(ANSI.sub("", f"{line}  {part}")) > width:
+        if line and measure_width(ANSI.sub("", f"{line}  {part}")) > width:
             yield line
             line = ""
         line = f"{line}  {part}" if line else part

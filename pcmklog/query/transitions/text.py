@@ -10,8 +10,8 @@ from typing import Any
 
 from pcmklog.query.transitions.differences import is_name
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
-from pcmklog.report.text.cells import cut
-from pcmklog.report.text.commands import pasted
+from pcmklog.report.text.cells import shorten_to_width
+from pcmklog.report.text.commands import wrap_shell_command
 from pcmklog.report.wording import escape_json_controls, flatten_text, format_count
 from pcmklog.words import Zone, format_iso, local
 
@@ -22,7 +22,7 @@ def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
     """A line for each."""
     room = max(len(plan.node) for plan in plans)
     lines = [
-        cut(
+        shorten_to_width(
             f"{_stamp(plan.ts, plan.zone)}  {plan.number:>4}  {plan.node:{room}}  "
             f"{'; '.join(flatten_text(step.text) for step in plan.actions) or NOTHING}",
             width,
@@ -91,7 +91,7 @@ def _text(plan: Plan, width: int, bundle: str) -> str:
     lines += wrap(flatten_text(plan.note), width, break_long_words=False, break_on_hyphens=False)
     since, until = _second(floor(plan.ts), plan.zone), _second(ceil(plan.until), plan.zone)
     command = f'pcmklog lines {bundle} --since "{since}" --until "{until}"'
-    lines += ["", "Its log:", *pasted(flatten_text(command), width)]
+    lines += ["", "Its log:", *wrap_shell_command(flatten_text(command), width)]
     return "\n".join(lines) + "\n"
 
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import Picture
-from pcmklog.report.text.cells import taken
+from pcmklog.report.text.cells import measure_width
 
 MARK_ROW, LANE, BAR, AXIS = 19, 23, 18, 20  # pixels
 WIDE, NARROW = 580, 230  # pixels of the bars on paper and on a telephone, at least
@@ -62,17 +62,17 @@ def lay_out_picture(picture: Picture) -> Layout:
     y = max((mark.y + MARK_ROW // 2 + 4 for mark in marks), default=0)
     names, bars = [], []
     for lane in picture["lanes"]:
-        is_long = taken(lane["name"]) > MAX_NAME
+        is_long = measure_width(lane["name"]) > MAX_NAME
         names.append(Shape(0, y, lane["name"], state=f"{lane['kind']}{' above' * is_long}"))
         y += BAR * is_long
         for bar in lane["bars"]:
             x = place(bar["since"])
             width = max(round(place(bar["until"]) - x, 2), MIN_BAR)
-            needed = 100 * (taken(bar["text"]) * LETTER + PADDING) / width
+            needed = 100 * (measure_width(bar["text"]) * LETTER + PADDING) / width
             fits = "all" if needed <= NARROW else "wide" if needed <= WIDE else "none"
             bars.append(Shape(x, y, bar["text"], width, bar["state"], fits))
         y += LANE
-    letters = max((taken(name.text) for name in names if "above" not in name.state), default=0)
+    letters = max((measure_width(name.text) for name in names if "above" not in name.state), default=0)
     return Layout(
         round(letters * NAME_LETTER) + 2 * PADDING,
         y,

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from pcmklog.report import wording
 from pcmklog.report.picture.styles import BANDS, LIVES, LOOKS, SEVERITY
 from pcmklog.report.picture.timeline import Figure
-from pcmklog.report.text.cells import cut, taken
+from pcmklog.report.text.cells import measure_width, shorten_to_width
 
 WIDTH, LEFT, RIGHT, HEAD, FOOT = 1200, 140, 14, 68, 30
 GAP, ROW, ROWS, APART = 8, 22, 4, 20
@@ -129,7 +129,10 @@ class _Painter:
         front = [*self._marks(), *self._fencing(), *self._spans(), *self._findings(), *self._labels()]
         legend, height = self._legend({*self._looks()})
         stretch = f"{_stamp(self.since)} to {_stamp(self.until)} {wording.get_zone_name()}"
-        head = [Text(12, 18, cut(title, self.width // 11), 15, bold=True), Text(12, 37, stretch, 11, QUIET)]
+        head = [
+            Text(12, 18, shorten_to_width(title, self.width // 11), 15, bold=True),
+            Text(12, 37, stretch, 11, QUIET),
+        ]
         whole = Scene(self.width, round(height), title)
         paper: list[Shape] = [Box(0, 0, self.width, whole.height, PAPER)]
         whole.shapes = [*paper, *back, *front, *head, *legend]
@@ -274,7 +277,7 @@ class _Painter:
             colour = LOOKS[arrow["look"]].colour
             yield Path(((self.x(since), y), (x, y)), colour, 2, arrow["look"] != "fenced", told=arrow["told"])
             yield Path(_head(x - 1, y, x, y), colour, fill=colour)
-            words = cut(arrow["text"], 34)
+            words = shorten_to_width(arrow["text"], 34)
             long = len(words) * 6.3 + 10
             sides = [("start", x + 8, x, x + long), ("end", x - 8, x - long, x)]
             for anchor, at, begin, end in sides[:: -1 if x > self.width - 220 else 1]:  # where no other has its words
@@ -319,14 +322,16 @@ class _Painter:
     def _labels(self) -> Iterator[Shape]:
         for row in self.rows:
             if row.lane["kind"] != "name":
-                yield Text(LEFT - 6, row.middle, cut(row.lane["label"], 24), 10, QUIET, "end")
+                yield Text(LEFT - 6, row.middle, shorten_to_width(row.lane["label"], 24), 10, QUIET, "end")
                 continue
             if row.top > HEAD:
                 yield Path(((8, row.top - GAP / 2), (self.width - RIGHT, row.top - GAP / 2)), RULE)
-            name = cut(row.lane["label"], self.width // 10)
+            name = shorten_to_width(row.lane["label"], self.width // 10)
             yield Text(12, row.middle + 2, name, 13, bold=True)
             if row.lane["node"] >= 0 and (note := self.figure["nodes"][row.lane["node"]]["note"]):
-                yield Text(20 + _wide(name, 15), row.middle + 2, cut(note, (self.width - 300) // 8), 10, QUIET)
+                yield Text(
+                    20 + _wide(name, 15), row.middle + 2, shorten_to_width(note, (self.width - 300) // 8), 10, QUIET
+                )
 
     def _looks(self) -> Iterator[str]:
         yield from (one["severity"] for one, _ in self.found)
@@ -394,7 +399,7 @@ def _told(lines: Iterable[str]) -> str:
 
 
 def _wide(text: str, size: float) -> float:
-    return taken(text) * size * 0.56
+    return measure_width(text) * size * 0.56
 
 
 def _stamp(ms: float) -> str:

@@ -7,8 +7,8 @@ import re
 WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
 
 
-def pasted(command: str, width: int, indent: str = "    ") -> list[str]:
-    """A command in lines of so many cells that a shell takes as one; words in quotes are not broken."""
+def wrap_shell_command(command: str, width: int, indent: str = "    ") -> list[str]:
+    """Break a command into lines with backslashes, never inside quotes."""
     lines: list[str] = []
     words = WORD.findall(command)
     if " ".join(words) != command:  # more than plain words with single blanks between them

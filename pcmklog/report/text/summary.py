@@ -14,8 +14,8 @@ from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.types import Entry, Incident, Note, Part, Postmortem
-from pcmklog.report.text.cells import padded, taken, wrap
-from pcmklog.report.text.commands import pasted
+from pcmklog.report.text.cells import measure_width, pad_to_width, wrap_words
+from pcmklog.report.text.commands import wrap_shell_command
 from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
@@ -50,23 +50,23 @@ STYLES = {
 """Style -> parameters of the ANSI sequence (SGR)."""
 
 
-class Piece(NamedTuple):
-    """Some text of a line and how it looks."""
+class StyledText(NamedTuple):
+    """A part of a terminal line and its style."""
 
     text: str
     style: str = ""
 
 
-Line = tuple[Piece, ...]
+Line = tuple[StyledText, ...]
 
 
 @dataclass(frozen=True, eq=False)
-class Block:
-    """Lines that are shown together or not at all, and only with the block that they continue."""
+class LineBlock:
+    """Lines that are printed together or not at all, and only with the block that they continue."""
 
     rank: int
     lines: Sequence[Line]
-    continues: Block | None = None
+    continues: LineBlock | None = None
 
 
 def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # noqa: FBT001, FBT002 - the views' common face
@@ -78,13 +78,13 @@ def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # 
     blocks = [*screen.write_blocks()]
     chosen = _choose(blocks, HEIGHT)
     if len(chosen) < len(blocks):
-        chosen = _choose([*blocks, Block(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))], HEIGHT)
+        chosen = _choose([*blocks, LineBlock(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))], HEIGHT)
     return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
 
 
-def _choose(blocks: Sequence[Block], room: int) -> list[Block]:
+def _choose(blocks: Sequence[LineBlock], room: int) -> list[LineBlock]:
     """Return the blocks that have room, in their order."""
-    chosen: set[Block] = set()
+    chosen: set[LineBlock] = set()
     for block in sorted(blocks, key=_effective_rank):
         is_possible = len(block.lines) <= room and (block.continues is None or block.continues in chosen)
         if block.rank == ALWAYS or is_possible:
@@ -93,15 +93,15 @@ def _choose(blocks: Sequence[Block], room: int) -> list[Block]:
     return [block for block in blocks if block in chosen]
 
 
-def _effective_rank(block: Block) -> int:
+def _effective_rank(block: LineBlock) -> int:
     return max(block.rank, _effective_rank(block.continues)) if block.continues else block.rank
 
 
-def _chain(rank: int, paragraphs: Iterable[Sequence[Line]], heading: Sequence[Line] = ()) -> Iterator[Block]:
+def _chain(rank: int, paragraphs: Iterable[Sequence[Line]], heading: Sequence[Line] = ()) -> Iterator[LineBlock]:
     """Yield a block for each paragraph, the first with the heading; none is shown without those before it."""
     before = None
     for lines in paragraphs:
-        yield (before := Block(rank, [*(() if before else heading), *lines], before))
+        yield (before := LineBlock(rank, [*(() if before else heading), *lines], before))
 
 
 class _Screen:
@@ -113,15 +113,15 @@ class _Screen:
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
-    def write_blocks(self) -> Iterator[Block]:
+    def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
         incidents, notes = self.postmortem["incidents"], self.postmortem["notes"]
-        yield Block(ALWAYS, [*self._write_head()])
+        yield LineBlock(ALWAYS, [*self._write_head()])
         findings = [] if incidents else [note for note in notes if note["severity"] != "info"]
         yield from self._write_incidents()
         yield from _chain(FIRST, map(self._write_note, findings), _heading("Findings"))
         if not incidents:
-            checked = (self.wrap(text, Piece("- "), indent="  ") for text in self.postmortem["checked"])
+            checked = (self.wrap(text, StyledText("- "), indent="  ") for text in self.postmortem["checked"])
             yield from _chain(THIRD, checked, _heading("What was checked"))
             yield from self._write_not_covered(FIRST)
         yield from self._write_actions(incidents[0]["actions"] if incidents else self.postmortem["actions"])
@@ -130,16 +130,20 @@ class _Screen:
         yield from self._write_needed()
         yield from _chain(LAST, map(self._write_note, notes[len(findings) :]), _heading("Also noted"))
         if checks := self.postmortem["configuration"]:
-            yield Block(THIRD, [(), *self.wrap(f"{checks}; see `pcmklog check`.", Piece("Configuration: ", "head"))])
+            yield LineBlock(
+                THIRD, [(), *self.wrap(f"{checks}; see `pcmklog check`.", StyledText("Configuration: ", "head"))]
+            )
         yield from _chain(FOURTH, self._write_nodes(), [()])
         if incidents:
             yield from self._write_not_covered(FOURTH)
 
-    def wrap(self, text: str, *start: Piece, indent: str = INDENT, style: str = "") -> list[Line]:
+    def wrap(self, text: str, *start: StyledText, indent: str = INDENT, style: str = "") -> list[Line]:
         """Return text in lines; the first begins with `start`, the others with `indent`."""
         lead = "".join(piece.text for piece in start)
-        first, *rest = wrap(BLANK.split(wording.flatten_text(text)), self.width - taken(lead), self.width - len(indent))
-        return [(*start, Piece(first, style)), *((Piece(indent + line, style),) for line in rest)]
+        first, *rest = wrap_words(
+            BLANK.split(wording.flatten_text(text)), self.width - measure_width(lead), self.width - len(indent)
+        )
+        return [(*start, StyledText(first, style)), *((StyledText(indent + line, style),) for line in rest)]
 
     def _write_head(self) -> Iterator[Line]:
         """Yield whose logs these are, from when to when, and the result in a few words."""
@@ -163,7 +167,7 @@ class _Screen:
         for entry in self.postmortem["summary"]:
             yield from self.wrap(entry["text"], indent="")
 
-    def _write_incidents(self) -> Iterator[Block]:
+    def _write_incidents(self) -> Iterator[LineBlock]:
         count = len(facts.get_rows(self.report, "incidents"))
         heading = "What happened" if count == 1 else f"{count} incidents, the most severe and latest first"
         title = None
@@ -175,23 +179,23 @@ class _Screen:
             text = date + self._refer(incident["title"]["text"], incident["title"]["finding"])
             lines = self._write_title(incident["number"], incident["severity"], text)
             title = (
-                Block(ALWAYS, [(), *self.wrap(heading, style="head"), *lines])
+                LineBlock(ALWAYS, [(), *self.wrap(heading, style="head"), *lines])
                 if is_first
-                else Block(FIRST, lines, title)
+                else LineBlock(FIRST, lines, title)
             )
             yield title
             yield from self._write_parts(incident, title, is_first=is_first)
         for note in self.postmortem["further_incidents"]:
             text = self._refer(note["text"], note["finding"])
             lines = self._write_title(note["incident"], note["severity"], text)
-            yield (title := Block(FIRST if note["severity"] in ("critical", "error") else SECOND, lines, title))
+            yield (title := LineBlock(FIRST if note["severity"] in ("critical", "error") else SECOND, lines, title))
 
     def _write_title(self, number: int | None, severity: str, text: str) -> list[Line]:
         if number is None:
-            return self.wrap(text, Piece(INDENT))
-        return self.wrap(text, Piece(f"{number}. "), Piece(f"{severity}: ", severity))
+            return self.wrap(text, StyledText(INDENT))
+        return self.wrap(text, StyledText(f"{number}. "), StyledText(f"{severity}: ", severity))
 
-    def _write_parts(self, incident: Incident, title: Block, *, is_first: bool) -> Iterator[Block]:
+    def _write_parts(self, incident: Incident, title: LineBlock, *, is_first: bool) -> Iterator[LineBlock]:
         for part, label, *ranks in PARTS:
             if (rank := ranks[not is_first]) is None:
                 continue
@@ -209,62 +213,64 @@ class _Screen:
             for at, entry in enumerate(entries):
                 lines = self._write_entry("" if at else label, entry, has_place=entry is quoted)
                 later = THIRD if is_first else FOURTH
-                yield (before := Block(rank if at < main.get(part, len(entries)) else later, lines, before))
+                yield (before := LineBlock(rank if at < main.get(part, len(entries)) else later, lines, before))
                 if is_first and part in ("cause", "nearby") and entry["finding"]:
-                    yield from (Block(THIRD, self._write_log_line(line), before) for line in entry["lines"])
+                    yield from (LineBlock(THIRD, self._write_log_line(line), before) for line in entry["lines"])
         if not is_first and incident["actions"]:
-            yield Block(FOURTH, self._write_step(self._label("Fix"), incident["actions"][0], self.below_label), title)
+            yield LineBlock(
+                FOURTH, self._write_step(self._label("Fix"), incident["actions"][0], self.below_label), title
+            )
 
-    def _label(self, label: str) -> Piece:
-        return Piece(f"{INDENT}{label} ".ljust(len(self.below_label)), "head")
+    def _label(self, label: str) -> StyledText:
+        return StyledText(f"{INDENT}{label} ".ljust(len(self.below_label)), "head")
 
     def _write_entry(self, label: str, entry: Entry, *, has_place: bool) -> list[Line]:
         if not entry["text"] and not entry["quote"]:  # the evidence of the title
             line, indent = entry["lines"][0], self.below_label
             place = self.wrap(facts.format_location(line), self._label(label), indent=indent, style="quiet")
-            return [*place, *self.wrap(wording.format_log_line(line["text"]), Piece(indent), indent=indent)]
+            return [*place, *self.wrap(wording.format_log_line(line["text"]), StyledText(indent), indent=indent)]
         text = f"{entry['text']} {wording.format_log_line(entry['quote'])}" if entry["quote"] else entry["text"]
         lines = self.wrap(self._refer(text, entry["finding"]), self._label(label), indent=self.below_label)
         return [*lines, *(self._write_place(entry["lines"][0]) if has_place else ())]
 
     def _write_place(self, line: Row, indent: str | None = None) -> list[Line]:
         indent = self.below_label if indent is None else indent
-        return self.wrap(facts.format_location(line), Piece(indent), indent=indent, style="quiet")
+        return self.wrap(facts.format_location(line), StyledText(indent), indent=indent, style="quiet")
 
     def _write_log_line(self, line: Row, indent: str | None = None) -> list[Line]:
         indent = self.below_label if indent is None else indent
         return [
             *self._write_place(line, indent),
-            *self.wrap(wording.format_log_line(line["text"]), Piece(indent), indent=indent),
+            *self.wrap(wording.format_log_line(line["text"]), StyledText(indent), indent=indent),
         ]
 
     def _refer(self, text: str, finding: str | None) -> str:
         """Return a sentence with the id and code of its finding, by which other commands are asked about it."""
         return f"{text} [{finding} {self.by_id[finding].get('code')}]" if finding in self.by_id else text
 
-    def _write_related(self, entries: Sequence[Entry]) -> Iterator[Block]:
+    def _write_related(self, entries: Sequence[Entry]) -> Iterator[LineBlock]:
         """Yield the other findings of the first incident in order of time; critical ones get room first."""
         title = "Related events" + " of incident 1" * (len(facts.get_rows(self.report, "incidents")) > 1)
         first = None
         for entry in entries:
-            lines = self.wrap(self._refer(entry["text"], entry["finding"]), Piece("- "), indent="  ")
+            lines = self.wrap(self._refer(entry["text"], entry["finding"]), StyledText("- "), indent="  ")
             if first is None:
-                yield (first := Block(THIRD, [(), *self.wrap(title, style="head"), *lines]))
+                yield (first := LineBlock(THIRD, [(), *self.wrap(title, style="head"), *lines]))
             else:
                 is_critical = self.by_id.get(entry["finding"], {}).get("severity") == "critical"
-                yield Block(THIRD if is_critical else FOURTH, lines, first)
+                yield LineBlock(THIRD if is_critical else FOURTH, lines, first)
 
     def _write_note(self, note: Note) -> list[Line]:
-        start = Piece("- "), Piece(f"{note['severity']}: ", note["severity"])
+        start = StyledText("- "), StyledText(f"{note['severity']}: ", note["severity"])
         return self.wrap(self._refer(note["text"], note["finding"]), *start, indent="  ")
 
-    def _write_actions(self, steps: Sequence[str]) -> Iterator[Block]:
+    def _write_actions(self, steps: Sequence[str]) -> Iterator[LineBlock]:
         if steps:
-            yield (before := Block(ALWAYS, [(), *self._write_step(Piece("Next: ", "head"), steps[0], "")]))
+            yield (before := LineBlock(ALWAYS, [(), *self._write_step(StyledText("Next: ", "head"), steps[0], "")]))
             for step in steps[1:]:
-                yield (before := Block(SECOND, self._write_step(Piece("Also: ", "head"), step, ""), before))
+                yield (before := LineBlock(SECOND, self._write_step(StyledText("Also: ", "head"), step, ""), before))
 
-    def _write_step(self, label: Piece, step: str, indent: str) -> list[Line]:
+    def _write_step(self, label: StyledText, step: str, indent: str) -> list[Line]:
         """Return a step; a command stands on a line of its own."""
         text, *rest = wording.escape_controls(step).split("\n")
         lines = self.wrap(text, label, indent=indent)
@@ -272,49 +278,49 @@ class _Screen:
             if COMMAND.fullmatch(line.strip()):
                 lines += self._write_command(line.strip().strip("`"), indent)
             else:
-                lines += self.wrap(line, Piece(indent), indent=indent)
+                lines += self.wrap(line, StyledText(indent), indent=indent)
         return lines
 
     def _write_command(self, command: str, indent: str = "") -> list[Line]:
-        return [(Piece(part),) for part in pasted(command, self.width, f"{indent}    ")]
+        return [(StyledText(part),) for part in wrap_shell_command(command, self.width, f"{indent}    ")]
 
-    def _write_needed(self) -> Iterator[Block]:
+    def _write_needed(self) -> Iterator[LineBlock]:
         """Yield what the customer still has to send, and the commands that collect it."""
         needed, requests = self.postmortem["needed"], self.postmortem["requests"]
         if not needed:
             return
         text = full_stop(join_first(needed, 2, "; "))
-        yield (before := Block(SECOND, [(), *self.wrap(text, Piece("Still needed: ", "head"))]))
+        yield (before := LineBlock(SECOND, [(), *self.wrap(text, StyledText("Still needed: ", "head"))]))
         for at, request in enumerate(requests):
             commands = (line for command in request["commands"] for line in self._write_command(command))
             lines = [*self.wrap(request["text"], indent=""), *commands]
-            yield (before := Block(THIRD if at else SECOND, lines, before))
+            yield (before := LineBlock(THIRD if at else SECOND, lines, before))
 
-    def _write_not_covered(self, rank: int) -> Iterator[Block]:
-        before: Block | None = None
+    def _write_not_covered(self, rank: int) -> Iterator[LineBlock]:
+        before: LineBlock | None = None
         urgent = len(list_log_limits(self.report))  # these come first: they say why a cause may be missing
         for number, entry in enumerate(self.postmortem["not_covered"]):
-            lines = self.wrap(entry["text"], Piece("- "), indent="  ", style="warning" if entry["lines"] else "")
+            lines = self.wrap(entry["text"], StyledText("- "), indent="  ", style="warning" if entry["lines"] else "")
             lines += self._write_log_line(entry["lines"][0], "  ") if entry["lines"] else ()
             own_rank = min(rank, SECOND) if number < urgent else rank
-            yield (before := Block(own_rank, [*(() if before else _heading("Not covered")), *lines], before))
-            yield from (Block(rank + 1, self._write_log_line(line, "  "), before) for line in entry["lines"][1:])
+            yield (before := LineBlock(own_rank, [*(() if before else _heading("Not covered")), *lines], before))
+            yield from (LineBlock(rank + 1, self._write_log_line(line, "  "), before) for line in entry["lines"][1:])
 
     def _write_nodes(self) -> Iterator[list[Line]]:
         """Yield a line for each node whose last startup or shutdown failed, whose clock was off, or that differs."""
         nodes = facts.get_rows(self.report, "nodes")
         remarks = [(node, said) for node in nodes if (said := _remark_on(self.report, node))]
-        widest = min(max((taken(str(node.get("name"))) for node, _ in remarks), default=0), MAX_NODE_NAME)
+        widest = min(max((measure_width(str(node.get("name"))) for node, _ in remarks), default=0), MAX_NODE_NAME)
         for node, said in remarks:
             name = wording.flatten_text(str(node.get("name") or "?"))
-            if taken(name) > min(widest, self.width // 2):
+            if measure_width(name) > min(widest, self.width // 2):
                 yield self.wrap(f"{name}: {said}")
             else:
-                yield self.wrap(said, Piece(f"{padded(name, min(widest, self.width // 2))}  ", "head"))
+                yield self.wrap(said, StyledText(f"{pad_to_width(name, min(widest, self.width // 2))}  ", "head"))
 
 
 def _heading(text: str) -> list[Line]:
-    return [(), (Piece(text, "head"),)]
+    return [(), (StyledText(text, "head"),)]
 
 
 def _list_releases(report: Report) -> set[str]:

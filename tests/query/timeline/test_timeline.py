@@ -17,7 +17,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.timeline import Wanted, filters, render, timeline
 from pcmklog.query.timeline.moments import Known, moment, seconds
 from pcmklog.query.timeline.topics import topics
-from pcmklog.report.text.cells import taken
+from pcmklog.report.text.cells import measure_width
 from pcmklog.words import Zone, shown_in
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 
@@ -261,7 +261,7 @@ def test_the_state_of_a_node_is_known_at_every_moment(fenced, shown):
 def test_the_text_has_one_column_a_node_and_no_wider_line(shown):
     for width in (100, 160, 237):
         lines = render(shown(), "text", width=width).splitlines()
-        assert max(map(taken, lines)) <= width
+        assert max(map(measure_width, lines)) <= width
         heads = next(line for line in lines if line.startswith("time (UTC)"))
         places = [heads.index(node) for node in ("pcmk-1", "pcmk-2", "pcmk-3")]
         rows = [line for line in lines if re.match(r"\d\d:\d\d:\d\d\.\d{3} [^▶±]", line)]
@@ -375,7 +375,7 @@ def many(tmp_path, names):
 def test_where_columns_would_be_too_narrow_the_bars_stand_side_by_side(tmp_path):
     names = [f"database-with-a-long-name-{n}.prod.example.net" for n in range(8)]
     lines = render(many(tmp_path, names), "text", width=100).splitlines()
-    assert max(map(taken, lines)) <= 100
+    assert max(map(measure_width, lines)) <= 100
     heads = [line for line in lines if "┌" in line]
     assert [head.split()[-1] for head in heads] == [name.split(".")[0] for name in reversed(names)]
     row = next(line for line in lines if "Corosync Cluster Engine" in line)
