@@ -99,7 +99,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
     report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False)
     span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
-    return render_scene(svg.paper(report, nodes if wanted.nodes else (), span), fmt)
+    return render_scene(svg.build_report_scene(report, nodes if wanted.nodes else (), span), fmt)
 
 
 def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Iterator[RawLine]:

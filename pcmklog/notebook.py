@@ -77,7 +77,7 @@ class Analysis:
 
     def figure(self) -> go.Figure:
         """The timeline of the report, as far as it fits into a figure."""
-        return figure.plot(self.report)
+        return figure.plot_timeline(self.report)
 
     def _table(self, table: str, order: str) -> pd.DataFrame:
         rows = self.frame(f"from {table} order by {order}")

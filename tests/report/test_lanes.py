@@ -35,14 +35,14 @@ def with_services(idle=0):
 
 
 def test_a_resource_has_a_lane_on_each_node_where_it_ran():
-    figure = timeline.figure(with_services())
+    figure = timeline.build_timeline_data(with_services())
     assert list_bars(figure, 0, "resource", "db") == {("serving", "", None, 30), ("promoted", "promoted", 20, 30)}
     assert list_bars(figure, 1, "resource", "db") == {("serving", "", None, None), ("promoted", "promoted", 40, None)}
     assert "db was promoted on pcmk-2" in svg.render(with_services())
 
 
 def test_a_service_shows_where_it_served_and_what_is_not_known_of_its_outage():
-    assert list_bars(timeline.figure(with_services()), -1, "service", "db") == {
+    assert list_bars(timeline.build_timeline_data(with_services()), -1, "service", "db") == {
         ("serving", "on pcmk-1", 20, 30),
         ("perhaps", "", 30, 35),
         ("outage", "", 35, 40),
@@ -54,7 +54,7 @@ def test_of_many_resources_only_those_with_an_outage_are_shown_at_first():
     few, many = (
         {
             lane["label"]
-            for lane in timeline.figure(with_services(idle))["lanes"]
+            for lane in timeline.build_timeline_data(with_services(idle))["lanes"]
             if lane["kind"] == "resource" and lane["faulty"]
         }
         for idle in (1, 30)

@@ -12,7 +12,7 @@ import pytest
 from PIL import Image
 
 from pcmklog.report.picture import png, svg, timeline
-from pcmklog.report.picture.drawing import Box, Text, scene
+from pcmklog.report.picture.drawing import Box, TextLabel, build_scene
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, at, evil, healthy, minimal, rich
@@ -47,7 +47,7 @@ def test_svg_shows_foreign_text_as_text() -> None:
 
 
 def test_numbers_are_those_of_the_page() -> None:
-    figure = timeline.figure(rich())
+    figure = timeline.build_timeline_data(rich())
     assert figure
     shown = {text for text in texts(svg.render(rich())) if text.isdecimal()}
     near = [row for row in figure["findings"] if figure["near"][0] <= row["at"] <= figure["near"][1]]
@@ -55,25 +55,25 @@ def test_numbers_are_those_of_the_page() -> None:
 
 
 def test_drawing_holds_the_chosen_nodes_and_stretch_only() -> None:
-    drawn = svg.paper(rich(), ["pcmk-2"])
-    names = [shape.text for shape in drawn.shapes if isinstance(shape, Text) and shape.bold]
+    drawn = svg.build_report_scene(rich(), ["pcmk-2"])
+    names = [shape.text for shape in drawn.shapes if isinstance(shape, TextLabel) and shape.bold]
     assert "pcmk-2" in names
     assert "pcmk-1" not in names
-    figure = timeline.figure(rich())
+    figure = timeline.build_timeline_data(rich())
     assert figure
-    early = scene(figure, "x", (), (figure["all"][0], figure["all"][0] + 60_000))
-    assert not [shape for shape in early.shapes if isinstance(shape, Text) and shape.text == "2"]
+    early = build_scene(figure, "x", (), (figure["all"][0], figure["all"][0] + 60_000))
+    assert not [shape for shape in early.shapes if isinstance(shape, TextLabel) and shape.text == "2"]
 
 
 def test_a_node_that_only_findings_name_has_no_empty_lane() -> None:
     lost = {"node": "node 9", "lane": "findings", "at": at("06:46:40.000"), "finding": "f1"}
-    figure = timeline.figure(rich() | {"marks": [*rich().get("marks", []), lost]})
+    figure = timeline.build_timeline_data(rich() | {"marks": [*rich().get("marks", []), lost]})
     assert figure
     assert "node 9" not in [lane["label"] for lane in figure["lanes"]]
 
 
 def test_what_is_told_by_colour_is_told_by_hatching_too() -> None:
-    boxes = [shape for shape in svg.paper(rich()).shapes if isinstance(shape, Box)]
+    boxes = [shape for shape in svg.build_report_scene(rich()).shapes if isinstance(shape, Box)]
     hatches = {shape.fill: shape.hatch for shape in boxes if "killed" in shape.told or "exited by itself" in shape.told}
     assert len(hatches) == 2
     assert len(set(hatches.values())) == 2
@@ -81,7 +81,7 @@ def test_what_is_told_by_colour_is_told_by_hatching_too() -> None:
 
 
 def test_png_has_twice_the_size_of_the_drawing() -> None:
-    drawn = svg.paper(rich())
+    drawn = svg.build_report_scene(rich())
     with Image.open(io.BytesIO(png.draw(drawn))) as image:
         assert image.format == "PNG"
         assert image.size == (2 * drawn.width, 2 * drawn.height)
@@ -90,10 +90,10 @@ def test_png_has_twice_the_size_of_the_drawing() -> None:
 
 def test_png_needs_no_font_of_the_system(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(png, "OTHERS", ())
-    png.font.cache_clear()
+    png.load_font.cache_clear()
     with Image.open(io.BytesIO(png.render(evil()))) as image:
         assert image.width == 2400
-    png.font.cache_clear()
+    png.load_font.cache_clear()
 
 
 def test_commands_write_pictures(tmp_path: Path) -> None:

@@ -206,17 +206,17 @@ def test_foreign_text_starts_no_script_and_no_element() -> None:
 
 
 def test_timeline_has_a_lane_for_each_daemon_and_a_mark_for_each_finding() -> None:
-    figure = timeline.figure(rich())
+    figure = timeline.build_timeline_data(rich())
     assert figure
     own = [(lane["kind"], lane["label"]) for lane in figure["lanes"] if lane["node"] == 0]
     assert own[:4] == [("name", "pcmk-1"), ("life", "corosync"), ("life", "pacemakerd"), ("life", "cib")]
     assert sorted(row["id"] for row in figure["findings"]) == sorted(row["id"] for row in rich()["findings"])
     assert {figure["lanes"][row["lane"]]["kind"] for row in figure["findings"]} == {"findings"}
-    assert timeline.figure(minimal()) is None
+    assert timeline.build_timeline_data(minimal()) is None
 
 
 def test_marks_that_are_too_many_are_counted_together() -> None:
-    every, figure = timeline.figure(vast(), 100_000), timeline.figure(vast(), 500)
+    every, figure = timeline.build_timeline_data(vast(), 100_000), timeline.build_timeline_data(vast(), 500)
     assert every
     assert figure
     assert len(every["marks"]) > 500 >= len(figure["marks"])
@@ -263,7 +263,7 @@ def test_nodes_without_log_are_hatched_where_they_have_none() -> None:
             },
         ]
     }
-    figure = timeline.figure(report)
+    figure = timeline.build_timeline_data(report)
     assert figure
     assert [(row[0], row[3]) for row in figure["holes"]] == [
         (1, "no log before this"),
@@ -283,7 +283,9 @@ def test_fencing_is_an_arrow_on_a_lane_of_its_target() -> None:
         "outcome": "succeeded",
         "action": "reboot",
     }
-    figure = timeline.figure(rich() | {"fencing": [fenced, fenced | {"outcome": "failed", "executor": None}]})
+    figure = timeline.build_timeline_data(
+        rich() | {"fencing": [fenced, fenced | {"outcome": "failed", "executor": None}]}
+    )
     assert figure
     (since, lane), (until, same) = figure["fencing"][0]["points"]
     assert (figure["lanes"][lane]["kind"], same, until - since) == ("fencing", lane, 4000)

@@ -100,7 +100,8 @@ def render(report: Report) -> str:
 def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines | None) -> str:
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
-    figure = timeline.figure(report, limits.marks)
+    figure = timeline.build_timeline_data(report, limits.marks)
+    paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
     scripts = [*map(read_asset, SCRIPTS)]
     parts = chapters.group_by_incident(report, shown)
     return (
@@ -113,7 +114,7 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files
             figure=figure,
-            paper=Markup(svg.draw(drawing.scene(figure, svg.title(report), width=PAPER))) if figure else "",  # noqa: S704 - escaped there
+            paper=Markup(paper) if paper else "",  # noqa: S704 - escaped there
             stories=told,
             numbers=order.map_finding_numbers(told),
             shown=shown,

@@ -42,8 +42,8 @@ class Box(NamedTuple):
     told: str = ""
 
 
-class Path(NamedTuple):
-    """A broken line, or an area where `fill` is given."""
+class Polyline(NamedTuple):
+    """A line through several points, or a polygon if `fill` is given."""
 
     points: tuple[tuple[float, float], ...]
     stroke: str
@@ -53,8 +53,8 @@ class Path(NamedTuple):
     told: str = ""
 
 
-class Dot(NamedTuple):
-    """A circle."""
+class Circle(NamedTuple):
+    """A circle in a drawing, with its fill and outline."""
 
     x: float
     y: float
@@ -65,8 +65,8 @@ class Dot(NamedTuple):
     told: str = ""
 
 
-class Text(NamedTuple):
-    """One line of text; `anchor` is start, middle or end, y that of its middle."""
+class TextLabel(NamedTuple):
+    """One line of text in a drawing; `anchor` is start, middle or end, and `y` is its vertical centre."""
 
     x: float
     y: float
@@ -77,11 +77,11 @@ class Text(NamedTuple):
     bold: bool = False
 
 
-Shape = Box | Path | Dot | Text
+Shape = Box | Polyline | Circle | TextLabel
 
 
-class Row(NamedTuple):
-    """A lane with its place."""
+class PlacedLane(NamedTuple):
+    """A lane of the timeline with its vertical position and height."""
 
     place: int
     lane: dict[str, Any]
@@ -96,7 +96,7 @@ class Row(NamedTuple):
 
 @dataclass
 class Scene:
-    """A drawing of so many pixels, its shapes from back to front."""
+    """A drawing: its size in pixels, its title and its shapes from back to front."""
 
     width: int
     height: int
@@ -104,10 +104,10 @@ class Scene:
     shapes: list[Shape] = field(default_factory=list)
 
 
-def scene(
+def build_scene(
     figure: Figure, title: str, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, width: int = WIDTH
 ) -> Scene:
-    """Give the drawing of some nodes (all without) in a stretch of time (where the findings are, without)."""
+    """Draw the timeline as shapes, by default for all nodes and the time range of the findings."""
     return _Painter(figure, set(nodes), span or figure["near"] or figure["all"], width).scene(title)
 
 
@@ -130,8 +130,8 @@ class _Painter:
         legend, height = self._legend({*self._looks()})
         stretch = f"{_stamp(self.since)} to {_stamp(self.until)} {wording.get_zone_name()}"
         head = [
-            Text(12, 18, shorten_to_width(title, self.width // 11), 15, bold=True),
-            Text(12, 37, stretch, 11, QUIET),
+            TextLabel(12, 18, shorten_to_width(title, self.width // 11), 15, bold=True),
+            TextLabel(12, 37, stretch, 11, QUIET),
         ]
         whole = Scene(self.width, round(height), title)
         paper: list[Shape] = [Box(0, 0, self.width, whole.height, PAPER)]
@@ -168,7 +168,7 @@ class _Painter:
             found.append((one, row))
         return found
 
-    def _rows(self) -> Iterator[Row]:
+    def _rows(self) -> Iterator[PlacedLane]:
         deep: dict[int, int] = {}
         for one, row in self.found:
             deep[one["lane"]] = max(deep.get(one["lane"], 0), row + 1)
@@ -183,7 +183,7 @@ class _Painter:
                 continue
             top += GAP if lane["kind"] == "name" and top > HEAD else 0
             height = deep[place] * ROW if lane["kind"] == "findings" else lane["height"]
-            yield Row(place, lane, top, height)
+            yield PlacedLane(place, lane, top, height)
             top += height
 
     def _ticks(self) -> Iterator[Shape]:
@@ -194,8 +194,8 @@ class _Painter:
             date, clock = _stamp(at).split(" ")
             words = date if date != day and day else clock if step < 1000 else clock[:8] if step < 60000 else clock[:5]
             day = date
-            yield Path(((self.x(at), HEAD - 6), (self.x(at), self.floor)), RULE)
-            yield Text(self.x(at), HEAD - 14, words, 10, QUIET, "middle")
+            yield Polyline(((self.x(at), HEAD - 6), (self.x(at), self.floor)), RULE)
+            yield TextLabel(self.x(at), HEAD - 14, words, 10, QUIET, "middle")
             at += step
 
     def _holes(self) -> Iterator[Shape]:
@@ -221,7 +221,7 @@ class _Painter:
                     if self.inside(since, since + strip["step"]):
                         yield from self._bucket(row, (since, since + strip["step"]), counts, most)
 
-    def _bucket(self, row: Row, ends: tuple[float, float], counts: list[int], most: int) -> Iterator[Shape]:
+    def _bucket(self, row: PlacedLane, ends: tuple[float, float], counts: list[int], most: int) -> Iterator[Shape]:
         x, end = (self.x(at) for at in ends)
         for number, look in zip(counts, ("lines", "severe"), strict=True):
             if number:
@@ -236,9 +236,9 @@ class _Painter:
             assert lane
             x, y = self.x(at), lane.middle
             if len(some) <= 60:
-                yield Path(((x, y), (x, self.floor)), "#b9c1ca", dash=True)
+                yield Polyline(((x, y), (x, self.floor)), "#b9c1ca", dash=True)
             diamond = ((x, y - 6), (x + 4, y), (x, y + 6), (x - 4, y))
-            yield Path(diamond, LOOKS["ring"].colour, fill=LOOKS["ring"].colour, told=_told(told))
+            yield Polyline(diamond, LOOKS["ring"].colour, fill=LOOKS["ring"].colour, told=_told(told))
 
     def _bars(self) -> Iterator[Shape]:
         for place, since, until, look, text, told in sorted(self._shown(), key=lambda bar: [*LOOKS].index(bar[3])):
@@ -250,7 +250,7 @@ class _Painter:
             yield Box(x, y, width, thick, style.colour, style.hatch, PAPER, _told(told))
             words = next((words for words in (text, text.split(",")[0]) if words and _wide(words, 10) + 8 < width), "")
             if words:
-                yield Text(x + 4, row.middle - 0.5, words, 10)
+                yield TextLabel(x + 4, row.middle - 0.5, words, 10)
 
     def _shown(self) -> list[list[Any]]:
         some = [bar for bar in self.figure["bars"] if bar[0] in self.at and self.inside(bar[1], bar[2])]
@@ -263,9 +263,9 @@ class _Painter:
             x, y = self.x(at), self.at[place].middle
             told = _told([f"{times} x {title}" if times > 1 else title, _stamp(at), said, where])
             if look == "step":
-                yield Path(((x, y - 5), (x, y + 5)), INK, 1.6, told=told)
+                yield Polyline(((x, y - 5), (x, y + 5)), INK, 1.6, told=told)
             else:
-                yield Dot(x, y, 4 if times > 1 else 3, PAPER, LOOKS[look].colour, 2.4 if times > 1 else 1.4, told)
+                yield Circle(x, y, 4 if times > 1 else 3, PAPER, LOOKS[look].colour, 2.4 if times > 1 else 1.4, told)
 
     def _fencing(self) -> Iterator[Shape]:
         taken: list[tuple[float, float, float]] = []
@@ -275,15 +275,15 @@ class _Painter:
                 continue
             x, y = self.x(until), self.at[place].middle + 7
             colour = LOOKS[arrow["look"]].colour
-            yield Path(((self.x(since), y), (x, y)), colour, 2, arrow["look"] != "fenced", told=arrow["told"])
-            yield Path(_head(x - 1, y, x, y), colour, fill=colour)
+            yield Polyline(((self.x(since), y), (x, y)), colour, 2, arrow["look"] != "fenced", told=arrow["told"])
+            yield Polyline(_head(x - 1, y, x, y), colour, fill=colour)
             words = shorten_to_width(arrow["text"], 34)
             long = len(words) * 6.3 + 10
             sides = [("start", x + 8, x, x + long), ("end", x - 8, x - long, x)]
             for anchor, at, begin, end in sides[:: -1 if x > self.width - 220 else 1]:  # where no other has its words
                 if not any(row == y and begin < other_end and end > other for row, other, other_end in taken):
                     taken.append((y, begin, end))
-                    yield Text(at, y - 13, words, 11, colour, anchor)
+                    yield TextLabel(at, y - 13, words, 11, colour, anchor)
                     break
 
     def _spans(self) -> Iterator[Shape]:
@@ -291,8 +291,8 @@ class _Painter:
         for one, row in self.found:
             x, end, y = self.x(one["at"]), self.x(one["until"]), self.at[one["lane"]].top + row * ROW + ROW / 2
             if row < ROWS and end > x:
-                yield Path(((x, y), (end, y)), SEVERITY[one["severity"]].colour, 2)
-                yield Path(((end, y - 5), (end, y + 5)), SEVERITY[one["severity"]].colour, 2)
+                yield Polyline(((x, y), (end, y)), SEVERITY[one["severity"]].colour, 2)
+                yield Polyline(((end, y - 5), (end, y + 5)), SEVERITY[one["severity"]].colour, 2)
 
     def _findings(self) -> Iterator[Shape]:
         more: dict[tuple[int, int], list[dict[str, Any]]] = {}
@@ -308,28 +308,28 @@ class _Painter:
             edge = INK if root else PAPER
             corners = _corners(one["severity"], x, y)
             yield (
-                Path(corners, edge, 2.5 if root else 1, fill=colour, told=told)
+                Polyline(corners, edge, 2.5 if root else 1, fill=colour, told=told)
                 if corners
-                else Dot(x, y, 9, colour, edge, 2.5 if root else 1, told)
+                else Circle(x, y, 9, colour, edge, 2.5 if root else 1, told)
             )
-            yield Text(x, y, str(one["n"]), 10 if one["n"] < 100 else 8, PAPER, "middle", bold=True)
+            yield TextLabel(x, y, str(one["n"]), 10 if one["n"] < 100 else 8, PAPER, "middle", bold=True)
         for (lane, _), hidden in more.items():
             x, y = self.x(hidden[0]["at"]), self.at[lane].top + ROWS * ROW + ROW / 2
             numbers = ", ".join(str(one["n"]) for one in hidden[:60])
             yield Box(x - 10, y - 8, 20, 16, RULE, told=f"{len(hidden)} more findings: {numbers}")
-            yield Text(x, y, f"+{len(hidden)}", 9, INK, "middle")
+            yield TextLabel(x, y, f"+{len(hidden)}", 9, INK, "middle")
 
     def _labels(self) -> Iterator[Shape]:
         for row in self.rows:
             if row.lane["kind"] != "name":
-                yield Text(LEFT - 6, row.middle, shorten_to_width(row.lane["label"], 24), 10, QUIET, "end")
+                yield TextLabel(LEFT - 6, row.middle, shorten_to_width(row.lane["label"], 24), 10, QUIET, "end")
                 continue
             if row.top > HEAD:
-                yield Path(((8, row.top - GAP / 2), (self.width - RIGHT, row.top - GAP / 2)), RULE)
+                yield Polyline(((8, row.top - GAP / 2), (self.width - RIGHT, row.top - GAP / 2)), RULE)
             name = shorten_to_width(row.lane["label"], self.width // 10)
-            yield Text(12, row.middle + 2, name, 13, bold=True)
+            yield TextLabel(12, row.middle + 2, name, 13, bold=True)
             if row.lane["node"] >= 0 and (note := self.figure["nodes"][row.lane["node"]]["note"]):
-                yield Text(
+                yield TextLabel(
                     20 + _wide(name, 15), row.middle + 2, shorten_to_width(note, (self.width - 300) // 8), 10, QUIET
                 )
 
@@ -350,7 +350,7 @@ class _Painter:
             words = LOOKS[look].words
             if x + 30 + _wide(words, 10) > self.width - RIGHT:
                 x, y = 12.0, y + 20
-            shapes += [*_swatch(look, x, y), Text(x + 20, y, words, 10, QUIET)]
+            shapes += [*_swatch(look, x, y), TextLabel(x + 20, y, words, 10, QUIET)]
             x += 38 + _wide(words, 10)
         return shapes, y + 20
 
@@ -360,12 +360,14 @@ def _swatch(look: str, x: float, y: float) -> Iterator[Shape]:
     if look in SEVERITY:
         corners = _corners(look, x + 7, y, 7)
         yield (
-            Path(corners, style.colour, fill=style.colour) if corners else Dot(x + 7, y, 6, style.colour, style.colour)
+            Polyline(corners, style.colour, fill=style.colour)
+            if corners
+            else Circle(x + 7, y, 6, style.colour, style.colour)
         )
     elif look == "step":
-        yield Path(((x + 7, y - 5), (x + 7, y + 5)), INK, 1.6)
+        yield Polyline(((x + 7, y - 5), (x + 7, y + 5)), INK, 1.6)
     elif look in ("event", "edit"):
-        yield Dot(x + 7, y, 3, PAPER, style.colour, 1.4)
+        yield Circle(x + 7, y, 3, PAPER, style.colour, 1.4)
     elif look == "hole":
         yield Box(x, y - 5, 14, 10, GROUND, "/", "#c3cad2")
     elif look in LIVES or look in BANDS or look in ("lines", "severe"):

@@ -22,14 +22,14 @@ Data = dict[str, Any]
 Rows = dict[int, int]  # by the place of a lane
 
 
-def plot(report: Report) -> go.Figure:
-    """Give the figure; one without traces when nothing in the report has a time.
+def plot_timeline(report: Report) -> go.Figure:
+    """Return the timeline as a plotly figure, which is empty if nothing in the report has a time.
 
     Times are UTC on the cluster's common clock.  What stands in a hover text is escaped, for plotly reads a kind of
     HTML; `customdata` of a finding is its id.
     """
     with use_report_zone(report):
-        data = timeline.figure(report)
+        data = timeline.build_timeline_data(report)
     if data is None:
         return go.Figure()
     # A node without logs may have only a lane that is otherwise left out, and still be fenced or have a finding.

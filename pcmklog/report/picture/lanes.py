@@ -32,7 +32,7 @@ STACK_FAMILIES = ("ORD", "VER")
 
 
 class Lane(NamedTuple):
-    """A row: `node` is the place of its owner among the nodes; `main` are daemons without which nothing runs.
+    """A row of the timeline; `node` is the index of its node, and `main` marks an essential daemon.
 
     Of daemons and resources, the page shows at first only those that are `faulty`.
     """
@@ -45,7 +45,7 @@ class Lane(NamedTuple):
 
 
 class Mark(NamedTuple):
-    """A moment on a lane, or several of a kind; `said` is the raw line that tells it, `place` where that stands."""
+    """A marker for one or more events on a timeline lane; `said` is the log line and `place` its location."""
 
     lane: int
     at: int
@@ -57,8 +57,8 @@ class Mark(NamedTuple):
     place: str
 
 
-def nodes(report: Report) -> list[str]:
-    """Give all nodes that anything is known of, those of the report first."""
+def list_nodes(report: Report) -> list[str]:
+    """Return the names of all nodes that the report mentions, starting with those in its key `nodes`."""
     named = [row.get("name") for row in facts.get_rows(report, "nodes")]
     told = (row for key in ("timeline", "marks", "state", "logs") for row in facts.get_rows(report, key))
     named += [row.get("node") for row in told if not row.get("finding")]  # findings have a place of their own
@@ -67,8 +67,8 @@ def nodes(report: Report) -> list[str]:
     return [str(name) for name in dict.fromkeys(named) if name]
 
 
-def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
-    """Give the lanes; `banded` are the nodes that have a band of their own."""
+def list_lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
+    """Return the lanes of the timeline from top to bottom; the nodes in `banded` get a state lane."""
     cluster, several = facts.get_section(report, "cluster").get("name"), facts.get_rows(report, "clusters")
     rows = [
         Lane(
@@ -81,9 +81,9 @@ def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
         Lane(CLUSTER, "service", str(row.get("resource"))) for row in services.list_failed_services(report)[:SERVICES]
     ]
     rows += [Lane(CLUSTER, "band", "membership")] if banded else []
-    rows += [Lane(CLUSTER, "rings", "changes")] if any(rings(report)) else []
+    rows += [Lane(CLUSTER, "rings", "changes")] if any(list_memberships(report)) else []
     rows += [Lane(CLUSTER, "edits", "configuration")] if config_changes.list_manual_changes(report) else []
-    owners = {owner(finding) for finding in facts.get_rows(report, "findings") if finding.get("at")}
+    owners = {get_finding_node(finding) for finding in facts.get_rows(report, "findings") if finding.get("at")}
     rows += [Lane(CLUSTER, "findings", "findings")] if None in owners else []
     ran, placed, faulty = _daemons(report), _resources(report), _find_faulty_daemons(report)
     fenced = {str(row.get("target")) for row in facts.get_rows(report, "fencing")}
@@ -103,13 +103,13 @@ def lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]:
     return rows + [Lane(place, "lines", name) for place, name in enumerate(names) if name in logged]
 
 
-def owner(finding: Row) -> str | None:
-    """Give the node on whose lane a finding stands; None for the cluster."""
+def get_finding_node(finding: Row) -> str | None:
+    """Return the node on whose lane a finding is drawn, or None for the cluster."""
     return str(finding["node"]) if finding.get("node") else None
 
 
-def marks(report: Report, places: dict[tuple[str, str], int]) -> list[Mark]:
-    """Give the steps of starts and stops, and the key events that are none of them; `places` are the lanes of lives."""
+def list_event_marks(report: Report, places: dict[tuple[str, str], int]) -> list[Mark]:
+    """Return markers for startup and shutdown steps and other key events; `places` maps daemons to lanes."""
     found = {(mark.lane, mark.at, mark.said): mark for mark in _steps(report, places)}
     for row in facts.get_rows(report, "marks"):
         lane, at = places.get((str(row.get("node")), str(row.get("lane")))), wording.parse_epoch_ms(row.get("at"))
@@ -125,8 +125,8 @@ def marks(report: Report, places: dict[tuple[str, str], int]) -> list[Mark]:
     return sorted(found.values(), key=lambda mark: (mark.at, mark.lane))
 
 
-def edits(report: Report, lane: int | None) -> list[Mark]:
-    """Give the changes that people made to the configuration."""
+def list_change_marks(report: Report, lane: int | None) -> list[Mark]:
+    """Return markers for the manual changes to the configuration."""
     found = []
     for row in config_changes.list_manual_changes(report) if lane is not None else ():
         at, proof = wording.parse_epoch_ms(row["at"]) or 0, row.get("evidence") or {}
@@ -138,8 +138,8 @@ def edits(report: Report, lane: int | None) -> list[Mark]:
     return found
 
 
-def thinned(every: list[Mark], most: int) -> list[Mark]:
-    """Give no more than so many marks: those of a lane that are near each other become one that counts them."""
+def merge_nearby_marks(every: list[Mark], most: int) -> list[Mark]:
+    """Reduce markers to about `most` by merging neighbours on a lane into one that counts them."""
     if len(every) <= most or not every:
         return every
     step = max(1, (every[-1].at - every[0].at) // most)
@@ -151,8 +151,8 @@ def thinned(every: list[Mark], most: int) -> list[Mark]:
     return [_one(group) for group in groups.values()]
 
 
-def rings(report: Report) -> Iterator[Row]:
-    """Give the memberships that have a time, each ring once."""
+def list_memberships(report: Report) -> Iterator[Row]:
+    """Yield the memberships that have a time, without duplicates."""
     seen: set[Any] = set()
     for row in facts.get_rows(report, "memberships"):
         key = (row.get("ring"), row.get("at"), *(row.get("members") or ()))
@@ -161,8 +161,8 @@ def rings(report: Report) -> Iterator[Row]:
             yield row
 
 
-def extent(report: Report) -> tuple[int, int] | None:
-    """Give the first and the last moment that the timeline shows."""
+def find_full_range(report: Report) -> tuple[int, int] | None:
+    """Return the first and the last time on the timeline, in milliseconds since 1970."""
     times = list(facts.get_section(report, "bundle").get("span") or ())
     for row in (*facts.get_rows(report, "timeline"), *facts.get_rows(report, "nodes")):
         times += [row.get("began"), row.get("ended"), *(row.get("span") or ())]
@@ -171,8 +171,8 @@ def extent(report: Report) -> tuple[int, int] | None:
     return (min(known), max(known)) if known else None
 
 
-def focus(report: Report) -> tuple[int, int] | None:
-    """Give the stretch that holds the findings of error and above (else all findings), with room at both ends."""
+def find_focus_range(report: Report) -> tuple[int, int] | None:
+    """Return a padded time range around the error and critical findings, or else around all findings."""
     rows = [
         (at, row)
         for row in facts.get_rows(report, "findings")

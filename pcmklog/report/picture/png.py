@@ -12,8 +12,8 @@ from itertools import pairwise
 from PIL import Image, ImageDraw, ImageFont
 
 from pcmklog.report.facts import Report
-from pcmklog.report.picture.drawing import Box, Dot, Path, Scene, Shape, Text
-from pcmklog.report.picture.svg import paper
+from pcmklog.report.picture.drawing import Box, Circle, Polyline, Scene, Shape, TextLabel
+from pcmklog.report.picture.svg import build_report_scene
 
 SCALE = 2
 HIGHEST = 16_000
@@ -27,12 +27,12 @@ Font = ImageFont.FreeTypeFont | ImageFont.ImageFont
 
 
 def render(report: Report) -> bytes:
-    """Give the drawing of the whole report."""
-    return draw(paper(report))
+    """Render the timeline of a report as PNG."""
+    return draw(build_report_scene(report))
 
 
 def draw(drawn: Scene) -> bytes:
-    """Give the PNG of a drawing."""
+    """Render a drawing as PNG."""
     scale = SCALE if drawn.height * SCALE <= HIGHEST else 1
     image = Image.new("RGB", (drawn.width * scale, min(drawn.height * scale, HIGHEST)), "#ffffff")
     brush = ImageDraw.Draw(image)
@@ -46,11 +46,11 @@ def draw(drawn: Scene) -> bytes:
 def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: int) -> None:
     if isinstance(shape, Box):
         _box(image, brush, shape, scale)
-    elif isinstance(shape, Dot):
+    elif isinstance(shape, Circle):
         x, y, radius = shape.x * scale, shape.y * scale, shape.radius * scale
         ends = (x - radius, y - radius, x + radius, y + radius)
         brush.ellipse(ends, shape.fill, shape.stroke, max(1, round(shape.thick * scale)))
-    elif isinstance(shape, Path):
+    elif isinstance(shape, Polyline):
         points = [(x * scale, y * scale) for x, y in shape.points]
         if shape.fill:
             brush.polygon(points, shape.fill, shape.stroke, max(1, round(shape.thick * scale)))
@@ -87,7 +87,7 @@ def _box(image: Image.Image, brush: ImageDraw.ImageDraw, box: Box, scale: int) -
     image.paste(tile, (left, top))
 
 
-def _line(brush: ImageDraw.ImageDraw, points: list[tuple[float, float]], path: Path, scale: int) -> None:
+def _line(brush: ImageDraw.ImageDraw, points: list[tuple[float, float]], path: Polyline, scale: int) -> None:
     thick = max(1, round(path.thick * scale))
     if not path.dash:
         brush.line(points, path.stroke, thick, "curve")
@@ -100,12 +100,12 @@ def _line(brush: ImageDraw.ImageDraw, points: list[tuple[float, float]], path: P
             brush.line(ends, path.stroke, thick)
 
 
-def _text(brush: ImageDraw.ImageDraw, text: Text, scale: int) -> None:
+def _text(brush: ImageDraw.ImageDraw, text: TextLabel, scale: int) -> None:
     words = text.text
-    chosen = font(round(text.size * scale * 1.05), own=words.isascii())
+    chosen = load_font(round(text.size * scale * 1.05), own=words.isascii())
     if chosen is None:
         words = "".join(OWN.get(char, char if char.isascii() else "?") for char in words)
-        chosen = font(round(text.size * scale * 1.05), own=True)
+        chosen = load_font(round(text.size * scale * 1.05), own=True)
     assert chosen is not None
     anchor = {"start": "lm", "middle": "mm", "end": "rm"}[text.anchor]
     stroke = 0.35 * scale if text.bold else 0
@@ -113,8 +113,8 @@ def _text(brush: ImageDraw.ImageDraw, text: Text, scale: int) -> None:
 
 
 @cache
-def font(size: int, *, own: bool) -> Font | None:
-    """The font that Pillow brings, which knows ASCII; one of the system for other letters, if it has any."""
+def load_font(size: int, *, own: bool) -> Font | None:
+    """Load Pillow's built-in ASCII font if `own` is set, or else a system font for other letters, if any."""
     if own:
         return ImageFont.load_default(size)
     for name in OTHERS:

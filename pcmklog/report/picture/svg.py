@@ -7,8 +7,8 @@ from html import escape
 
 from pcmklog.report import facts, use_report_zone, wording
 from pcmklog.report.facts import Report
-from pcmklog.report.picture.drawing import WIDTH, Box, Dot, Path, Scene, Shape, Text, scene
-from pcmklog.report.picture.timeline import figure
+from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, build_scene
+from pcmklog.report.picture.timeline import build_timeline_data
 
 FONTS = "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', 'DejaVu Sans', Arial, sans-serif"
 HATCHES = {
@@ -21,33 +21,38 @@ HATCHES = {
 
 
 def render(report: Report) -> str:
-    """Give the drawing of the whole report: where the findings are, else all of it."""
-    return draw(paper(report))
+    """Render the timeline of a report as SVG, zoomed to the findings if there are any."""
+    return draw(build_report_scene(report))
 
 
-def paper(report: Report, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, most: int = 2000) -> Scene:
-    """Give the drawing of a report; one sentence where nothing has a time."""
+def build_report_scene(
+    report: Report, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, most: int = 2000
+) -> Scene:
+    """Draw the timeline of a report as shapes; the drawing is one sentence if nothing has a time."""
     with use_report_zone(report):
         return _paper(report, nodes, span, most)
 
 
 def _paper(report: Report, nodes: Sequence[str], span: tuple[int, int] | None, most: int) -> Scene:
-    shown = figure(report, most)
+    shown = build_timeline_data(report, most)
     if shown is None:
         return Scene(
-            WIDTH, 40, title(report), [Text(12, 20, "Nothing in this bundle has a time: there is no timeline.")]
+            WIDTH,
+            40,
+            format_title(report),
+            [TextLabel(12, 20, "Nothing in this bundle has a time: there is no timeline.")],
         )
-    return scene(shown, title(report), nodes, span)
+    return build_scene(shown, format_title(report), nodes, span)
 
 
-def title(report: Report) -> str:
-    """Give what stands above the drawing."""
+def format_title(report: Report) -> str:
+    """Return the title of the drawing: the bundle's name and the report's headline."""
     name = str(facts.get_section(report, "bundle").get("name") or "cluster")
     return wording.flatten_text(f"{name}: {facts.format_headline(report)}")
 
 
 def draw(drawn: Scene) -> str:
-    """Give the SVG of a drawing: well-formed XML that asks for nothing from elsewhere."""
+    """Render a drawing as well-formed, self-contained SVG."""
     used = {(shape.hatch, shape.ink) for shape in drawn.shapes if isinstance(shape, Box) and shape.hatch}
     names = {pair: f"hatch{number}" for number, pair in enumerate(sorted(used))}
     body = "".join(line for shape in drawn.shapes for line in _shape(shape, names))
@@ -58,8 +63,8 @@ def draw(drawn: Scene) -> str:
     )
 
 
-def hatch_width(hatch: str) -> float:
-    """Give how thick the lines of a hatching are."""
+def get_hatch_width(hatch: str) -> float:
+    """Return the line width of a hatch pattern."""
     return 0.9 if hatch == "x" else 1.3
 
 
@@ -67,12 +72,12 @@ def _patterns(names: dict[tuple[str, str], str]) -> Iterator[str]:
     for (hatch, ink), name in names.items():
         yield (
             f'<pattern id="{name}" width="6" height="6" patternUnits="userSpaceOnUse">'
-            f'<path d="{HATCHES[hatch]}" stroke="{ink}" stroke-width="{hatch_width(hatch)}" fill="none"/></pattern>'
+            f'<path d="{HATCHES[hatch]}" stroke="{ink}" stroke-width="{get_hatch_width(hatch)}" fill="none"/></pattern>'
         )
 
 
 def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
-    if isinstance(shape, Text):
+    if isinstance(shape, TextLabel):
         style = f'font-size="{shape.size:g}" fill="{shape.colour}"' + (' font-weight="700"' if shape.bold else "")
         place = f'x="{shape.x:.1f}" y="{shape.y + shape.size * 0.35:.1f}" text-anchor="{shape.anchor}"'
         yield f"<text {place} {style}>{_text(shape.text)}</text>\n"
@@ -83,11 +88,11 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
         yield f'<rect {place} fill="{shape.fill}">{told}</rect>\n'
         if shape.hatch:
             yield f'<rect {place} fill="url(#{names[shape.hatch, shape.ink]})" pointer-events="none"/>\n'
-    elif isinstance(shape, Dot):
+    elif isinstance(shape, Circle):
         place = f'cx="{shape.x:.1f}" cy="{shape.y:.1f}" r="{shape.radius:g}"'
         style = f'fill="{shape.fill}" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"'
         yield f"<circle {place} {style}>{told}</circle>\n"
-    elif isinstance(shape, Path):
+    elif isinstance(shape, Polyline):
         points = "L".join(f"{x:.1f} {y:.1f}" for x, y in shape.points)
         dash = ' stroke-dasharray="4 3"' if shape.dash else ""
         style = f'fill="{shape.fill or "none"}" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"{dash}'

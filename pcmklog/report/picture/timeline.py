@@ -28,28 +28,28 @@ ENDINGS |= {"node lost": "until its node was lost", "no quorum": "until quorum w
 ENDINGS |= {"recovery": "until it was stopped for a recovery", "unknown": "how it ended is not in these logs"}
 
 
-def figure(report: Report, most: int = 2000) -> Figure | None:
-    """Give the figure; None when nothing has a time.
+def build_timeline_data(report: Report, most: int = 2000) -> Figure | None:
+    """Return the lanes, bars and markers of the timeline as plain data, or None if nothing has a time.
 
     It holds at most so many bars, marks, findings and memberships each: more is a blur, and costs the page its size.
     Marks that had to share their place count each other, of the rest `left` tells how many are not there.
     """
-    reach = lanes.extent(report)
+    reach = lanes.find_full_range(report)
     if not reach:
         return None
-    names, seen = lanes.nodes(report), node_states.collect_membership_views(report)
-    rows = lanes.lanes(report, names, set(seen))
+    names, seen = lanes.list_nodes(report), node_states.collect_membership_views(report)
+    rows = lanes.list_lanes(report, names, set(seen))
     spot = {
         (lane.node, lane.kind, lane.label if lane.kind in ("life", "service", "resource") else ""): at
         for at, lane in enumerate(rows)
     }
     lives = {(names[node], label): at for (node, kind, label), at in spot.items() if kind == "life" and node != CLUSTER}
     room = max((reach[1] - reach[0]) // 50, 1000)
-    near = lanes.focus(report)
+    near = lanes.find_focus_range(report)
     bars = [*_bands(seen, names, spot), *_services(report, spot, reach), *_lives(report, lives, reach[1])]
     bars += _resources(report, names, spot, reach)
-    told, edited = _findings(report, names, spot), lanes.edits(report, spot.get((CLUSTER, "edits", "")))
-    rings = [[wording.parse_epoch_ms(row["at"]), _ring(row)] for row in lanes.rings(report)]
+    told, edited = _findings(report, names, spot), lanes.list_change_marks(report, spot.get((CLUSTER, "edits", "")))
+    rings = [[wording.parse_epoch_ms(row["at"]), _ring(row)] for row in lanes.list_memberships(report)]
     return {
         "all": [reach[0] - room, reach[1] + room],
         "near": near,
@@ -72,7 +72,9 @@ def figure(report: Report, most: int = 2000) -> Figure | None:
         "families": {code: FAMILIES.get(code, "") for code in sorted({row["family"] for row in told})},
         "holes": _holes(report, names, reach),
         "bars": sorted(bars, key=lambda bar: bar[1] - bar[2])[:most],
-        "marks": [_mark(mark) for mark in lanes.thinned([*edited, *lanes.marks(report, lives)], most)],
+        "marks": [
+            _mark(mark) for mark in lanes.merge_nearby_marks([*edited, *lanes.list_event_marks(report, lives)], most)
+        ],
         "rings": rings[:most],
         "findings": told[:most],
         "fencing": _fencing(report, names, spot)[:most],
@@ -215,7 +217,7 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
     index = {name: at for at, name in enumerate(names)}
     found = []
     for row in facts.get_rows(report, "findings"):
-        key, at, owner = str(row.get("id")), wording.parse_epoch_ms(row.get("at")), lanes.owner(row)
+        key, at, owner = str(row.get("id")), wording.parse_epoch_ms(row.get("at")), lanes.get_finding_node(row)
         if at is None:
             continue
         code = wording.flatten_text(str(row.get("code") or ""))

@@ -347,7 +347,7 @@ def test_next_step_names_the_bundle_where_no_finding_has_one():
 def test_page_lists_configuration_changes_and_marks_them_on_the_timeline():
     page = html.render(rich())
     assert "<td>node pcmk-2: standby = on</td><td>root on pcmk-3 with cibadmin</td>" in page
-    figure = timeline.figure(rich())
+    figure = timeline.build_timeline_data(rich())
     (mark,) = [mark for mark in figure["marks"] if mark[4] == "edit"]
     assert figure["lanes"][mark[0]]["kind"] == "edits"
     assert mark[5] == "node pcmk-2: standby = on, changed by root on pcmk-3 with cibadmin"
