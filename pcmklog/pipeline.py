@@ -28,7 +28,7 @@ from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.report.data import assemble
-from pcmklog.report.data.application_lines import leave_out_of_context
+from pcmklog.report.data.application_lines import mask_application_lines
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.known import mark
 from pcmklog.report.privacy.shown import Shown
@@ -257,7 +257,7 @@ def assemble_in_steps(
         for finding, entry in done.accepted
     ]
     if not application_lines:
-        result["context"] = leave_out_of_context(done.store, result)
+        result["context"] = mask_application_lines(done.store, result)
     report = clean.report(result) if clean else result
 
     def add_page_data() -> Report:

@@ -77,9 +77,9 @@ def test_rows_for_which_no_order_was_asked_may_come_in_any(monkeypatch, sample):
 @pytest.mark.parametrize(("limit", "value"), [("MOST_EVENTS", 400), ("MOST_BYTES", 40_000)])
 def test_a_page_that_cannot_hold_all_events_keeps_the_proofs(monkeypatch, limit, value):
     done = examine([SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz"], jobs=1)
-    whole = event_log.events(done.store, done.findings)
+    whole = event_log.build_event_log(done.store, done.findings)
     monkeypatch.setattr(event_log, limit, value)
-    part = event_log.events(done.store, done.findings)
+    part = event_log.build_event_log(done.store, done.findings)
     assert part["left_out"] > whole["left_out"] == 0
     assert {*part["proofs"].values()} == {*whole["proofs"].values()}
 

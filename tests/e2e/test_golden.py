@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import json_view
-from pcmklog.report.data.assemble import stem
+from pcmklog.report.data.assemble import strip_archive_suffixes
 from pcmklog.report.markdown import ticket
 from tests.corpus.scoring import off_screen
 from tests.support.consistency import list_contradictions
@@ -25,9 +25,9 @@ def read_golden(name, suffix):
     return drop_rule_set((ROOT / f"reports/{name}{suffix}").read_text("utf-8"), suffix)
 
 
-@pytest.fixture(scope="module", params=SAMPLES, ids=lambda path: stem(path.name))
+@pytest.fixture(scope="module", params=SAMPLES, ids=lambda path: strip_archive_suffixes(path.name))
 def sample(request):
-    return stem(request.param.name), sample_report(request.param)
+    return strip_archive_suffixes(request.param.name), sample_report(request.param)
 
 
 def test_the_json_report_is_the_golden_one(sample):
@@ -45,11 +45,13 @@ def test_a_new_rule_that_finds_nothing_changes_no_golden_report(tmp_path):
     report = analyze([SAMPLES[0]], rules=[tmp_path])
     assert "AAA001" in report["rules"]
     for view, suffix in ((json_view, ".json"), (ticket, ".md")):
-        assert drop_rule_set(view.render(report), suffix) == read_golden(stem(SAMPLES[0].name), suffix)
+        assert drop_rule_set(view.render(report), suffix) == read_golden(
+            strip_archive_suffixes(SAMPLES[0].name), suffix
+        )
 
 
 def test_every_golden_report_belongs_to_a_sample():
-    names = {stem(path.name) for path in SAMPLES}
+    names = {strip_archive_suffixes(path.name) for path in SAMPLES}
     assert {path.stem for path in (ROOT / "reports").glob("*.json")} == names
     assert {path.stem for path in (ROOT / "reports").glob("*.md")} - {"README"} == names
 

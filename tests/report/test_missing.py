@@ -7,8 +7,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import facts
-from pcmklog.report.data.collecting import spell_requests
-from pcmklog.report.data.missing_files import list_lacks
+from pcmklog.report.data.collecting import expand_requests
+from pcmklog.report.data.missing_files import list_missing_inputs
 from pcmklog.state.questions.answers import LogRequest, request_logs
 from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
@@ -28,10 +28,10 @@ def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
     store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
     asked = open_questions(request_logs("<DC>", AT), request_logs("<other nodes>", AT), request_logs("node2", AT))
     asked += open_questions(request_logs("<DC>", AT + 2))
-    (row,) = list_lacks(store, [], asked)
+    (row,) = list_missing_inputs(store, [], asked)
     assert row["what"] == "the logs of all nodes from Nov 2 09:50:00 to 10:05:00"
     assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"
-    assert spell_requests(store, [row], [], ["node1", "node2"])["collect_steps"] == [
+    assert expand_requests(store, [row], [], ["node1", "node2"])["collect_steps"] == [
         {
             "on": "any node",
             "commands": [
@@ -46,7 +46,7 @@ def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
 )
 def test_a_name_from_a_log_runs_nothing_in_a_command(tmp_path, names, asked):
     store = loaded(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
-    assert spell_requests(store, [{"collect": LogRequest(names)}], [], [])["collect"].endswith(f'--nodes "{asked}"')
+    assert expand_requests(store, [{"collect": LogRequest(names)}], [], [])["collect"].endswith(f'--nodes "{asked}"')
 
 
 def test_each_command_has_a_line_and_the_node_where_the_failure_was(tmp_path):
@@ -109,7 +109,7 @@ def test_an_assumed_zone_enters_no_command(tmp_path):
 def test_the_log_of_a_quiet_node_is_not_asked_for_again(tmp_path):
     logs = {"node1/messages": "2026-11-02T10:00:00Z node1 corosync[1]: [QUORUM] Members[2]: 1 2\n"}
     logs |= {"node2/messages": "2026-11-02T10:00:00Z node2 cron[1]: session opened\n", "node1/corosync.conf": CONF}
-    (row,) = list_lacks(loaded(tmp_path, logs), [], [])
+    (row,) = list_missing_inputs(loaded(tmp_path, logs), [], [])
     assert (row["what"], row["collect"]) == ("the logs of node3", LogRequest(("node3",), AT - 600, AT + 300))
 
 

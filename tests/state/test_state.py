@@ -281,7 +281,7 @@ def test_a_node_that_works_on_after_its_fencing_is_a_finding(tmp_path):
 
 def test_the_sections_are_json_and_name_a_file_for_each_proof(tmp_path):
     store = loaded(tmp_path, files(fenced()))
-    told = sections.sections(store, [])
+    told = sections.build_activity_keys(store, [])
     assert json.loads(json.dumps(told)) == told
     assert {"state", "invariants", "fencing", "operations", "questions"} <= set(told)
     assert all(row["file"] and row["line"] for row in told["state"])

@@ -25,12 +25,12 @@ OUTPUT_MARKS = tuple(mark.decode() for mark in AGENT_OUTPUT)
 OUTPUT_NAME = "output of agents"
 
 
-def name_application(program: str, text: str) -> str | None:
+def identify_application(program: str, text: str) -> str | None:
     """Return the application that wrote a line of a system log, "" if that is unknown, or None if none did.
 
     What an agent printed counts, since it may be anything that its service said.
 
-    >>> [name_application(program, "") for program in ("nginx", "pgsql(db)", "kernel", "docker", "")]
+    >>> [identify_application(program, "") for program in ("nginx", "pgsql(db)", "kernel", "docker", "")]
     ['nginx', None, None, 'docker', '']
     """
     if not _is_own(program):
@@ -45,7 +45,7 @@ def find_application_logs(store: Store) -> frozenset[str]:
     return frozenset(row.path for row in store.table("source") if row.role == "text" and row.digest in digests)
 
 
-def leave_out_of_context(store: Store, report: Section) -> dict[str, list[Section]]:
+def mask_application_lines(store: Store, report: Section) -> dict[str, list[Section]]:
     """Return the key `context` with a placeholder for each line of an application that is no evidence."""
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
 
@@ -90,7 +90,7 @@ def _list_in_excerpts(store: Store, report: Section) -> Iterator[tuple[str, str 
 def _list_in_raw_lines(raw: Section, whole: frozenset[str]) -> Iterator[tuple[str, str | None]]:
     files: Sequence[str] = raw["files"]
     for file, daemon, text in zip(raw["file"], raw["daemon"], raw["texts"], strict=True):
-        yield files[file], "" if files[file] in whole else name_application(raw["daemons"][daemon], text)
+        yield files[file], "" if files[file] in whole else identify_application(raw["daemons"][daemon], text)
 
 
 def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:
@@ -99,7 +99,7 @@ def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:
     name = "" if is_system_log or excerpt["file"] in find_application_logs(store) else None
     for text in excerpt["lines"]:
         if is_system_log and (program := _read_program(text)) is not None:
-            name = name_application(program, text)
+            name = identify_application(program, text)
         yield name
 
 

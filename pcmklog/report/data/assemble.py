@@ -24,23 +24,23 @@ from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
 from pcmklog.report.data.application_lines import list_application_logs, list_evidence
-from pcmklog.report.data.changes import told_changes
-from pcmklog.report.data.chart import chart
+from pcmklog.report.data.changes import list_config_changes
+from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
-from pcmklog.report.data.clusters import side_by_side, verdict_rows
-from pcmklog.report.data.collecting import spell_requests
-from pcmklog.report.data.coverage import coverage, releases
-from pcmklog.report.data.event_log import events
-from pcmklog.report.data.file_list import sources
+from pcmklog.report.data.clusters import merge_cluster_sections, serialize_verdict
+from pcmklog.report.data.collecting import expand_requests
+from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
+from pcmklog.report.data.event_log import build_event_log
+from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.report.data.missing_files import list_lacks
-from pcmklog.report.data.processes import processes
+from pcmklog.report.data.missing_files import list_missing_inputs
+from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.raw_lines import collect_raw_lines
-from pcmklog.report.data.sections import sections
-from pcmklog.report.data.services import services
-from pcmklog.report.data.settings_matrix import settings
-from pcmklog.report.data.snapshots import snapshots
+from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.report.data.services import list_services
+from pcmklog.report.data.settings_matrix import list_settings
+from pcmklog.report.data.snapshots import list_snapshots
 from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import build_postmortem
@@ -66,30 +66,30 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
 ) -> Section:
-    """Return the report, without the keys that only the page browses.
+    """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
-    covered = coverage(store)
+    covered = build_coverage_keys(store)
     if parts:
-        doings, several, judged = side_by_side(parts, incidents)
+        doings, several, judged = merge_cluster_sections(parts, incidents)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
-        doings["settings"] = [row for part in parts for row in settings(part.store)]
-        doings["services"] = [row for part in parts for row in services(part.store)]
+        doings["settings"] = [row for part in parts for row in list_settings(part.store)]
+        doings["services"] = [row for part in parts for row in list_services(part.store)]
     else:
         nodes, several = _nodes(store), []
-        doings = sections(store, findings)
+        doings = build_activity_keys(store, findings)
         judged = write_verdict(
             findings, incidents, doings | covered, unexplained, has_nodes=bool(nodes), has_logs=_has_logs(store)
         )
-        doings["settings"] = settings(store)
-        doings["services"] = services(store)
-    lacking = list_lacks(store, findings, doings["questions"])
+        doings["settings"] = list_settings(store)
+        doings["services"] = list_services(store)
+    lacking = list_missing_inputs(store, findings, doings["questions"])
     answers = (answer for case in doings["questions"] for answer in case["answers"])
-    asked = spell_requests(store, lacking, answers, [node["name"] for node in nodes])
+    asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
     result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
@@ -106,20 +106,20 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
         "dropped": [row for own in [part.store for part in parts] or [store] for row in report_dropped(own)],
-        "verdict": verdict_rows(judged),
-        **chart(store, findings),
+        "verdict": serialize_verdict(judged),
+        **build_chart_keys(store, findings),
         **doings,
         "context": evidence.build_context(store, told),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
         "checks": summarize_checks([part.store for part in parts] or [store]),
-        "changes": told_changes(store),
-        "sources": sources(store, bundle.links),
+        "changes": list_config_changes(store),
+        "sources": list_sources(store, bundle.links),
         **covered,
         "lacks": lacking,
         **asked,
-        "processes": processes(store),
-        "snapshots": snapshots(store),
+        "processes": list_processes(store),
+        "snapshots": list_snapshots(store),
     }
     readable = cast("Report", result)
     with use_report_zone(readable):
@@ -135,13 +135,13 @@ def collect_page_data(
     *,
     application_lines: bool = True,
 ) -> Section:
-    """Return the keys that only the page browses, for a report whose texts are not yet cleaned."""
+    """Return the keys that only the HTML page uses, for a report whose texts are not yet redacted."""
     told = result["findings"]
     cited = [(line["file"], line["line"]) for line in list_evidence(result)]
     raw = collect_raw_lines(store, incidents, findings, cited, application_lines=application_lines)
     return {
         "applications": {"only_evidence": not application_lines, "logs": list_application_logs(store, result, raw)},
-        "events": events(store, findings, application_lines=application_lines),
+        "events": build_event_log(store, findings, application_lines=application_lines),
         "origins": _origins(store, told),
         "raw_lines": raw,
         "transitions": collect_transitions(store, incidents, findings, parts),
@@ -245,7 +245,7 @@ def _nodes(store: Store) -> list[Section]:
                     "pacemaker": node.pacemaker,
                     "feature_set": node.feature_set,
                 },
-                "releases": releases(store, node.name),
+                "releases": describe_releases(store, node.name),
                 "clock": {
                     "reference": clock.reference if clock else None,
                     "offset_s": clock.offset_s if clock and _is_known(clock) else None,
@@ -354,8 +354,8 @@ def _speakers(roles: set[str]) -> str:
     return " or ".join(names)
 
 
-def stem(name: str) -> str:
-    """The name of a bundle without the endings of archives, for the names of report files."""
+def strip_archive_suffixes(name: str) -> str:
+    """Return a bundle's name without archive suffixes, for naming report files."""
     plain = PurePosixPath(name).name
     for ending in (".gz", ".bz2", ".xz", ".zst", ".tgz", ".tbz", ".txz", ".tar", ".zip"):
         plain = plain.removesuffix(ending)

@@ -12,8 +12,8 @@ from pcmklog.words import format_iso
 MOST = 500
 
 
-def told_changes(store: Store) -> list[dict[str, Any]]:
-    """The changes in order of time; of very many the last."""
+def list_config_changes(store: Store) -> list[dict[str, Any]]:
+    """Return the configuration changes in chronological order; only the latest if there are very many."""
     found = read_changes(store)[-MOST:]
     proofs = store.evidences([change.proof for change in found], most=1)
     return [

@@ -50,12 +50,12 @@ order by h.node, h.began
 )
 
 
-def chart(store: Store, findings: Sequence[Finding]) -> Section:
-    """The keys `timeline`, `marks`, `memberships`, `logs` and `density`."""
+def build_chart_keys(store: Store, findings: Sequence[Finding]) -> Section:
+    """Return the report keys for the timeline: `timeline`, `marks`, `memberships`, `logs` and `density`."""
     return {
         "timeline": _lives(store),
         "marks": [*_events(store), *map(_mark, (finding for finding in findings if finding.at is not None))],
-        "memberships": memberships(store),
+        "memberships": list_memberships(store),
         "logs": _logs(store),
         "density": _densities(store, findings),
     }
@@ -128,8 +128,8 @@ def _mark(finding: Finding) -> Section:
     }
 
 
-def memberships(store: Store) -> list[Section]:
-    """The memberships that were formed, in the order of time."""
+def list_memberships(store: Store) -> list[Section]:
+    """Return the memberships that the cluster formed, in chronological order."""
     rows: list[Row] = store.rows(
         "select m.*, e.logged from membership m join event e on e.id = m.event order by m.ts, m.ring, m.event"
     )

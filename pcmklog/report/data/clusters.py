@@ -8,15 +8,15 @@ from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
-from pcmklog.report.data.chart import memberships
-from pcmklog.report.data.sections import sections
+from pcmklog.report.data.chart import list_memberships
+from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.words import listing
 
 GRAVE = ("critical", "error")
 
 
-def verdict_rows(judged: Verdict) -> Section:
-    """A verdict as the report has it."""
+def serialize_verdict(judged: Verdict) -> Section:
+    """Convert a verdict to its dictionary in the report."""
     return {
         "summary": judged.summary,
         "root_causes": list(judged.root_causes),
@@ -26,20 +26,20 @@ def verdict_rows(judged: Verdict) -> Section:
     }
 
 
-def side_by_side(
+def merge_cluster_sections(
     clusters: Sequence[Cluster], reports: Sequence[IncidentReport]
 ) -> tuple[Section, list[Section], Verdict]:
-    """The sections of all clusters in one, the key `clusters`, and the verdict on all, in the order of incidents."""
+    """Return the merged sections of several clusters, the key `clusters`, and the overall verdict."""
     whole: Section = {"memberships": []}
     rows: list[tuple[tuple[int, int], Section, Verdict]] = []
     for cluster in clusters:
-        doings = sections(cluster.store, cluster.findings)
+        doings = build_activity_keys(cluster.store, cluster.findings)
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
         judged = write_verdict(cluster.findings, own, doings)
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
-        whole["memberships"] += memberships(cluster.store)
+        whole["memberships"] += list_memberships(cluster.store)
         first = next((at for at, report in enumerate(reports) if report.root.id in ids), len(reports))
         severities = [SEVERITIES.index(one.severity or "info") for one in cluster.findings]
         row = {
@@ -47,7 +47,7 @@ def side_by_side(
             "nodes": list(cluster.nodes),
             "severity": SEVERITIES[max(severities)] if severities else None,
             "findings": [one.id for one in cluster.findings],
-            "verdict": verdict_rows(judged),
+            "verdict": serialize_verdict(judged),
         }
         rows.append(((first, -max(severities, default=-1)), row, judged))
     rows.sort(key=lambda each: each[0])

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.ingest.time.assumptions import are_zones_known, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
-from pcmklog.report.data.missing_files import find_other_names
+from pcmklog.report.data.missing_files import find_node_aliases
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.render import describe_place, fill_command
@@ -25,21 +25,21 @@ ANY_TIME = {"from": "$(date -d '7 days ago' '+%F %T')", "until": "$(date -d 'now
 MAX_CLOCK_DIFFERENCE = timedelta(minutes=5)  # between clocks that one command can serve
 
 
-class Step(NamedTuple):
-    """Commands, and where to run them."""
+class CollectionStep(NamedTuple):
+    """Commands that collect missing files, and where to run them."""
 
     on: str
     commands: tuple[str, ...]
 
 
-def spell_requests(
+def expand_requests(
     store: Store, lacks: Sequence[dict[str, Any]], answers: Iterable[dict[str, Any]], members: Sequence[str]
 ) -> dict[str, Any]:
     """Replace the request in the key `collect` of each row by its commands, with their place in `collect_on`.
 
     Returns the keys `collect` and `collect_steps` of the report, which ask for all that is in `lacks`, each thing once.
     """
-    members = [name for name in members if name not in find_other_names(store)]
+    members = [name for name in members if name not in find_node_aliases(store)]
     merged = merge_requests([row["collect"] for row in lacks if row["collect"]], members)
     rows = [*lacks, *answers]
     requests = [*merged, *(row["collect"] for row in rows if row["collect"])]
@@ -58,7 +58,7 @@ def spell_requests(
 
 
 def merge_requests(requests: Sequence[Request], members: Sequence[str]) -> list[Request]:
-    """Return the requests with those for logs as one, over all their nodes and times."""
+    """Merge all requests for logs into one that covers their nodes and times; keep the other requests."""
     logs = [request for request in requests if isinstance(request, LogRequest)]
     others: list[Request] = [request for request in requests if not isinstance(request, LogRequest)]
     if not logs:
@@ -76,7 +76,7 @@ def _resolve_nodes(request: LogRequest, members: Sequence[str]) -> Sequence[str]
 
 def _spell(
     request: Request, environment: Environment, times: Mapping[tuple[str, float], str], members: Sequence[str]
-) -> Step | None:
+) -> CollectionStep | None:
     """Return the commands of a request; None if the nodes have none for it."""
     if isinstance(request, LogRequest):
         names = sorted({name for name in _resolve_nodes(request, members) if is_valid("node", name)}, key=natural)
@@ -87,7 +87,7 @@ def _spell(
     if choice is None:
         return None
     place = request.on or describe_place(choice.spelling.on, request.arguments.get("node"))
-    return Step(place, tuple(fill_command(command, request.arguments.get) for command in choice.spelling.run))
+    return CollectionStep(place, tuple(fill_command(command, request.arguments.get) for command in choice.spelling.run))
 
 
 def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[tuple[str, float], str]:

@@ -20,8 +20,8 @@ order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), c
 """
 
 
-def coverage(store: Store) -> Section:
-    """The keys `unread` and `unexplained`: errors and warnings that no template knows, the gravest first."""
+def build_coverage_keys(store: Store) -> Section:
+    """Return the report keys `unread` and `unexplained`: unread files, and unrecognised errors and warnings."""
     return {
         "unread": _list_unread(store),
         "unexplained": [
@@ -49,8 +49,8 @@ def _list_unread(store: Store) -> list[Section]:
     ]
 
 
-def releases(store: Store, node: str) -> dict[str, Section]:
-    """By product what its lines, package lists and wordings tell of its release; `range` is in words."""
+def describe_releases(store: Store, node: str) -> dict[str, Section]:
+    """Return the exact or estimated release of each product on a node, with its evidence."""
     return {
         row.product: {
             "exact": row.exact,

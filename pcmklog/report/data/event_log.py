@@ -11,7 +11,7 @@ from itertools import pairwise
 from typing import Any
 
 from pcmklog.model import Finding, Section
-from pcmklog.report.data.application_lines import name_application
+from pcmklog.report.data.application_lines import identify_application
 from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Row, Store
 
@@ -87,8 +87,8 @@ fitting as (
 """
 
 
-def events(store: Store, findings: Sequence[Finding], *, application_lines: bool = True) -> Section:
-    """The key `events`.
+def build_event_log(store: Store, findings: Sequence[Finding], *, application_lines: bool = True) -> Section:
+    """Return the report key `events`: the events of all nodes in chronological order, as compact columns.
 
     Columns are texts with a number for each row, parted by blanks: places in the lists beside them, or what their
     names say.  `at` is in milliseconds since the row before; `shift` leads to the milliseconds by which the clock face
@@ -111,7 +111,7 @@ def events(store: Store, findings: Sequence[Finding], *, application_lines: bool
         )  # fmt: skip
     left_out = whole.n - whole.undated - sum(row.times for row in rows)
     if not application_lines:
-        rows = [row for row in rows if row.proof or name_application(row.daemon or "", row.text) is None]
+        rows = [row for row in rows if row.proof or identify_application(row.daemon or "", row.text) is None]
     return _columns(rows, by_event) | {
         "events": whole.undated + left_out + sum(row.times for row in rows),
         "undated": whole.undated,

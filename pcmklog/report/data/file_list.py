@@ -52,8 +52,8 @@ order by p.part
 """
 
 
-def sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]:
-    """The files in the order of the bundle, then the links in it that lead to one of them."""
+def list_sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return a row for each file in bundle order, then one for each link to such a file."""
     parts = {row.part: row.path for row in (store.rows(PARTS) if store.one(AGAIN) else ()) if _same_lines(store, row)}
     around = dict.fromkeys(find_named_outputs(store), NEAR_INCIDENTS)
     for log in find_service_logs(store):

@@ -9,7 +9,7 @@ from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim, describe_end_states, describe_parts
 from pcmklog.model import Section
-from pcmklog.report.data.services import outage
+from pcmklog.report.data.services import serialize_outage
 from pcmklog.state.resources.places import find_end_of_logs
 from pcmklog.store import Store
 from pcmklog.words import format_iso
@@ -18,7 +18,7 @@ MAX_ROWS = 500
 
 
 def describe_impact(store: Store, reports: Sequence[IncidentReport]) -> Section:
-    """Return both keys."""
+    """Return the report keys `impact` and `present`: the outages, and the final state of services and nodes."""
     states = sort_end_states(dict.fromkeys(state for report in reports for state in report.state))
     return {
         "impact": _list_impact(reports),
@@ -39,7 +39,7 @@ def _list_impact(reports: Sequence[IncidentReport]) -> list[Section]:
             row = claim.outage
             names = {"incident": report.incident.id, "service": row.resource, "resources": [*row.resources]}
             words = {"text": describe_claim(claim), "parts_text": describe_parts(row)}
-            rows.setdefault((row.resource, row.began), names | outage(row) | words)
+            rows.setdefault((row.resource, row.began), names | serialize_outage(row) | words)
     return sorted(rows.values(), key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
 
 

@@ -13,7 +13,7 @@ from pcmklog.words import format_iso, natural
 
 
 def build_incident_row(report: IncidentReport) -> IncidentRow:
-    """Return an element of the key `incidents`."""
+    """Convert the report of one incident to an element of the key `incidents`."""
     incident = report.incident
     title, *sentences = narrate_incident(report)
     _, *brief = narrate_incident(report, with_effects=False)

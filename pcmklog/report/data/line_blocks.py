@@ -12,7 +12,7 @@ import numpy as np
 
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
-from pcmklog.report.data.application_lines import name_application
+from pcmklog.report.data.application_lines import identify_application
 from pcmklog.state.host.logs.records import LogLine, Record
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import ROUTINE, SplitChunk
@@ -27,8 +27,8 @@ DENSE_S = 1.0  # the lines of a page that spans no more get their own times only
 HELD_LINES = 100_000  # up to which blocks stay unpacked between scanning and reading
 
 
-class Scan(NamedTuple):
-    """Lines as columns: position in the block, time, seconds to the nearest finding, and bytes.
+class LineMetrics(NamedTuple):
+    """Log lines as columns of numbers: position in the block, time, seconds to the nearest finding, and bytes.
 
     Lines that differ only in numbers have the same `shape`, those of one program in one file the same `program`.
     """
@@ -41,8 +41,8 @@ class Scan(NamedTuple):
     program: np.ndarray
 
 
-class Read(NamedTuple):
-    """Some lines of a block, and the function that splits the line at a position into its fields."""
+class LineTexts(NamedTuple):
+    """The text, node and time of some lines of a block, with a function that splits a line into its fields."""
 
     texts: Sequence[str]
     nodes: np.ndarray | str | None
@@ -60,10 +60,10 @@ class Block(Protocol):
     until: float
     is_detail: bool  # of a log that only the daemons of the cluster write
 
-    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:
+    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> LineMetrics:
         """Return the lines in the time ranges that are not empty."""
 
-    def read(self, indices: np.ndarray, ts: np.ndarray) -> Read:
+    def read(self, indices: np.ndarray, ts: np.ndarray) -> LineTexts:
         """Return the lines at these positions, to which the scan gave the times `ts`."""
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
@@ -102,7 +102,7 @@ def strip_variables(text: bytes) -> bytes:
 
 
 class ChunkBlock:
-    """A chunk of a log whose format the scanner knows."""
+    """A block of lines from a log whose format the scanner recognises."""
 
     def __init__(self, store: Store, chunk: Row, *, hold: bool) -> None:
         self._store, self._chunk, self._hold = store, chunk, hold
@@ -111,7 +111,7 @@ class ChunkBlock:
         self.since, self.until = chunk.since, chunk.until
         self.is_detail = chunk.format in ROUTINE
 
-    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:
+    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> LineMetrics:
         """Return the lines in the time ranges that are not empty."""
         lines = unpack_chunk(self._store, self._chunk)
         self._held = lines if self._hold else None
@@ -124,13 +124,13 @@ class ChunkBlock:
         programs = np.array([hash((self.path, name and name[0])) for name in found], np.int64)[kinds]
         ts = lines.ts[index]
         distances = measure_distances(ts, ts, moments).astype(np.float32)
-        return Scan(index.astype(np.int32), ts, distances, sizes[index].astype(np.int32), keys, programs)
+        return LineMetrics(index.astype(np.int32), ts, distances, sizes[index].astype(np.int32), keys, programs)
 
-    def read(self, indices: np.ndarray, ts: np.ndarray) -> Read:
+    def read(self, indices: np.ndarray, ts: np.ndarray) -> LineTexts:
         """Return the lines at these positions."""
         lines = self._held or unpack_chunk(self._store, self._chunk)
         some = lines.select(indices)
-        return Read(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
+        return LineTexts(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
         """Return for each line at these positions whether an application wrote it."""
@@ -144,12 +144,12 @@ class ChunkBlock:
                 program = line.program
                 if not line.continues and program.translate(NO_DIGITS) in header:
                     programs[header] = program
-            is_application[row] = name_application(program, text) is not None
+            is_application[row] = identify_application(program, text) is not None
         return is_application
 
 
 class ServiceBlock:
-    """Consecutive pages of the log of another program."""
+    """A block of consecutive pages from the log of a program outside the cluster stack."""
 
     is_detail = False
 
@@ -163,7 +163,7 @@ class ServiceBlock:
             self._find_time(self._read_page(pages.stop), ranges[-1][1]),
         )
 
-    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> Scan:
+    def scan(self, ranges: np.ndarray, moments: np.ndarray) -> LineMetrics:
         """Return the lines in the time ranges that are not empty."""
         texts = self._read_texts()
         earliest, latest = self._bound_times(texts)
@@ -173,16 +173,16 @@ class ServiceBlock:
         keys = np.fromiter(map(hash, shapes), np.int64, len(shapes))[index] ^ hash(self._log.program)
         distances = measure_distances(earliest[index], latest[index], moments).astype(np.float32)
         programs = np.full(len(index), hash(self.path))
-        return Scan(index.astype(np.int32), earliest[index], distances, sizes[index], keys, programs)
+        return LineMetrics(index.astype(np.int32), earliest[index], distances, sizes[index], keys, programs)
 
-    def read(self, indices: np.ndarray, ts: np.ndarray) -> Read:
+    def read(self, indices: np.ndarray, ts: np.ndarray) -> LineTexts:
         """Return the lines at these positions, each with its own time."""
         texts = self._read_texts()
         chosen = [texts[index] for index in indices.tolist()]
         own = np.array([self._clock.read_time(text) for text in chosen], float)
         for row in np.flatnonzero(np.isnan(own)).tolist():
             own[row] = own[row - 1] if row and indices[row] == indices[row - 1] + 1 else ts[row]
-        return Read(chosen, self._log.source.node, own, partial(self._split, texts))
+        return LineTexts(chosen, self._log.source.node, own, partial(self._split, texts))
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
         """Return that an application wrote all of the lines."""

@@ -28,8 +28,8 @@ order by c.node
 """
 
 
-class Lack(NamedTuple):
-    """`what` is missing, `why` it matters, and the request to `collect` it."""
+class MissingInput(NamedTuple):
+    """Something that the bundle lacks: `what` is missing, `why` it matters, and the request to `collect` it."""
 
     kind: Literal["logs", "cluster logs", "rotated logs", "common time", "clock", "answer"]
     what: str
@@ -37,14 +37,14 @@ class Lack(NamedTuple):
     collect: Request
 
 
-def list_lacks(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
-    """Return the key `lacks`, without the requests for logs that another one includes."""
+def list_missing_inputs(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
+    """Return the report key `lacks`, without the requests for logs that another request includes."""
     whole = [*_nodes(store, findings)]
     answers = [*_answers(store, questions)]
     wider = [_get_scope(one.collect) for one in answers if one.kind == "logs"]
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
-    found: dict[str, Lack] = {}
+    found: dict[str, MissingInput] = {}
     for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store), *needed):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
@@ -62,7 +62,7 @@ def _is_included(scope: Scope, others: Sequence[Scope]) -> bool:
     return seconds is not None and ((nodes, None) in others or (bool(nodes) and ((), seconds) in others))
 
 
-def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Lack]:
+def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     """Members without logs: one command for all of them.
 
     A node whose log has no line of the cluster software was quiet; more of it is needed only if there was a fault.
@@ -80,17 +80,19 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[Lack]:
         end = max(row.last_ts for row in dated)
         times = [max(min(row.first_ts for row in dated), end - WEEK), end]
     span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()
-    if missing := [name for name in mute if name not in quiet and name not in find_other_names(store)]:
+    if missing := [name for name in mute if name not in quiet and name not in find_node_aliases(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
         why = "what happened on these nodes is known only from the logs of others"
-        yield Lack("logs", f"the logs of {names}", why, LogRequest(tuple(missing), *span))
+        yield MissingInput("logs", f"the logs of {names}", why, LogRequest(tuple(missing), *span))
     if quiet and told:
         why = "the logs of these nodes in the bundle have no known line of the cluster software"
-        yield Lack("cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span))
+        yield MissingInput(
+            "cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span)
+        )
 
 
 @once
-def find_other_names(store: Store) -> frozenset[str]:
+def find_node_aliases(store: Store) -> frozenset[str]:
     """Return the nodes that are only a former or second name of a node whose logs are here."""
     nodes = store.table("node")
     with_files = {row.node for row in store.table("source") if row.role == "log"}
@@ -105,7 +107,7 @@ def _format_day(store: Store, ts: float) -> str:
     return f"{local(ts):%b} {local(ts).day}" if is_year_assumed(store, ts) else day(ts)
 
 
-def _holes(store: Store) -> Iterator[Lack]:
+def _holes(store: Store) -> Iterator[MissingInput]:
     for row in store.rows(
         Query(
             "select h.*, o.path as older_path, n.path as newer_path from log_hole h "
@@ -115,7 +117,7 @@ def _holes(store: Store) -> Iterator[Lack]:
     ):
         files = "the rotated file" if row.missing == 1 else f"{row.missing} rotated files"
         since = f"{_format_day(store, row.began)} {clock(row.began)}"
-        yield Lack(
+        yield MissingInput(
             "rotated logs",
             f"{files} between {row.older_path} and {row.newer_path}",
             f"nothing shows what happened on {row.node} from {since} to {clock(row.until)}",
@@ -123,10 +125,10 @@ def _holes(store: Store) -> Iterator[Lack]:
         )
 
 
-def _spans(findings: Sequence[Finding]) -> Iterator[Lack]:
+def _spans(findings: Sequence[Finding]) -> Iterator[MissingInput]:
     for finding in findings:
         if finding.code == "LOG005" and len(finding.nodes) > 1 and finding.until is not None:
-            yield Lack(
+            yield MissingInput(
                 "common time",
                 f"logs of {listing(finding.nodes)} that cover the same time",
                 "no event can be compared on both nodes",
@@ -134,12 +136,12 @@ def _spans(findings: Sequence[Finding]) -> Iterator[Lack]:
             )
 
 
-def _clocks(store: Store) -> Iterator[Lack]:
+def _clocks(store: Store) -> Iterator[MissingInput]:
     """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
     adrift = [row.node for row in store.rows(ADRIFT)]
     if adrift:
         whose = "its clock was" if len(adrift) == 1 else "their clocks were"
-        yield Lack(
+        yield MissingInput(
             "clock",
             f"the clock offset of {listing(adrift)}",
             f"how far {whose} off is unknown, and so is the order of lines from different nodes (set it with --offset)",
@@ -147,7 +149,7 @@ def _clocks(store: Store) -> Iterator[Lack]:
         )
 
 
-def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Lack]:
+def _answers(store: Store, questions: Sequence[Section]) -> Iterator[MissingInput]:
     """What would answer the open questions: one entry for all of a case that the same logs answer."""
     ranges: list[LogRequest] = []
     for case in questions:
@@ -160,9 +162,9 @@ def _answers(store: Store, questions: Sequence[Section]) -> Iterator[Lack]:
             request, open_ = answers[0]["collect"], " ".join(str(answer["question"]) for answer in answers)
             why = f"{case['title']}, and this is open: {open_}"
             if isinstance(request, LogRequest):
-                yield Lack("logs", source, why, request)
+                yield MissingInput("logs", source, why, request)
             else:
-                yield Lack("answer", f"{source} ({case['title']})", why, request)
+                yield MissingInput("answer", f"{source} ({case['title']})", why, request)
 
 
 def _reuse_range(request: Request, earlier: list[LogRequest]) -> Request:

@@ -15,8 +15,8 @@ from pcmklog.words import format_iso
 MOST = 600  # lives; of more, those that did not end well
 
 
-def processes(store: Store) -> list[Section]:
-    """The key `processes`: the lives of all daemons; `parent` is the id of another, `run` counts the incarnations."""
+def list_processes(store: Store) -> list[Section]:
+    """Return the report key `processes`: every run of a daemon, with its parent's id and its run number."""
     rows = [*_lives(store)]
     if len(rows) > MOST:
         rows = sorted(rows, key=lambda row: row.how in ("running", "stopped"))[:MOST]

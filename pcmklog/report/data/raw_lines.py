@@ -17,7 +17,14 @@ from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.application_lines import find_application_logs
-from pcmklog.report.data.line_blocks import MAX_HEADER, Block, Scan, find_blocks, measure_distances, strip_variables
+from pcmklog.report.data.line_blocks import (
+    MAX_HEADER,
+    Block,
+    LineMetrics,
+    find_blocks,
+    measure_distances,
+    strip_variables,
+)
 from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store
@@ -38,8 +45,8 @@ PROGRAM = re.compile(r" ([^\s\[:]++)(?:\[\d+\]|: )")
 Place = tuple[str, int]
 
 
-class Kept(NamedTuple):
-    """The chosen lines as columns; for its program, level and wording each has an example, shared by its like."""
+class SelectedLines(NamedTuple):
+    """The selected log lines as columns; similar lines share an example that has their program and level."""
 
     texts: list[str]
     nodes: list[str]
@@ -75,7 +82,7 @@ def collect_raw_lines(
     owner = np.repeat(np.arange(len(blocks), dtype=np.int32), [len(scan.index) for scan in scans])
     is_activity = _find_places(blocks, scans, _list_activities(store, incidents))
     is_cited = _find_places(blocks, scans, cited)
-    lines = Scan(*map(np.concatenate, zip(*scans, strict=True)))
+    lines = LineMetrics(*map(np.concatenate, zip(*scans, strict=True)))
     del scans
     # Like logins within seconds of each other are one activity, but each has its line.
     is_near = measure_distances(lines.ts, lines.ts, np.sort(lines.ts[is_activity])) <= SAME_ACTIVITY_S
@@ -83,7 +90,7 @@ def collect_raw_lines(
     chosen = _choose(lines, is_cited | is_activity)
     left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
     shapes, counts = np.unique(lines.shape, return_counts=True)
-    total, lines, owner = len(owner), Scan(*(column[chosen] for column in lines)), owner[chosen]
+    total, lines, owner = len(owner), LineMetrics(*(column[chosen] for column in lines)), owner[chosen]
     kept = _read(blocks, owner, lines)
     begins = [one.began for one in incidents if one.began is not None]
     marks = _mark_unusual(lines.ts, kept, counts[np.searchsorted(shapes, lines.shape)].tolist(), begins)
@@ -105,11 +112,11 @@ def collect_raw_lines(
     }
 
 
-def _drop_applications(block: Block, scan: Scan, cited: Sequence[Place]) -> Scan:
+def _drop_applications(block: Block, scan: LineMetrics, cited: Sequence[Place]) -> LineMetrics:
     if not len(scan.index):
         return scan
     is_kept = _find_places([block], [scan], cited) | ~block.find_applications(scan.index)
-    return Scan(*(column[is_kept] for column in scan))
+    return LineMetrics(*(column[is_kept] for column in scan))
 
 
 def _merge_ranges(moments: np.ndarray) -> list[list[float]]:
@@ -156,7 +163,7 @@ def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Pl
                     yield source.path, source.first_line + one.proof.line - 1
 
 
-def _find_places(blocks: Sequence[Block], scans: Sequence[Scan], places: Iterable[Place]) -> np.ndarray:
+def _find_places(blocks: Sequence[Block], scans: Sequence[LineMetrics], places: Iterable[Place]) -> np.ndarray:
     """Return for each scanned line whether it is at one of the places."""
     numbers = defaultdict(list)
     for path, line in places:
@@ -165,7 +172,7 @@ def _find_places(blocks: Sequence[Block], scans: Sequence[Scan], places: Iterabl
     return np.concatenate([np.isin(scan.index + block.first_line, numbers[block.path]) for block, scan in pairs])
 
 
-def _choose(lines: Scan, is_cited: np.ndarray) -> np.ndarray:
+def _choose(lines: LineMetrics, is_cited: np.ndarray) -> np.ndarray:
     """Return the positions of the lines that fit, the most wanted first.
 
     Up to half of the budget goes to the nearest examples of each shape, for which the programs take turns: one that
@@ -181,7 +188,7 @@ def _choose(lines: Scan, is_cited: np.ndarray) -> np.ndarray:
     return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), 1.0)
 
 
-def _fit(lines: Scan, wanted: np.ndarray, share: float) -> np.ndarray:
+def _fit(lines: LineMetrics, wanted: np.ndarray, share: float) -> np.ndarray:
     """Return as many of the wanted lines as a share of the budget holds."""
     wanted = wanted[: int(MAX_LINES * share)]
     return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= MAX_BYTES * share])
@@ -199,7 +206,7 @@ def _count_earlier(keys: np.ndarray) -> np.ndarray:
     return counts
 
 
-def _read(blocks: Sequence[Block], owner: np.ndarray, lines: Scan) -> Kept:
+def _read(blocks: Sequence[Block], owner: np.ndarray, lines: LineMetrics) -> SelectedLines:
     """Read the chosen lines, block by block; times that the scan only estimated are corrected in `lines`."""
     texts, nodes = [""] * len(owner), np.empty(len(owner), object)
     examples: dict[int, LogLine] = {}
@@ -214,10 +221,10 @@ def _read(blocks: Sequence[Block], owner: np.ndarray, lines: Scan) -> Kept:
             if (key := (shape, program[1] if program else None)) not in known:
                 known[key] = found.split(index)
             texts[row], examples[row] = text[:MAX_LINE_BYTES], known[key]
-    return Kept(texts, [node or "" for node in nodes.tolist()], [examples[row] for row in range(len(owner))])
+    return SelectedLines(texts, [node or "" for node in nodes.tolist()], [examples[row] for row in range(len(owner))])
 
 
-def _mark_unusual(ts: np.ndarray, kept: Kept, counts: Sequence[int], begins: Sequence[float]) -> list[int]:
+def _mark_unusual(ts: np.ndarray, kept: SelectedLines, counts: Sequence[int], begins: Sequence[float]) -> list[int]:
     """Return for each line whether it reports TROUBLE, is RARE shortly before an incident, or is PLAIN.
 
     Only lines of other programs are marked: the catalogue and the rules read those of the cluster.  `counts` are how

@@ -44,8 +44,8 @@ MARKED_KINDS = (
 """Kinds of events that stand on the timeline."""
 
 
-def sections(store: Store, findings: Sequence[Finding]) -> Section:
-    """The keys `state`, `invariants`, `fencing`, `operations` and `questions`, and how much of them was left out."""
+def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:
+    """Return the report keys `state`, `invariants`, `fencing`, `operations` and `questions`."""
     nodes, more_nodes = list_node_cases(store)
     resources, more_resources = failed_resources(store)
     cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))

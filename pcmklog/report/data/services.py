@@ -21,11 +21,11 @@ order by coalesce(downtime, 0) desc, resource limit ?
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began nulls first, role"
 
 
-def services(store: Store) -> list[Section]:
-    """The key `services`: those that were down longest first."""
+def list_services(store: Store) -> list[Section]:
+    """Return the report key `services`, starting with those that were down longest."""
     outages: dict[str, list[Section]] = {}
     for row in store.rows(OUTAGES):
-        outages.setdefault(row.resource, []).append(outage(row))
+        outages.setdefault(row.resource, []).append(serialize_outage(row))
     runs = grouped(sorted(store.table("resource_run"), key=lambda run: run.since or 0.0), "resource")
     rows = store.rows(SERVICES, MOST)
     proofs = store.evidences([row.event for row in rows], most=1)
@@ -60,11 +60,11 @@ def _describe_run(run: Row) -> Section:
 def list_outages(rows: Sequence[Row]) -> list[Section]:
     """Return the outages of an incident: those of its resources, then those of whole groups, with their `members`."""
     groups = (row for row in merge_outages(rows) if len(row.resources) > 1)
-    return [*map(outage, rows), *(outage(row) | {"members": [*row.resources]} for row in groups)]
+    return [*map(serialize_outage, rows), *(serialize_outage(row) | {"members": [*row.resources]} for row in groups)]
 
 
-def outage(row: Row) -> Section:
-    """A row of the table `outage`."""
+def serialize_outage(row: Row) -> Section:
+    """Convert a row of the table `outage` to its dictionary in the report."""
     return {
         "resource": row.resource,
         "role": row.role,

@@ -21,8 +21,11 @@ order by list_position(['packages', 'corosync.conf', 'cluster.conf', 'pacemaker.
 """
 
 
-def settings(store: Store) -> list[Section]:
-    """The key `settings`: file, path, `values` by node (`""`: of a file of the whole cluster), whether they differ."""
+def list_settings(store: Store) -> list[Section]:
+    """Return the report key `settings`: each setting with its value on every node, and whether they differ.
+
+    The node `""` stands for a file of the whole cluster.
+    """
     having: dict[str, set[str]] = {}
     values: dict[tuple[str, str], dict[str, str]] = {}
     for row in store.rows(SETTINGS):

@@ -12,8 +12,8 @@ select s.*, f.path, f.first_line from snapshot s join source f on f.id = s.sourc
 """
 
 
-def snapshots(store: Store) -> list[Section]:
-    """One entry for each run of a command, in the order of time; all times are on the cluster's clock."""
+def list_snapshots(store: Store) -> list[Section]:
+    """Return an entry for each run of a status command, in chronological order on the cluster's clock."""
     if not store.has("snapshot"):
         return []
     facts: dict[int, list[Row]] = {}

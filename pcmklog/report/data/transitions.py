@@ -23,7 +23,7 @@ LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "schedu
 def collect_transitions(
     store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], parts: Sequence[Cluster]
 ) -> list[Section]:
-    """Return the key `transitions`: a row for each of the gravest incidents during which something was planned."""
+    """Return the report key `transitions`: what the scheduler planned during the most severe incidents."""
     sizes, budget, rows = {row.id: row.bytes for row in store.table("source")}, MAX_INPUT_BYTES, []
     finder = _PlanFinder()
     for incident in incidents[:MAX_INCIDENTS]:

@@ -14,7 +14,7 @@ from pcmklog.report.postmortem.types import Postmortem
 
 
 class FindingRow(TypedDict):
-    """An element of `findings`."""
+    """A finding as the JSON report has it, in the key `findings`."""
 
     id: str
     key: str
@@ -44,7 +44,7 @@ class FindingRow(TypedDict):
 
 
 class IncidentRow(TypedDict):
-    """An element of `incidents`; `headline`, `root` and `findings` are ids of findings."""
+    """An incident as the JSON report has it; `headline`, `root` and `findings` are ids of findings."""
 
     id: str
     severity: str
@@ -64,7 +64,7 @@ class IncidentRow(TypedDict):
 
 
 class NodeRow(TypedDict):
-    """An element of `nodes`."""
+    """A node as the JSON report has it, in the key `nodes`."""
 
     name: str
     nodeid: str | None
@@ -79,7 +79,7 @@ class NodeRow(TypedDict):
 
 
 class Report(TypedDict, total=False):
-    """The report.  What only the page shows is missing with `page=False`."""
+    """The report as a dictionary. Keys for the HTML page are missing with `page=False`."""
 
     schema: str
     generator: dict[str, str]
