@@ -12,8 +12,8 @@ from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.incident import write_incident
-from pcmklog.report.postmortem.picture import Painter
-from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_not_covered
+from pcmklog.report.postmortem.picture import PictureBuilder
+from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_limitations
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem, make_entry
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import day, full_stop, listing
@@ -26,7 +26,7 @@ GRAVE = ("critical", "error")
 
 
 def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postmortem:
-    """Return the post-mortem; `reports` are those of the report's incidents."""
+    """Build the post-mortem from the report dictionary and the `reports` of its incidents."""
     in_full = [one for at, one in enumerate(reports[:MAX_INCIDENTS]) if at == 0 or one.incident.severity in GRAVE]
     incidents = [*_write_incidents(report, in_full)]
     entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
@@ -46,7 +46,7 @@ def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postm
         "configuration": str(checks.get("summary") or ""),
         "traps": _list_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])]),
         "checked": list_checked(report),
-        "not_covered": list_not_covered(
+        "not_covered": list_limitations(
             report, {facts.format_location(line) for entry in entries for line in entry["lines"]}
         ),
         "needed": [str(row.get("what")) for row in facts.get_rows(report, "lacks")],
@@ -59,7 +59,7 @@ def build_postmortem(report: Report, reports: Sequence[IncidentReport]) -> Postm
 
 def _write_incidents(report: Report, reports: Sequence[IncidentReport]) -> Iterator[Incident]:
     """Yield the incidents; a state or an action that an earlier one has named is not repeated."""
-    painter = Painter(report) if reports else None
+    painter = PictureBuilder(report) if reports else None
     local_times = {finding["id"]: finding["local"] for finding in report["findings"]}
     is_alone = len(report["incidents"]) == 1
     said: set[object] = set()
@@ -92,7 +92,7 @@ def _summarize(report: Report) -> list[Entry]:
 
 
 def suggest_reading(report: Report) -> str:
-    """Return how to read on where no finding has advice: that nothing was found does not show that nothing is wrong."""
+    """Suggest where to look next in the logs, for a report in which no finding has advice."""
     if not report["nodes"]:
         return ""
     bundle = str(facts.get_section(report, "bundle").get("name") or "")

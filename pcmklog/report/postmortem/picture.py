@@ -20,8 +20,8 @@ Period = tuple[int, int, str, str]
 """From and until in milliseconds, the state, and its words."""
 
 
-class Painter:
-    """Draws the incidents of one report."""
+class PictureBuilder:
+    """Builds the picture of nodes and services over time for each incident of a report."""
 
     def __init__(self, report: Report) -> None:
         self.report = report

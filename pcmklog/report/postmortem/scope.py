@@ -29,7 +29,7 @@ def describe_assumed_year(report: Report) -> str:
 
 
 def list_checked(report: Report) -> list[str]:
-    """Return what was read and compared."""
+    """Return sentences on what the analysis read and checked."""
     checked = [full_stop(facts.capitalize_sentence(sentence)) for sentence in facts.describe_coverage(report)]
     if facts.get_rows(report, "incidents"):  # what was read and applied; the rest stands in the incidents
         return [*dict.fromkeys((checked[0], checked[-1]))]
@@ -42,8 +42,8 @@ def list_checked(report: Report) -> list[str]:
     return checked
 
 
-def list_not_covered(report: Report, quoted: Collection[str]) -> list[Entry]:
-    """Return the limits of the logs and of the analysis; requests and the places `quoted` are not repeated."""
+def list_limitations(report: Report, quoted: Collection[str]) -> list[Entry]:
+    """Return the limitations of the logs and of the analysis, without requests and the locations in `quoted`."""
     has_incidents = bool(facts.get_rows(report, "incidents"))
     texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
     entries = [make_entry(text) for text in texts]

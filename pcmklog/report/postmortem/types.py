@@ -21,7 +21,7 @@ LABELS: dict[Part, str] = {
 
 
 class Entry(TypedDict):
-    """A statement with the log lines that prove it."""
+    """A statement in the post-mortem, with the log lines that support it."""
 
     text: str
     quote: str  # the message of the first line, where `text` only introduces it
@@ -42,7 +42,7 @@ class Bar(TypedDict):
 
 
 class Lane(TypedDict):
-    """A node or service in the picture."""
+    """The row of one node or service in an incident's picture."""
 
     name: str
     kind: str
@@ -50,7 +50,7 @@ class Lane(TypedDict):
 
 
 class Mark(TypedDict):
-    """A numbered time in the picture."""
+    """A numbered marker at one time in an incident's picture."""
 
     number: int
     at: str
@@ -98,15 +98,15 @@ class Note(TypedDict):
     incident: int | None
 
 
-class Request(TypedDict):
-    """Where to run which commands, to collect what is missing."""
+class CollectionRequest(TypedDict):
+    """Commands that collect missing files, with a sentence on where to run them."""
 
     text: str
     commands: list[str]
 
 
 class Postmortem(TypedDict):
-    """All that stands before the details."""
+    """The post-mortem that opens a report: summary, incidents, actions, and what was and was not covered."""
 
     title: str
     result: str  # the verdict in a few words
@@ -122,7 +122,7 @@ class Postmortem(TypedDict):
     checked: list[str]
     not_covered: list[Entry]
     needed: list[str]
-    requests: list[Request]
+    requests: list[CollectionRequest]
 
 
 def make_entry(
@@ -134,6 +134,6 @@ def make_entry(
     finding: str | None = None,
     basis: str | None = None,
 ) -> Entry:
-    """Return an entry that has no number yet."""
+    """Build a post-mortem statement that has no marker in the picture yet."""
     kept = [{key: line.get(key) for key in ("node", "file", "line", "text")} for line in lines]
     return {"text": text, "quote": quote, "lines": kept, "at": at, "finding": finding, "basis": basis, "mark": None}
