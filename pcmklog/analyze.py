@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
-    from pcmklog.report.privacy.shown import Shown
+    from pcmklog.report.privacy.shown import Redactor
     from pcmklog.report.privacy.standins import StandIns
     from pcmklog.store import Store
 
@@ -255,18 +255,18 @@ def build_report(
     return pipeline.assemble_report(done, clean, page=page, application_lines=application_lines)
 
 
-def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Shown | None:
+def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Redactor | None:
     """Return the filter that hides secrets and names in all output, or None if nothing is to be hidden."""
-    from pcmklog.report.privacy.shown import Shown
+    from pcmklog.report.privacy.shown import Redactor
 
     if redact is not None:
         from pcmklog.report.privacy.redaction import Redaction
 
-        return Shown(done.store, Redaction(done.store, redact, done.bundle.name))
-    return None if secrets else Shown(done.store)
+        return Redactor(done.store, Redaction(done.store, redact, done.bundle.name))
+    return None if secrets else Redactor(done.store)
 
 
-def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Shown | None:
+def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Redactor | None:
     return make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
 
 

@@ -30,8 +30,8 @@ from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.report.data import assemble
 from pcmklog.report.data.application_lines import mask_application_lines
 from pcmklog.report.data.types import Report
-from pcmklog.report.privacy.known import mark
-from pcmklog.report.privacy.shown import Shown
+from pcmklog.report.privacy.known import clear_unneeded_secret_flags
+from pcmklog.report.privacy.shown import Redactor
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings
@@ -227,7 +227,7 @@ def explain(done: Examined, max_diagnosed: int = MAX_DIAGNOSED) -> Examined:
 
 
 def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
-    mark(done.store)
+    clear_unneeded_secret_flags(done.store)
     is_standard = _is_standard(done.store, options)
     for remark in saved.keep(done.store, done.bundle, target, options["messages"], judged=is_standard, source=source):
         if say := options.get("say"):
@@ -235,7 +235,7 @@ def _save(done: Examined, target: Path, source: Path | None, options: Options) -
 
 
 def assemble_report(
-    done: Examined, clean: Shown | None, *, page: bool = False, application_lines: bool = True
+    done: Examined, clean: Redactor | None, *, page: bool = False, application_lines: bool = True
 ) -> Report:
     """Build the report dictionary, passing its texts through `clean`."""
     report, add_page_data = assemble_in_steps(done, clean, application_lines=application_lines)
@@ -243,7 +243,7 @@ def assemble_report(
 
 
 def assemble_in_steps(
-    done: Examined, clean: Shown | None, *, application_lines: bool = True
+    done: Examined, clean: Redactor | None, *, application_lines: bool = True
 ) -> tuple[Report, Callable[[], Report]]:
     """Return the report without what only the page needs, and a function that returns it with that."""
     reports = explain(done).reports or ()

@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.html import page
-from pcmklog.report.privacy.ordinary import is_ordinary
+from pcmklog.report.privacy.ordinary import is_ordinary_word
 
 
 @pytest.fixture
@@ -132,7 +132,7 @@ def test_a_service_that_has_the_name_of_an_agent_is_not_part_of_the_cluster(repo
     crash = "kernel: {}[9]: segfault at 0 ip 00007f01 sp 00007ffd error 4 in libc.so.6[7f00+1000]"
     ring = "corosync[7]: [QUORUM] Members[1]: 1"
     assert faults(report(ring, crash.format("mysql"))).keys() == faults(report(ring, crash.format("shop"))).keys()
-    assert not is_ordinary("jboss")
+    assert not is_ordinary_word("jboss")
 
 
 def test_an_old_config_version_is_the_cause_of_the_exit(report):

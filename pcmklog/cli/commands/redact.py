@@ -18,7 +18,7 @@ from pcmklog.cli.terminal import CLOSED, out
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
-    from pcmklog.report.privacy.archive import Result
+    from pcmklog.report.privacy.archive import CopyResult
     from pcmklog.report.privacy.redaction import Redaction
 
 COUNTED_KINDS = ("node", "host", "cluster", "resource", "user", "account", "domain", "address", "id")
@@ -64,7 +64,7 @@ def redact(
                 store = Store()
                 arguments = options["progress"], options["messages"], options["given"], options["jobs"]
                 redaction = Redaction(store, known, load(bundles, store, *arguments).name)
-                result = archive.write(bundles, output, redaction, reading.names)
+                result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
         if not reading.quiet and not CLOSED:
             out(_format_summary(output, result, redaction))
         return FINE
@@ -93,7 +93,7 @@ def _notify(sentence: str) -> None:
     print(f"pcmklog: {sentence}", file=sys.stderr)
 
 
-def _format_summary(output: Path, result: Result, redaction: Redaction) -> str:
+def _format_summary(output: Path, result: CopyResult, redaction: Redaction) -> str:
     from pcmklog.report.privacy.archive import LISTING, format_omissions
     from pcmklog.report.wording import flatten_text
 

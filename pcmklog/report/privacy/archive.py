@@ -25,7 +25,7 @@ from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.selection import Omission, Reason, select_files
+from pcmklog.report.privacy.selection import Omission, OmissionReason, select_files
 
 MODES = {".gz": "w:gz", ".tgz": "w:gz", ".bz2": "w:bz2", ".tbz": "w:bz2", ".xz": "w:xz", ".txz": "w:xz", ".tar": "w:"}
 BLOCK = 1 << 20
@@ -45,14 +45,14 @@ generated placeholder that keeps the findings the same. So is {PADDING}, if it e
 """
 
 
-class Result(NamedTuple):
+class CopyResult(NamedTuple):
     """The number of files that were copied, and the reason and redacted name of each that was left out.
 
     `foreign` are the redacted names of the copied logs of other programs.
     """
 
     copied: int
-    left_out: list[tuple[Reason, str]]
+    left_out: list[tuple[OmissionReason, str]]
     foreign: tuple[str, ...] = ()
 
 
@@ -65,13 +65,15 @@ def choose_tar_mode(output: Path) -> str:
     return MODES[output.suffix]
 
 
-def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: Path | None = None) -> Result:
+def write_redacted_copy(
+    paths: Sequence[Path], output: Path, redaction: Redaction, map_path: Path | None = None
+) -> CopyResult:
     """Write the redacted copy of the bundle at `paths`; raise PcmklogError if it cannot be written.
 
     The map is saved before the copy gets its name, so no copy exists without its map.
     """
     selection = select_files(redaction.store)
-    left_out: list[tuple[Reason, str]] = []
+    left_out: list[tuple[OmissionReason, str]] = []
     foreign: list[str] = []
     copied = 0
     open_tar = cast("Callable[..., tarfile.TarFile]", tarfile.open)
@@ -88,12 +90,12 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
                     foreign += [name] if member.path in selection.foreign else []
                     continue
                 # A file that appeared after the analysis is unknown too.
-                default = Omission(Reason.BINARY if member.path in selection.copied else Reason.UNKNOWN)
+                default = Omission(OmissionReason.BINARY if member.path in selection.copied else OmissionReason.UNKNOWN)
                 reason, placeholder = selection.omitted.get(member.path, default)
                 left_out.append((reason, name))
                 if placeholder is not None:
                     _add_file(tar, name, member.mtime, [placeholder])
-            left_out.sort(key=lambda entry: ([*Reason].index(entry[0]), entry[1]))
+            left_out.sort(key=lambda entry: ([*OmissionReason].index(entry[0]), entry[1]))
             if left_out:
                 listing = "\n".join([LISTING_HEADER, *format_omissions(left_out), ""])
                 _add_file(tar, LISTING, None, [listing.encode("utf-8", "backslashreplace")])
@@ -101,12 +103,12 @@ def write(paths: Sequence[Path], output: Path, redaction: Redaction, map_path: P
                 _add_file(tar, PADDING, None, [selection.padding])
         if map_path:
             redaction.standins.save(map_path)
-    return Result(copied, left_out, tuple(foreign))
+    return CopyResult(copied, left_out, tuple(foreign))
 
 
-def format_omissions(left_out: Iterable[tuple[Reason, str]]) -> list[str]:
+def format_omissions(left_out: Iterable[tuple[OmissionReason, str]]) -> list[str]:
     """Return one line for each file that was left out: the reason and the name."""
-    width = max(len(reason.value) for reason in Reason)
+    width = max(len(reason.value) for reason in OmissionReason)
     return [f"  {reason:{width}}  {name}" for reason, name in left_out]
 
 

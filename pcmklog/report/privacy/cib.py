@@ -6,11 +6,11 @@ from functools import cache
 from typing import Any
 
 from pcmklog.parsers.cib.model import Cib
-from pcmklog.report.privacy.masking import Masker, is_secret, secrets
+from pcmklog.report.privacy.masking import Masker, extract_secrets, is_secret
 
 
 def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
-    """Return a JSON document without what stands beside a secret name, and without the secret values of the CIB."""
+    """Mask the secrets in a JSON document: values next to a secret's name, and the secret values of a CIB."""
     hide = cache(Masker(_collect_secrets(cib)).hide)
 
     def clean(value: Any) -> Any:
@@ -28,10 +28,10 @@ def _collect_secrets(cib: Cib) -> set[str]:
     pairs |= {(name, each.value) for node in cib.nodes.values() for name, each in node.attributes.items()}
     secret_names = {name for name in {name for name, _ in pairs} if is_secret(name)}
     found = {value for name, value in pairs if name in secret_names}
-    found.update(secret for value in {value for _, value in pairs} for secret in secrets(value))
+    found.update(secret for value in {value for _, value in pairs} for secret in extract_secrets(value))
     if not found:
         return found
-    from pcmklog.report.privacy.known import is_distinct  # noqa: PLC0415 - it imports the store
+    from pcmklog.report.privacy.known import is_distinctive  # noqa: PLC0415 - it imports the store
 
     names = {name.lower() for name in (*cib.nodes, *cib.resources)}
-    return {value for value in found if is_distinct(value, names)}
+    return {value for value in found if is_distinctive(value, names)}

@@ -48,8 +48,8 @@ Change = tuple[int, int, str]
 """A part of a text by its begin and end, and what it stands for."""
 
 
-class Decoded:
-    """A text with one layer of encoding taken off; it knows where each of its characters came from."""
+class DecodedText:
+    """A text with one layer of encoding removed, which maps each character back to its original position."""
 
     def __init__(self, original: str, changes: Iterable[Change]) -> None:
         parts: list[str] = []
@@ -77,13 +77,13 @@ class Decoded:
         return (begin, end) if behind < 0 else (end + behind, end + behind + 1)
 
 
-def decode(text: str, *, is_url: bool = False) -> Decoded | None:
-    """Take the outermost layer of encoding off a text; return None if it has none.
+def decode_layer(text: str, *, is_url: bool = False) -> DecodedText | None:
+    """Remove the outermost layer of encoding from a text; return None if it has none.
 
     Encoded blanks come last: while they are encoded, a value that has some is still one word.  `is_url` says that an
     outer layer was URL encoding, in which `+` is a blank.
 
-    >>> decode("a%253Db%20c").text, decode("a=b%20c").text, decode("run ['a', '-b', 'c d']").text
+    >>> decode_layer("a%253Db%20c").text, decode_layer("a=b%20c").text, decode_layer("run ['a', '-b', 'c d']").text
     ('a%3Db%20c', 'a=b c', "run [ a -b 'c d']")
     """
     changes = [(*found.span(), _unescape(found[0])) for found in ESCAPE.finditer(text)]
@@ -91,7 +91,7 @@ def decode(text: str, *, is_url: bool = False) -> Decoded | None:
         changes = [(*found.span(), " ") for found in ENCODED_BLANK.finditer(text)]
     if not changes and any(gap in text for gap in ('" ', '",', "',", "' '")):
         changes = [change for found in WORD_LIST.finditer(text) for change in _join_words(text, *found.span())]
-    return Decoded(text, changes) if changes else None
+    return DecodedText(text, changes) if changes else None
 
 
 def rewrite_audit_fields(text: str, change: Callable[[str], str]) -> str:
@@ -100,13 +100,13 @@ def rewrite_audit_fields(text: str, change: Callable[[str], str]) -> str:
     >>> rewrite_audit_fields("cmd=6C73202F", str.upper), rewrite_audit_fields("cmd=6C73202F", str.strip)
     ('CMD="LS /"', 'cmd=6C73202F')
     """
-    plain = spell_audit_fields(text)
+    plain = decode_audit_fields(text)
     if plain != text and (changed := change(plain)) != plain:
         return changed
     return change(text)
 
 
-def spell_audit_fields(text: str) -> str:
+def decode_audit_fields(text: str) -> str:
     """Return the text with audit's hexadecimal fields decoded and in quotes."""
     if "cmd=" in text or "proctitle" in text or "PROCTITLE" in text or " data=" in text:
         text = AUDIT_FIELD.sub(_spell_field, text)
@@ -115,7 +115,7 @@ def spell_audit_fields(text: str) -> str:
 
 
 def blank_argument_names(text: str) -> str:
-    """Return the arguments of audit's EXECVE record without `a0=`, `a1=` ..., each at the position that it had."""
+    """Replace `a0=`, `a1=` ... in audit's EXECVE record by spaces, so that the arguments keep their positions."""
     return EXECVE_NAME.sub(lambda found: " " * len(found[0]), text) if " argc=" in text else text
 
 

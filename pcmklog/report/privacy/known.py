@@ -14,7 +14,7 @@ from pcmklog.database.rawtext import unpacked
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.report.privacy.known_values import STRONG
 from pcmklog.report.privacy.masking import is_secret
-from pcmklog.report.privacy.search import TextSearch
+from pcmklog.report.privacy.search import SecretSearch
 from pcmklog.store import Store, once
 
 SECRET_PATH = re.compile(
@@ -43,13 +43,13 @@ SILENT = frozenset({"checks", "diagnosis", "fleet", "host", "placement", "privac
 """Folders in those that add no words: a password that is such a word is hidden only where its place shows it."""
 
 
-def known_secrets(store: Store) -> frozenset[str]:
-    """The secrets of a bundle that are distinct enough to be hidden wherever they stand."""
+def collect_secrets(store: Store) -> frozenset[str]:
+    """Return the secrets of a bundle that are distinctive enough to be masked wherever they occur."""
     return _known(store)[0]
 
 
-def mark(store: Store) -> None:
-    """Takes the sign from the blocks that add no secret, for a kept database to be opened without a look at them."""
+def clear_unneeded_secret_flags(store: Store) -> None:
+    """Clear the secret flag of log blocks that add no new secret, so that a saved database need not scan them."""
     if store.one("select 1 from duckdb_tables() where table_name = 'chunk' and database_name = 'memory'"):
         secret, places = int(Marker.SECRET), sorted(_known(store)[1])
         store.execute(UNSIGNED, secret, secret, places)
@@ -69,7 +69,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[int]]:
         if not values <= found:
             found |= values
             places.update(blocks)
-    known = (each for value in found if is_distinct(value, names) for each in _spellings(value))
+    known = (each for value in found if is_distinctive(value, names) for each in _spellings(value))
     return frozenset(known), frozenset(places)
 
 
@@ -80,10 +80,10 @@ def _read_password_files(store: Store) -> Iterator[str]:
             yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
 
 
-def is_distinct(value: str, names: Container[str] = ()) -> bool:
-    """Whether a value can be hidden everywhere without harm to ordinary words, numbers and the `names` of the bundle.
+def is_distinctive(value: str, names: Container[str] = ()) -> bool:
+    """Return whether a value can be masked everywhere without hitting ordinary words, numbers or `names`.
 
-    >>> [is_distinct(value) for value in ("S3cr+t!x", "calvin", "admin", "1", "node1")]
+    >>> [is_distinctive(value) for value in ("S3cr+t!x", "calvin", "admin", "1", "node1")]
     [True, True, False, False, False]
     """
     if GENERATED.fullmatch(value):  # as most are where there are many
@@ -96,15 +96,15 @@ def is_distinct(value: str, names: Container[str] = ()) -> bool:
     if value.lower() in names or not value.strip("*"):
         return False
     if value.isalpha() and (value[1:].islower() or value.isupper()):
-        return len(value) >= SHORTEST_WORD and value.lower() not in vocabulary()
+        return len(value) >= SHORTEST_WORD and value.lower() not in load_vocabulary()
     return len(value) >= SHORTEST and not all(
-        part in vocabulary() for part in re.split(r"[^a-z]+", value.lower()) if part
+        part in load_vocabulary() for part in re.split(r"[^a-z]+", value.lower()) if part
     )
 
 
 @lru_cache(1)
-def vocabulary() -> frozenset[str]:
-    """The words of our own texts and of the messages that we know."""
+def load_vocabulary() -> frozenset[str]:
+    """Return the words that occur in pcmklog's own texts and in its message templates."""
     package = resources.files("pcmklog")
     folders = (package.joinpath(*name.split("/")) for name in TALKING)
     texts = (file.read_text("utf-8") for folder in folders for file in _files(folder))
@@ -133,7 +133,7 @@ def _spellings(value: str) -> set[str]:
 def _search_text(store: Store) -> Iterator[tuple[list[int], set[str]]]:
     """Yield what each block of text shows as secrets, with the places of the blocks that it takes to see them."""
     chunks = store.rows(CHUNKS, int(Marker.SECRET))
-    search = TextSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
+    search = SecretSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
     for before, chunk in zip([None, *chunks], chunks, strict=False):
         text = unpacked(store.frames.read(chunk.place, chunk.size))
         if before and before.place + before.size == chunk.place:

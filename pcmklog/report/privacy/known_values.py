@@ -19,8 +19,8 @@ def fold_case(text: str) -> str:
     return (text if text.isascii() else UNCASED.sub("\ufffd", text)).lower()
 
 
-class KnownValues:
-    """A set of values to look for."""
+class ValueMatcher:
+    """Finds any of a set of secret values in a text, ignoring case."""
 
     def __init__(self, values: Collection[str]) -> None:
         self._by_word: dict[str, str] = {}

@@ -24,11 +24,11 @@ import ahocorasick_rs
 
 from pcmklog.report.privacy import encodings, patterns
 from pcmklog.report.privacy.commands import PROGRAMS
-from pcmklog.report.privacy.known_values import KnownValues, fold_case
-from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, Span, compiled
+from pcmklog.report.privacy.known_values import ValueMatcher, fold_case
+from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
 from pcmklog.report.privacy.web import COOKIES, WEB
 
-__all__ = ["HIDDEN", "Masker", "is_secret", "masked", "secrets"]
+__all__ = ["HIDDEN", "Masker", "extract_secrets", "is_secret", "masked"]
 
 MAX_LAYERS = 6  # of encodings within each other
 COVERED = "*" * len(HIDDEN)
@@ -37,11 +37,11 @@ SETTING_PARTS = re.compile(r"[.\[\]]")
 
 
 class Masker:
-    """Hides secrets by their place, and the `known` values wherever they stand."""
+    """Masks secrets that are recognised by their context, and the values in `known` wherever they occur."""
 
     def __init__(self, known: Iterable[str] = ()) -> None:
         values = frozenset(known)
-        self._known = KnownValues(values) if values else None
+        self._known = ValueMatcher(values) if values else None
         self.hide = lru_cache(4096)(self._hide)
         """Return the text without its secrets; what its collector hid by asterisks stays."""
 
@@ -66,8 +66,8 @@ class Masker:
 masked = Masker().hide
 
 
-def secrets(text: str) -> set[str]:
-    """Return the values that `masked` hides, decoded, as far as they are secret in other places too."""
+def extract_secrets(text: str) -> set[str]:
+    """Return the decoded secret values in a text that should be masked in other texts too."""
     found: set[str] = set()
 
     def collect(plain: str) -> str:
@@ -90,7 +90,7 @@ def is_secret(name: str) -> bool:
 @lru_cache(1 << 14)
 def _is_secret_part(part: str) -> bool:
     """Paths hardly repeat in a large CIB, but their parts do."""
-    return SETTING_HINT.search(part.lower()) is not None and compiled(patterns.SETTING).search(part) is not None
+    return SETTING_HINT.search(part.lower()) is not None and compile_pattern(patterns.SETTING).search(part) is not None
 
 
 def _list_parts(value: str, *, is_certain: bool) -> list[str]:
@@ -103,19 +103,19 @@ def _list_parts(value: str, *, is_certain: bool) -> list[str]:
     return [value, *(word for word in words[:1] if not patterns.is_unlike_password(word))]
 
 
-def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.Decoded, ...]]]:
+def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.DecodedText, ...]]]:
     """Yield the text and each decoded form of it, with the layers that lead back to the text, the innermost first."""
     text = encodings.blank_argument_names(text.replace(HIDDEN, COVERED))
-    layers: tuple[encodings.Decoded, ...] = ()
+    layers: tuple[encodings.DecodedText, ...] = ()
     yield text, layers
     is_url = False
-    while len(layers) < MAX_LAYERS and (decoded := encodings.decode(text, is_url=is_url)):
+    while len(layers) < MAX_LAYERS and (decoded := encodings.decode_layer(text, is_url=is_url)):
         is_url = is_url or decoded.text.count("%") < text.count("%")
         text, layers = decoded.text, (decoded, *layers)
         yield text, layers
 
 
-def _find_spans(text: str, known: KnownValues | None) -> Iterator[tuple[int, int]]:
+def _find_spans(text: str, known: ValueMatcher | None) -> Iterator[tuple[int, int]]:
     for plain, layers in _peel(text):
         by_place = ((span.begin, span.end) for span in _match_places(plain))
         for span in (*by_place, *(known.find(fold_case(plain)) if known else ())):
@@ -174,7 +174,7 @@ def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
     return ahocorasick_rs.BytesAhoCorasick(words, implementation=ahocorasick_rs.Implementation.DFA)
 
 
-def _match_places(text: str) -> list[Span]:
+def _match_places(text: str) -> list[SecretSpan]:
     """Return the secrets that show by their place.  Each is covered by asterisks before the next place is tried."""
     low = fold_case(text).replace(FEATURE, " " * len(FEATURE))
     if "op-secure-params" in low:
@@ -187,7 +187,7 @@ def _match_places(text: str) -> list[Span]:
     names = [] if found.isdisjoint(patterns.IN_NAMES) else _names(low, hits)
     if names:
         found.add(ANY_NAME)
-    if not found.isdisjoint(patterns.IN_WORDS) and compiled(patterns.WORDS).search(low):
+    if not found.isdisjoint(patterns.IN_WORDS) and compile_pattern(patterns.WORDS).search(low):
         found.add(ANY_WORD)
     spans = [*_find_beside_names(text)] if "value=" in found and not found.isdisjoint((ANY_NAME, ANY_WORD)) else []
     text = _cover(text, spans)
@@ -196,7 +196,7 @@ def _match_places(text: str) -> list[Span]:
         if way.options and not any(option in low for option in way.options):
             continue
         if program:
-            new = [span for one in compiled(program).finditer(text) for span in way.find(one[0], one.start())]
+            new = [span for one in compile_pattern(program).finditer(text) for span in way.find(one[0], one.start())]
         else:
             new = [*way.find(text)] if way.stands(text, names) else []
         text = _cover(text, new)
@@ -204,7 +204,7 @@ def _match_places(text: str) -> list[Span]:
     return spans
 
 
-def _cover(text: str, spans: list[Span]) -> str:
+def _cover(text: str, spans: list[SecretSpan]) -> str:
     if not spans:
         return text
     characters = [*text]
@@ -216,7 +216,7 @@ def _cover(text: str, spans: list[Span]) -> str:
 def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
     """Where each of NAMES begins: around the words that were found, of which a long line of XML has few."""
     words, _, _ = _finder()
-    search = compiled(patterns.NAMES).search
+    search = compile_pattern(patterns.NAMES).search
     found: list[int] = []
     for number, begin, end in hits:
         if words[number] in patterns.IN_NAMES:
@@ -227,11 +227,11 @@ def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
     return found
 
 
-def _find_beside_names(text: str) -> Iterator[Span]:
+def _find_beside_names(text: str) -> Iterator[SecretSpan]:
     """Yield the values that stand beside their name: in elements of a CIB, and in its changes as they are logged."""
     for element in patterns.ELEMENT.finditer(text):
-        if compiled(patterns.NAMED).search(element[0]):
+        if compile_pattern(patterns.NAMED).search(element[0]):
             yield from patterns.BESIDE.find(element[0], element.start())
     for line in re.finditer(r".+", text):
-        if compiled(patterns.CHANGE).search(line[0]):
+        if compile_pattern(patterns.CHANGE).search(line[0]):
             yield from patterns.CHANGED.find(line[0], line.start())

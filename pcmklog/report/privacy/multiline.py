@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.report.privacy.masking import secrets
+from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import KEY_BEGINS, KEY_ENDS, NAMES, is_random, is_unlike_password
 
 KEY_BLOCK = compile_lazily(KEY_BEGINS)
@@ -36,7 +36,7 @@ NUMBER = compile_lazily(r"\d+")
 MAX_HEADER = 200
 
 
-def find_in_blocks(text: str) -> Iterator[str]:
+def find_key_material(text: str) -> Iterator[str]:
     """Yield the lines of private keys without what a log put around them, and the tokens of pcsd."""
     for tokens in TOKENS.findall(text):
         yield from TOKEN.findall(tokens)
@@ -46,13 +46,13 @@ def find_in_blocks(text: str) -> Iterator[str]:
         yield from _read_key(ESCAPED_BREAK.sub("\n", body).split("\n"))
 
 
-def find_open_key(text: str) -> int | None:
-    """Return where a private key begins that may go on behind the end of the text."""
+def find_unterminated_key(text: str) -> int | None:
+    """Return the position of a private key that may continue past the end of the text, or None."""
     begin = text.rfind("-----BEGIN", max(len(text) - MAX_KEY_CHARACTERS, 0))
     return begin if begin >= 0 and KEY_BLOCK.match(text, begin) and "-----END" not in text[begin:] else None
 
 
-def find_in_next_line(line: str, below: str) -> set[str]:
+def find_continued_secrets(line: str, below: str) -> set[str]:
     """Return the secrets of the first line in `below` that has text, if it continues `line`.
 
     It does if `line` ends in a backslash, in the name of a secret or within its quotes, or announces a password.
@@ -76,8 +76,8 @@ def find_in_next_line(line: str, below: str) -> set[str]:
     if not (is_continued or is_value or QUOTED_START.match(value)):
         return set()
     if line.endswith(">"):  # an element of XML, whose end is on a later line
-        return secrets(f"{line}{value}</") - secrets(line)
-    return secrets(line.removesuffix("\\") + " " + value) - secrets(line)
+        return extract_secrets(f"{line}{value}</") - extract_secrets(line)
+    return extract_secrets(line.removesuffix("\\") + " " + value) - extract_secrets(line)
 
 
 def _read_key(lines: list[str]) -> Iterator[str]:

@@ -10,8 +10,8 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.database.rawtext import unpacked
 from pcmklog.ingest.identity.nodes import COMMON
-from pcmklog.report.privacy.known import vocabulary
-from pcmklog.report.privacy.ordinary import is_ordinary, is_system_user
+from pcmklog.report.privacy.known import load_vocabulary
+from pcmklog.report.privacy.ordinary import is_ordinary_word, is_system_user
 from pcmklog.report.privacy.parameters import extract_names, find_parameters
 from pcmklog.store import Store
 
@@ -125,15 +125,15 @@ PUBLIC_DOMAINS = frozenset(
 )
 
 
-class Names(NamedTuple):
-    """What a bundle reveals: sorted names by kind, the names that stay because they are common words, and node ids."""
+class IdentifyingNames(NamedTuple):
+    """The names in a bundle by kind, those that stay because they are common words, and the node ids."""
 
     by_kind: dict[str, list[str]]
     kept: list[str]
     node_ids: list[int]
 
 
-def collect_names(store: Store) -> Names:
+def collect_names(store: Store) -> IdentifyingNames:
     """Collect names from the tables and from the text of all files, including those that a copy leaves out."""
     found: dict[str, set[str]] = {kind: set() for kind in KINDS}
     for kind, query in (("node", NODES), ("host", HOSTS), ("resource", RESOURCES), ("cluster", CLUSTERS)):
@@ -161,7 +161,7 @@ def collect_names(store: Store) -> Names:
         kept |= ordinary
         by_kind[kind] = sorted(name for name in names if name.lower() not in taken)
         taken |= {name.lower() for name in names}
-    return Names(by_kind, sorted(name for name in kept if name.lower() not in taken), sorted(node_ids))
+    return IdentifyingNames(by_kind, sorted(name for name in kept if name.lower() not in taken), sorted(node_ids))
 
 
 def find_bundle_labels(store: Store, bundle: str) -> list[str]:
@@ -175,7 +175,9 @@ def find_bundle_labels(store: Store, bundle: str) -> list[str]:
     nodes = {row.host.lower() for row in store.table("node_alias")}
     # The analysis reads the names of nodes, and of the folders that sos and supportconfig make.
     labels += sorted(name for name in folders - COMMON if name.lower() not in nodes and not kinds.marks(f"{name}/"))
-    return [name for name in labels if not all(one.isdigit() or is_ordinary(one) for one in re.findall(r"\w+", name))]
+    return [
+        name for name in labels if not all(one.isdigit() or is_ordinary_word(one) for one in re.findall(r"\w+", name))
+    ]
 
 
 def _find_names(text: bytes, *, is_log: bool) -> Iterator[tuple[str, str]]:
@@ -206,7 +208,7 @@ def _add_parameter_values(store: Store, found: dict[str, set[str]], values: dict
     A name is replaced wherever it stands, and a parameter can hold any word. So the words that rules may look for
     stay, and so do the names of agents: `user=oracle` must not rename `ocf:heartbeat:oracle`.
     """
-    protected = vocabulary() | {row.name for row in store.rows(AGENTS)}
+    protected = load_vocabulary() | {row.name for row in store.rows(AGENTS)}
     known = {name.lower() for names in found.values() for name in names}
     kept = set()
     values["host"] = _split_domains(values["host"] - found["id"], values["domain"])
@@ -228,7 +230,7 @@ def _filter_names(kind: str, candidates: set[str]) -> tuple[set[str], set[str]]:
     names = {name for name in candidates if PLAUSIBLE.fullmatch(name) and not ADDRESS.fullmatch(name)}
     if kind == "user":
         return {name for name in names if not is_system_user(name)}, set()
-    ordinary = {name for name in names if is_ordinary(name)}
+    ordinary = {name for name in names if is_ordinary_word(name)}
     if kind == "domain":
         return names - ordinary - PUBLIC_DOMAINS, set()
     return names - ordinary, set() if kind == "host" else ordinary

@@ -27,10 +27,10 @@ def _of_messages() -> frozenset[str]:
     )
 
 
-def is_ordinary(name: str) -> bool:
-    """Whether a name cannot be told from the words of log lines.
+def is_ordinary_word(name: str) -> bool:
+    """Return whether a name is indistinguishable from the ordinary words of log lines.
 
-    >>> [is_ordinary(name) for name in ("cluster", "start", "pacemaker-based", "db1")]
+    >>> [is_ordinary_word(name) for name in ("cluster", "start", "pacemaker-based", "db1")]
     [True, True, True, False]
     """
     if len(name) == 1:  # as much as any digit of a ring id
@@ -39,5 +39,5 @@ def is_ordinary(name: str) -> bool:
 
 
 def is_system_user(name: str) -> bool:
-    """Whether a user is on every machine, or no name at all."""
-    return name.lower() in _lists()["users"] or is_ordinary(name)
+    """Return whether a user name is a standard system account or an ordinary word."""
+    return name.lower() in _lists()["users"] or is_ordinary_word(name)

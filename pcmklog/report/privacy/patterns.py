@@ -75,13 +75,13 @@ SHORTEST = 6  # letters of a password that is known by its look only
 
 
 @cache
-def compiled(expression: str) -> re.Pattern[str]:
-    """The expression, compiled when a text first has a word for it: there are a hundred, and a bundle needs few."""
+def compile_pattern(expression: str) -> re.Pattern[str]:
+    """Compile a regular expression on first use and cache it; a bundle needs few of the hundred patterns."""
     return re.compile(expression)
 
 
-def is_plain(value: str) -> bool:
-    """A time, a port, a path, or a word that says that there is nothing."""
+def is_harmless_value(value: str) -> bool:
+    """Return whether a value is a time, a port, a path or a word that means "no value"."""
     return PLAIN_ARGUMENT.fullmatch(value) is not None or _nothing(value)
 
 
@@ -89,13 +89,13 @@ def _nothing(value: str) -> bool:
     return value.lower().rstrip(".,:") in MEANS_NOTHING
 
 
-def prose(value: str) -> bool:
-    """A word that follows in sentences."""
+def is_prose_word(value: str) -> bool:
+    """Return whether a value is an ordinary word of a sentence, and not a secret."""
     return value.lower().rstrip(".,:;!?)") in PROSE or _nothing(value)
 
 
 def _word(value: str) -> bool:
-    return is_plain(value) or prose(value)
+    return is_harmless_value(value) or is_prose_word(value)
 
 
 def _directive(value: str) -> bool:
@@ -104,15 +104,15 @@ def _directive(value: str) -> bool:
 
 
 def is_unlike_password(value: str) -> bool:
-    """No text of mixed letters, digits and signs, as passwords are: for places where any word may follow."""
+    """Return whether a value lacks a password's length or mix of characters, or is a version or a plain word."""
     kinds = (str.islower, str.isupper, str.isdigit, "!#$%^&*+~?=".__contains__)
     mixed = sum(any(map(is_kind, value)) for is_kind in kinds) > 2
-    return len(value) < SHORTEST or not mixed or VERSION.match(value) is not None or prose(value)
+    return len(value) < SHORTEST or not mixed or VERSION.match(value) is not None or is_prose_word(value)
 
 
-def argument(value: str) -> bool:
-    """A number, a path or a level of logs, as options of other programs have them."""
-    return is_plain(value) or value.lower().rpartition(".")[2] in LEVELS
+def is_harmless_argument(value: str) -> bool:
+    """Return whether a value is a number, a path or a log level, as in the options of other programs."""
+    return is_harmless_value(value) or value.lower().rpartition(".")[2] in LEVELS
 
 
 def _is_no_key(value: str) -> bool:
@@ -143,16 +143,16 @@ def _never(_value: str) -> bool:
     return False
 
 
-class Span(NamedTuple):
-    """Where a secret stands in a text.  One that is not certain may be a harmless name, which stays elsewhere."""
+class SecretSpan(NamedTuple):
+    """The position of a secret in a text. An uncertain one may be a harmless name, and is not masked elsewhere."""
 
     begin: int
     end: int
     is_certain: bool = True
 
 
-class Way(NamedTuple):
-    """A place where secrets stand; without one of `needs` in the text in lower case it need not be looked for."""
+class SecretPattern(NamedTuple):
+    """A regular expression for a secret; it is only tried on text that has one of the words in `needs`."""
 
     needs: frozenset[str]
     expression: str
@@ -164,21 +164,23 @@ class Way(NamedTuple):
 
     def stands(self, text: str, names: Sequence[int]) -> bool:
         """Whether there may be something to replace; `names` is where each of NAMES begins in the text."""
-        return not self.begins_with_name or any(compiled(self.expression).match(text, at) for at in names)
+        return not self.begins_with_name or any(compile_pattern(self.expression).match(text, at) for at in names)
 
-    def find(self, text: str, offset: int = 0) -> Iterator[Span]:
+    def find(self, text: str, offset: int = 0) -> Iterator[SecretSpan]:
         """Yield the secrets of a text that begins at `offset`; asterisks are none, nor is the path of a key's file."""
-        for found in compiled(self.expression).finditer(text):
+        for found in compile_pattern(self.expression).finditer(text):
             group = "quoted" if found["quoted"] else "bare"
             value = found[group] or ""
             is_file = KEY_FILE.fullmatch(value) and "key" in found["head"].lower()
             if not COVERED_VALUE.fullmatch(value) and not is_file and not self.exempt(value):
-                yield Span(found.start(group) + offset, found.end(group) + offset, self.is_certain)
+                yield SecretSpan(found.start(group) + offset, found.end(group) + offset, self.is_certain)
 
 
-def way(needs: str, head: str, value: str = VALUE, exempt: Callable[[str], bool] = _never) -> Way:
-    """The place behind `head`; `needs` are separated by blanks."""
-    return Way(frozenset(needs.split()), f"(?im)(?P<head>{head}){value}", exempt, head.startswith(NAMES))
+def make_secret_pattern(
+    needs: str, head: str, value: str = VALUE, exempt: Callable[[str], bool] = _never
+) -> SecretPattern:
+    """Build the pattern for a secret after the prefix `head`; the words in `needs` are separated by spaces."""
+    return SecretPattern(frozenset(needs.split()), f"(?im)(?P<head>{head}){value}", exempt, head.startswith(NAMES))
 
 
 ANY_NAME, ANY_WORD = "<name>", "<word>"
@@ -201,186 +203,200 @@ KEY = (
 PARTICIPLE = r"(?-i:[a-z]+(?:ed|ing|ly|en)) [a-z]"
 WAYS = (
     # The quote of an assignment stands before its name: Environment="A=x y".  Not so that of a shell's command.
-    way(
+    make_secret_pattern(
         "<name> <word> _key=",
         rf"""(?=[\\"'])(?<!-c )(?<!cmd=)(?<!title=)(?<![^\s=\[(,])(?P<around>\\*["'])(?=[\w.-]{{1,80}}=)"""
         rf"[\w.-]{{0,60}}?(?:{NAMES}{REST}|{WORDS}|(?-i:_KEY))=",
         NO_QUOTES + r"""(?P<bare>[^\s"'\\]+(?: +(?![\w.-]+=|-)[^\s"'\\]+){1,12})(?=(?P=around))""",
     ),
     # In a connection string of ODBC or ADO.NET a value ends at a semicolon, or is in braces.
-    way(
+    make_secret_pattern(
         "<name> pwd",
         r"; ?(?:password|pwd) ?= ?",
         NO_QUOTES + r"""(?P<bare>\{(?:[^}\n]|\}\}){1,200}\}|[^\s;"'=/{][^\n;"'=]{0,100}(?<! )(?=;[\w ]{1,40}=))""",
     ),
     # In YAML a value without quotes ends with its line.
-    way(
+    make_secret_pattern(
         "<name>",
         rf"^[ \t-]*[\w.-]{{0,60}}{NAMES}{REST}:[ \t]+",
         NO_QUOTES + r"""(?P<bare>[^\s"']+(?: [^\s#]\S*){1,8})$""",
         lambda value: not is_random(value.rpartition(" ")[2]),
     ),
     # So it does in files of properties, whose lines a log repeats behind its header.
-    way(
+    make_secret_pattern(
         "<name>",
         rf"{NAMES}{REST}(?: =|:) +(?!{SENTENCE})",
         NO_QUOTES + r"""(?P<bare>[^\s"'=,;]+(?: [^\s"'=,;(]+){1,3})$""",
         _has_no_later_secret,
     )._replace(is_certain=False),
-    way("<name>", r"\bpassword\s*/\*.{0,200}?\*/\s*", QUOTED + "(?P<bare>)"),
-    way("<name>", rf"{NAMES}{REST}{CLOSED}(?:=>?|:=){UNLESS_EMPTY}", exempt=_nothing),
-    way("<name>", rf"{NAMES}{REST}{CLOSED}(?:::?+|\uff1a)[ \t]*(?!{SENTENCE})", exempt=prose),
-    way("_key", rf"(?=(?-i:[A-Z0-9]+_KEY)){KEY}{CLOSED}[=:]{UNLESS_EMPTY}(?!{SENTENCE})", exempt=_is_no_key),
-    way("key", rf"{KEY}{CLOSED}(?:=>?|:){UNLESS_EMPTY}", exempt=_is_not_random),
-    way("<word>", rf"{WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word),
-    way("auth", r"""(?:auth(?:entication)?["']?\s*=\s*|--auth\s+)["']?[\w.@-]+:""", exempt=is_plain),
+    make_secret_pattern("<name>", r"\bpassword\s*/\*.{0,200}?\*/\s*", QUOTED + "(?P<bare>)"),
+    make_secret_pattern("<name>", rf"{NAMES}{REST}{CLOSED}(?:=>?|:=){UNLESS_EMPTY}", exempt=_nothing),
+    make_secret_pattern("<name>", rf"{NAMES}{REST}{CLOSED}(?:::?+|\uff1a)[ \t]*(?!{SENTENCE})", exempt=is_prose_word),
+    make_secret_pattern(
+        "_key", rf"(?=(?-i:[A-Z0-9]+_KEY)){KEY}{CLOSED}[=:]{UNLESS_EMPTY}(?!{SENTENCE})", exempt=_is_no_key
+    ),
+    make_secret_pattern("key", rf"{KEY}{CLOSED}(?:=>?|:){UNLESS_EMPTY}", exempt=_is_not_random),
+    make_secret_pattern("<word>", rf"{WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word),
+    make_secret_pattern(
+        "auth", r"""(?:auth(?:entication)?["']?\s*=\s*|--auth\s+)["']?[\w.@-]+:""", exempt=is_harmless_value
+    ),
     # corosync.conf, its map in memory, and authkeys of Heartbeat.
-    way("key", r"^[ \t]*key[ \t]*:[ \t]*", exempt=is_plain),
-    way("totem.key", r"\btotem\.key[ \t]*(?:\(\w+\)[ \t]*)?[=:][ \t]*", exempt=is_plain),
-    way("sha1 md5", r"^[ \t]*\d+[ \t]+(?:sha1|md5)[ \t]+", VALUE + r"(?=[ \t]*$)"),
+    make_secret_pattern("key", r"^[ \t]*key[ \t]*:[ \t]*", exempt=is_harmless_value),
+    make_secret_pattern("totem.key", r"\btotem\.key[ \t]*(?:\(\w+\)[ \t]*)?[=:][ \t]*", exempt=is_harmless_value),
+    make_secret_pattern("sha1 md5", r"^[ \t]*\d+[ \t]+(?:sha1|md5)[ \t]+", VALUE + r"(?=[ \t]*$)"),
     # Names and values side by side: in XML, and as objects of JSON.
-    way("<name>", rf"""{NAMES}{REST}(?:&quot;|\\*["'])?\s+value="""),
-    way(
+    make_secret_pattern("<name>", rf"""{NAMES}{REST}(?:&quot;|\\*["'])?\s+value="""),
+    make_secret_pattern(
         "<name> <word>",
         rf"""<(?:[\w:.-]{{0,60}}|[^<>]{{0,200}}\s(?:name|key|id)=["'][^"'<>]{{0,60}})(?:{NAMES}|{WORDS})[^<>]{{0,200}}>"""
         r"(?:\s*</\w+>\s*<\w*value>)?(?!\s*<)",
         NO_QUOTES + "(?P<bare>[^<]+)(?=</)",
     ),
-    way("<name>", rf"{NAMES}{REST}>\s*<!\[CDATA\[", NO_QUOTES + r"(?P<bare>.+?)(?=\]\]>|$)"),
-    way("<name>", rf"{NAMES}{REST}\s*</\w+>\s*<\w*value>", NO_QUOTES + "(?P<bare>[^<]+)(?=</)"),
-    way("<name>", rf"""{NAMES}{REST}\\*["']\s*,\s*\\*["']\w*value\\*["']\s*:\s*"""),
+    make_secret_pattern("<name>", rf"{NAMES}{REST}>\s*<!\[CDATA\[", NO_QUOTES + r"(?P<bare>.+?)(?=\]\]>|$)"),
+    make_secret_pattern("<name>", rf"{NAMES}{REST}\s*</\w+>\s*<\w*value>", NO_QUOTES + "(?P<bare>[^<]+)(?=</)"),
+    make_secret_pattern("<name>", rf"""{NAMES}{REST}\\*["']\s*,\s*\\*["']\w*value\\*["']\s*:\s*"""),
     # Options of commands.
-    way(
+    make_secret_pattern(
         "<name> <word> --key -psk",
         rf"-(?<![\w-]-)-?(?:[\w-]{{0,40}}{NAMES}{REST}|(?:{REST}[-_])?(?:pass|pwd|pw|token|community|key|psk))"
         rf"{OPTION}(?!-)",
-        exempt=argument,
+        exempt=is_harmless_argument,
     ),
-    way("<name>", rf"{NAMES}\S{{0,60}}\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
-    way("_pw -pw", rf"[_-]pw\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
-    way("-p", rf"""\s["']?{USER}\s*\S+\s(?:[^|\n]{{0,300}}\s)?["']?-p{FOLLOWS}(?!-)""", exempt=argument),
-    way(
+    make_secret_pattern("<name>", rf"{NAMES}\S{{0,60}}\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
+    make_secret_pattern("_pw -pw", rf"[_-]pw\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
+    make_secret_pattern(
+        "-p", rf"""\s["']?{USER}\s*\S+\s(?:[^|\n]{{0,300}}\s)?["']?-p{FOLLOWS}(?!-)""", exempt=is_harmless_argument
+    ),
+    make_secret_pattern(
         "-u",
         r"\b(?:curl|wget|https?|\w+client|etcdctl)\b[^|\n]{0,300}?"
         r"""\s(?:-u|--user|--proxy-user|-U)(?:\s*|=)["']?[\w.@\\-]+[:%](?!//)""",
     ),
-    way(
+    make_secret_pattern(
         "echo yes printf",
         r"""\b(?:echo|yes|printf)\s+(?:-\w+\s+|["']?%s\S*\s+)*+""",
         VALUE + r"(?=[^|\n]{0,80}(?:\|[^|]{0,40}(?:passwd|sudo\s+-S|cryptsetup|kinit)"
         r"|>>?\s*\S*(?:authkey|passw|secret|pwdfile|cookie|credential)))",
     ),
-    way("<<<", r"\b(?:passwd|sudo\s+-S|cryptsetup|kinit)\b[^|\n]{0,200}<<<\s*"),
-    way("assword:", r"assword:[^\n]*\bsend\s+(?:--\s+)?", QUOTED + "(?P<bare>)"),
-    way(
+    make_secret_pattern("<<<", r"\b(?:passwd|sudo\s+-S|cryptsetup|kinit)\b[^|\n]{0,200}<<<\s*"),
+    make_secret_pattern("assword:", r"assword:[^\n]*\bsend\s+(?:--\s+)?", QUOTED + "(?P<bare>)"),
+    make_secret_pattern(
         "sqlplus rman dp dgmgrl brconnect thin:",
         r"\b(?:sqlplus|rman(?:\s+target)?|expdp|impdp|dgmgrl|brconnect|thin:)\s*(?:-\w+\s+)*\w+/",
         VALUE + r"(?=@|\s|$)",
     ),
-    way("connect", r"\bconnect\s+\w+/", VALUE + r"(?=@|\s|$)", is_unlike_password),
+    make_secret_pattern("connect", r"\bconnect\s+\w+/", VALUE + r"(?=@|\s|$)", is_unlike_password),
     # Commands of Redis, as they are typed and as its MONITOR shows them.
-    way("auth", r"(?<![\w-])(?-i:AUTH) (?:\w+ )?", VALUE + r"(?=\s*$)", is_unlike_password),
-    way('"auth-pass"', r'"auth-pass" ', QUOTED + "(?P<bare>)"),
-    way("setuser", r"""\bsetuser\b[^\n>]{1,300}[\s"']>(?![\s>])"""),
+    make_secret_pattern("auth", r"(?<![\w-])(?-i:AUTH) (?:\w+ )?", VALUE + r"(?=\s*$)", is_unlike_password),
+    make_secret_pattern('"auth-pass"', r'"auth-pass" ', QUOTED + "(?P<bare>)"),
+    make_secret_pattern("setuser", r"""\bsetuser\b[^\n>]{1,300}[\s"']>(?![\s>])"""),
     # What is told in sentences, and in files without a sign between.
-    way("<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?:\d{{1,2}}\s+)?+(?!-)", exempt=prose),
-    way("<name>", rf"^[ \t]*[\w.-]*{NAMES}[\w-]*[ \t]+", VALUE + r"(?=[ \t]*$)", exempt=_directive),
-    way("<name>", rf"""{NAMES}[\w-]{{0,20}}\s+(?!\\*["'`]\s)""", QUOTED + "(?P<bare>)"),
-    way(
+    make_secret_pattern(
+        "<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?:\d{{1,2}}\s+)?+(?!-)", exempt=is_prose_word
+    ),
+    make_secret_pattern("<name>", rf"^[ \t]*[\w.-]*{NAMES}[\w-]*[ \t]+", VALUE + r"(?=[ \t]*$)", exempt=_directive),
+    make_secret_pattern("<name>", rf"""{NAMES}[\w-]{{0,20}}\s+(?!\\*["'`]\s)""", QUOTED + "(?P<bare>)"),
+    make_secret_pattern(
         "<name> token",
         r"\b(?:password|passwd|passphrase|secret|token)\s+(?:(?:for|of)\s+(?:\w+\s+)?\S+\s+)?"
         rf"(?:is|was|to|(?:set|changed)\s+to)\s+(?!{PARTICIPLE})",
-        exempt=prose,
+        exempt=is_prose_word,
     ),
-    way("<name>", r"\bpassword\s+for\s+\S{1,200}\s*=\s*(?!password\()", exempt=prose),
-    way(
+    make_secret_pattern("<name>", r"\bpassword\s+for\s+\S{1,200}\s*=\s*(?!password\()", exempt=is_prose_word),
+    make_secret_pattern(
         "<name>",
         r"\b(?:password|passphrase|token|secret)\s+(?:is|was|has\s+been)(?:\s+(?:now|generated|created|set|reset))*+"
         rf"(?:\s+(?:for|to|as)(?:\s+user)?(?:\s+\S{{1,100}}?)?)?:[ \t]+(?!{SENTENCE})",
         NO_QUOTES + r"(?P<bare>\S+)(?=\s*$)",
         exempt=_word,
     ),
-    way(
+    make_secret_pattern(
         "<name>",
         rf"\b(?:password|passwd|passphrase)\s+(?:for|of)\s+(?:user\s+)?+\S{{1,100}}?:[ \t]+(?!{SENTENCE})",
-        exempt=prose,
+        exempt=is_prose_word,
     ),
-    way(
+    make_secret_pattern(
         "<name>",
         rf"{NAMES}\w{{0,5}}(?: [^\s:=]{{1,60}}){{1,8}} ?: +",
         NO_QUOTES + r"(?P<bare>\S+)(?=\s*$)",
         exempt=_is_not_random,
     )._replace(is_certain=False),
-    way("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+\S+\s+to\s+", exempt=prose),
-    way("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+", exempt=prose),
-    way("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:\d\s+)?+", exempt=is_unlike_password),
-    way(
+    make_secret_pattern(
+        "<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+\S+\s+to\s+", exempt=is_prose_word
+    ),
+    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+", exempt=is_prose_word),
+    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:\d\s+)?+", exempt=is_unlike_password),
+    make_secret_pattern(
         "login logon credential",
         r"\b(?:login|logon|credentials?)\s+(?:with|as|using)\s+[\w.-]+[/:]",
         exempt=is_unlike_password,
     ),
-    way(
+    make_secret_pattern(
         "auth_pass auth-pass <name> requirepass masterauth pw",
         r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|masterauth|bindpw|bindpassword|insecure-password"
         r"|rootpw(?:\s+--\w+)*+|pre-shared-key|(?:login|user)\s+\S+\s+password(?:\s+\d{1,2}(?=\s))?+)\s+",
     ),
-    way(
+    make_secret_pattern(
         "community com2sec sink identified inguser radius tacacs pre-shared",
         r"\b(?:r[ow]community6?|(?:trap|def)community|snmp\S*\s+community|com2sec\s+\S+\s+\S+"
         r"|(?:trap2?|inform)sink\s+\S+|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using)(?!\s+password\b(?=\s*[('\"]))|pre-shared-key"
         r"|(?:radius|tacacs)\S*\s+key|(?:incoming|outgoing)user\s+\S+)\s+",
     ),
-    way("identified", r"\bidentified\s[^;\n]{1,300}?\sreplace\s+", QUOTED + "(?P<bare>)"),
-    way(
+    make_secret_pattern("identified", r"\bidentified\s[^;\n]{1,300}?\sreplace\s+", QUOTED + "(?P<bare>)"),
+    make_secret_pattern(
         "crypt(",
         r"""\b(?:pgp_sym|aes|des)_(?:en|de)crypt\((?:'[^']{0,2000}'|[^,'()]{1,200}),\s*""",
         QUOTED + "(?P<bare>)",
     ),
     # What audit records of the keys that were typed at the prompt for a password.
-    way(" data=", r"""\bcomm="?(?:su|sudo|passwd|login|ssh|kinit)"? data=(?=")"""),
-    way("createuser", r"\bcreateuser\s+\S+\s+(?:md5|sha\S*)\s+(?:\"[^\"]*\"|\S+)\s+(?:des|aes\S*)\s+"),
-    way("createuser", r"\bcreateuser\s+\S+\s+(?:md5|sha\S*)\s+"),
-    way("usmuser", r"\busmuser\s+(?:\S+\s+){6}", REST_OF_LINE),
-    way("stonith_host", r"\bstonith_host\s+(?:\S+\s+){4}", REST_OF_LINE),
-    way(
+    make_secret_pattern(" data=", r"""\bcomm="?(?:su|sudo|passwd|login|ssh|kinit)"? data=(?=")"""),
+    make_secret_pattern("createuser", r"\bcreateuser\s+\S+\s+(?:md5|sha\S*)\s+(?:\"[^\"]*\"|\S+)\s+(?:des|aes\S*)\s+"),
+    make_secret_pattern("createuser", r"\bcreateuser\s+\S+\s+(?:md5|sha\S*)\s+"),
+    make_secret_pattern("usmuser", r"\busmuser\s+(?:\S+\s+){6}", REST_OF_LINE),
+    make_secret_pattern("stonith_host", r"\bstonith_host\s+(?:\S+\s+){4}", REST_OF_LINE),
+    make_secret_pattern(
         "authentication-key digest-key isakmp",
         r"\b(?:authentication-key|message-digest-key\s+\d+\s+md5|isakmp\s+key)\s+(?:\d\s+)?+",
     ),
-    way("text", r"^[ \t]*(?:vrrp\s+\d+\s+)?authentication\s+text\s+"),
-    way("=s:", r"\bkey\d?=s:"),
-    way("~* allkeys", r"\buser\s+\S+\s+on\s+>"),
-    way("iscsi:", r"\biscsi:[^\s:@]+:", NO_QUOTES + r"(?P<bare>[^\s@]+)(?=@)"),
-    way("secret,", r"\bsecret,\S{0,200}\bdata="),
-    way("securestring", r"\bconvertto-securestring\s+(?:-string\s+)?+"),
+    make_secret_pattern("text", r"^[ \t]*(?:vrrp\s+\d+\s+)?authentication\s+text\s+"),
+    make_secret_pattern("=s:", r"\bkey\d?=s:"),
+    make_secret_pattern("~* allkeys", r"\buser\s+\S+\s+on\s+>"),
+    make_secret_pattern("iscsi:", r"\biscsi:[^\s:@]+:", NO_QUOTES + r"(?P<bare>[^\s@]+)(?=@)"),
+    make_secret_pattern("secret,", r"\bsecret,\S{0,200}\bdata="),
+    make_secret_pattern("securestring", r"\bconvertto-securestring\s+(?:-string\s+)?+"),
     # Names and values as arguments: define('DB_PASSWORD', 'x'), db.auth("admin", "x").
-    way("<name>", rf"""\(\s*["'][\w.-]{{0,60}}{NAMES}[\w.-]{{0,60}}["']\s*,\s*""", QUOTED + r"(?P<bare>)(?=\s*\))"),
-    way(".auth(", r"""\.auth\(\s*["'][^"'\n]{1,99}["']\s*,\s*""", QUOTED + "(?P<bare>)"),
-    way("password(", r"\bpassword\(\s*", QUOTED + "(?P<bare>)"),
-    way("stats", r"\bstats\s+auth\s+[^\s:]+:"),
-    way("ommysql ompgsql", r":om(?:my|pg)sql:(?:[^\s,]+,){3}"),
-    way("$user", r"^\$user\d+\$=", exempt=is_plain),
-    way("sst_auth", r"""sst_auth["']?\s*:\s*["']?[\w.@-]+:"""),
-    way("]:587 ]:465 ]:25", r"^\[[\w-]+(?:\.[\w-]+)+\]:\w+\s+[^\s:]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
-    way('"auth" "encrypt"', r"""["'](?:auth|encrypt)["']\s*:\s*""", QUOTED + "(?P<bare>)", is_unlike_password),
-    way("<name>", r"^\s*secret\s+", VALUE + r"(?=\s*;)"),
-    way("psk xauth eap ntlm", r":\s*(?:psk|xauth|eap|ntlm)\s+", QUOTED + "(?P<bare>)"),
+    make_secret_pattern(
+        "<name>", rf"""\(\s*["'][\w.-]{{0,60}}{NAMES}[\w.-]{{0,60}}["']\s*,\s*""", QUOTED + r"(?P<bare>)(?=\s*\))"
+    ),
+    make_secret_pattern(".auth(", r"""\.auth\(\s*["'][^"'\n]{1,99}["']\s*,\s*""", QUOTED + "(?P<bare>)"),
+    make_secret_pattern("password(", r"\bpassword\(\s*", QUOTED + "(?P<bare>)"),
+    make_secret_pattern("stats", r"\bstats\s+auth\s+[^\s:]+:"),
+    make_secret_pattern("ommysql ompgsql", r":om(?:my|pg)sql:(?:[^\s,]+,){3}"),
+    make_secret_pattern("$user", r"^\$user\d+\$=", exempt=is_harmless_value),
+    make_secret_pattern("sst_auth", r"""sst_auth["']?\s*:\s*["']?[\w.@-]+:"""),
+    make_secret_pattern("]:587 ]:465 ]:25", r"^\[[\w-]+(?:\.[\w-]+)+\]:\w+\s+[^\s:]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
+    make_secret_pattern(
+        '"auth" "encrypt"', r"""["'](?:auth|encrypt)["']\s*:\s*""", QUOTED + "(?P<bare>)", is_unlike_password
+    ),
+    make_secret_pattern("<name>", r"^\s*secret\s+", VALUE + r"(?=\s*;)"),
+    make_secret_pattern("psk xauth eap ntlm", r":\s*(?:psk|xauth|eap|ntlm)\s+", QUOTED + "(?P<bare>)"),
     # What `pveum user token add` prints, and what chpasswd reads for the user of pcsd.
-    way(
+    make_secret_pattern(
         "value",
         r"^\s*[|\u2502]\s*value\s*[|\u2502]\s*",
         NO_QUOTES + r"(?P<bare>[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})",
     ),
-    way("hacluster:", r"^\s*hacluster:", NO_QUOTES + r"(?P<bare>(?!haclient\b)[^\s:]+)$"),
+    make_secret_pattern("hacluster:", r"^\s*hacluster:", NO_QUOTES + r"(?P<bare>(?!haclient\b)[^\s:]+)$"),
     # ~/.pgpass and /etc/shadow.
-    way(":*: :5432:", r"^[\w.*-]+:(?:\d{4,5}|\*):[\w*-]+:[\w*.-]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
-    way(":::", r"^[\w.-]+:", NO_QUOTES + r"(?P<bare>[^\s:*!]{8,})(?=:\d{4,5}:\d*:\d*:\d*:)"),
-    way(
+    make_secret_pattern(":*: :5432:", r"^[\w.*-]+:(?:\d{4,5}|\*):[\w*-]+:[\w*.-]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
+    make_secret_pattern(":::", r"^[\w.-]+:", NO_QUOTES + r"(?P<bare>[^\s:*!]{8,})(?=:\d{4,5}:\d*:\d*:\d*:)"),
+    make_secret_pattern(
         "private secret",
         KEY_BEGINS,
         NO_QUOTES + rf"(?P<bare>(?=(?s:.){{0,300}}?[A-Za-z0-9+/]{{20}})(?s:.)+?)(?={KEY_ENDS}|-----BEGIN|\Z)",
     ),
     # Tokens of known makers, JSON web tokens and hashes of passwords show by themselves what they are.
-    way(
+    make_secret_pattern(
         "akia asia aiza ghp_ gho_ ghu_ ghs_ ghr_ hub_pat glpat xox k_live_ k_test_ eyj hvs. ya29. grub. == slack bot",
         "",
         NO_QUOTES
@@ -389,14 +405,14 @@ WAYS = (
         r"|\beyJ[\w-]{10,}\.[\w-]{10,}(?:\.[\w-]*)?|\bgrub\.pbkdf2\.\w+\.\d+\.[\w.]{20,}|\bAQ[\w+/]{36}=="
         r"|(?<=\.slack\.com/services/)[\w/]{20,}|\bbot\d{8,}:[\w-]{30,}))",
     ),
-    way(
+    make_secret_pattern(
         "ls0tls1crudjti scram-sha",
         "",
         NO_QUOTES  # the first is a private key that was encoded in Base64 once more
         + r"(?P<bare>(?-i:LS0tLS1CRUdJTi\w{0,24}?(?:UFJJVkFUR|QUklWQVRF|BSSVZBVE)[\w+/=]+"
         r"|SCRAM-SHA-\d+\$\d+:[\w+/=$:]+))",
     ),
-    way(
+    make_secret_pattern(
         "$ {s {m",
         "",
         NO_QUOTES + r"(?P<bare>(?-i:\$(?:1|2[aby]|5|6|y|apr1)\$[\w./$=]{20,}|\{S{0,2}(?:SHA|MD5)\d*\}[\w+/=]{16,}))",
@@ -407,8 +423,8 @@ WAYS = (
 # <nvpair name="passwd" value="x"/> and nvpair[@id='st1-passwd']:  @value=x
 ELEMENT = re.compile(r"<[^<>]+")
 NAMED = rf"""(?i)\b(?:id|name)=\\*["'][^"']{{0,200}}?(?:{NAMES}|{WORDS})[^"']{{0,60}}["']"""
-BESIDE = way("value=", r"\bvalue=")
+BESIDE = make_secret_pattern("value=", r"\bvalue=")
 CHANGE = rf"(?i)@(?:id|name)=[^\s,\]]{{0,200}}?(?:{NAMES}|{WORDS})"
-CHANGED = way("@value=", "@value=", NO_QUOTES + r"(?P<bare>.+?)(?=,\s*@\w+=|$)")
+CHANGED = make_secret_pattern("@value=", "@value=", NO_QUOTES + r"(?P<bare>.+?)(?=,\s*@\w+=|$)")
 SETTING = rf"(?i)(?:{NAMES}|(?<![a-z0-9])(?:pass|pwd|community|psk)(?![a-z0-9])|(?-i:[A-Z]_KEY)$)"
 """Names of settings whose value is secret."""

@@ -6,12 +6,12 @@ import re
 from ipaddress import IPv4Address, IPv6Address
 from typing import Literal
 
-from pcmklog.report.privacy.encodings import rewrite_audit_fields, spell_audit_fields
-from pcmklog.report.privacy.known import known_secrets
+from pcmklog.report.privacy.encodings import decode_audit_fields, rewrite_audit_fields
+from pcmklog.report.privacy.known import collect_secrets
 from pcmklog.report.privacy.masking import Masker
 from pcmklog.report.privacy.names import collect_names, find_bundle_labels
-from pcmklog.report.privacy.ordinary import is_ordinary
-from pcmklog.report.privacy.replace import Replacer
+from pcmklog.report.privacy.ordinary import is_ordinary_word
+from pcmklog.report.privacy.replace import WordReplacer
 from pcmklog.report.privacy.standins import StandIns
 from pcmklog.store import Store
 
@@ -51,7 +51,7 @@ select distinct json_extract_string(fields, '$.address') as a from raw_event whe
 
 
 class Redaction:
-    """Replaces the names of a bundle; `kept` are those that stay because they are ordinary words."""
+    """Replaces the names and addresses of a bundle by stand-ins; the ordinary words in `kept` stay."""
 
     def __init__(self, store: Store, standins: StandIns, bundle: str = "") -> None:
         self.store, self.standins = store, standins
@@ -70,8 +70,8 @@ class Redaction:
             kind: {old.lower() for old in standins.known[kind]} for kind in ("node", "resource", "cluster", "user")
         }
         known |= self._map_node_ids(store, names.node_ids)
-        self.masker = Masker(known_secrets(store))
-        self._names = Replacer(known, spelled=_match_case)
+        self.masker = Masker(collect_secrets(store))
+        self._names = WordReplacer(known, spelled=_match_case)
         domains = sorted(standins.known["domain"], key=len, reverse=True)
         ends = b"|".join(re.escape(domain.encode()) for domain in domains)
         self._hosts = (
@@ -95,7 +95,7 @@ class Redaction:
 
     def _spell_names(self, line: str) -> str:
         """Decode the hexadecimal fields of an audit record if there are names in them."""
-        plain = spell_audit_fields(line)
+        plain = decode_audit_fields(line)
         return line if plain == line or self._replace_in_text(plain) == plain else plain
 
     def _replace_in_text(self, text: str) -> str:
@@ -120,7 +120,7 @@ class Redaction:
         """Replace a host that is known only by the domain that follows it."""
         name = found[0].decode("utf-8", "replace").lower()
         known = any(name in self._lower[kind] for kind in self._lower)
-        return found[0] if known or is_ordinary(name) else self.standins.name("host", name).encode()
+        return found[0] if known or is_ordinary_word(name) else self.standins.name("host", name).encode()
 
     def _replace_mail(self, found: re.Match[bytes]) -> bytes:
         name, _, domain = found[0].decode("utf-8", "replace").partition("@")

@@ -10,8 +10,8 @@ WORD = frozenset(b"0123456789abcdefghijklmnopqrstuvwxyz") | frozenset(range(0x80
 Spelled = Callable[[bytes, bytes], bytes]
 
 
-class Replacer:
-    """Puts other texts in place of known ones, wherever these stand as words of their own.
+class WordReplacer:
+    """Replaces many fixed strings in one pass, wherever they occur as whole words.
 
     Case is ignored; `spelled` gets what was found and its replacement, and gives what is written.  Where several fit,
     the first and longest is taken.

@@ -8,7 +8,7 @@ from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARM
 from pcmklog.ingest.scanner.matcher import build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.privacy import multiline
-from pcmklog.report.privacy.masking import secrets
+from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import IN_NAMES, is_random
 from pcmklog.report.privacy.web import PARAMETER
 
@@ -25,8 +25,8 @@ LONGEST_LINE = 1 << 16
 BLOCK_MARKS = (b'"tokens"', b"PRIVATE KEY", b"SECRET KEY", b"Private-Lines: ")
 
 
-class TextSearch:
-    """The search through the blocks of a bundle, in their order."""
+class SecretSearch:
+    """Searches the raw text of a bundle for secrets, one block after the other."""
 
     def __init__(self, *, is_small: bool) -> None:
         self._finder = build_matcher(CAPITALS, "ahocorasick" if is_small else "", CASELESS)
@@ -39,18 +39,18 @@ class TextSearch:
         self._tail = text[-AROUND:]
         if any(mark in text for mark in BLOCK_MARKS):
             decoded = _decode(text)
-            found.update(multiline.find_in_blocks(decoded))
-            if (begin := multiline.find_open_key(decoded)) is not None:
+            found.update(multiline.find_key_material(decoded))
+            if (begin := multiline.find_unterminated_key(decoded)) is not None:
                 self._tail = decoded[min(begin, max(len(decoded) - AROUND, 0)) :].encode()
         return found | self._find_in_lines(text)
 
     def find_across(self, text: bytes) -> set[str]:
         """Return the secrets that begin at the end of the last block and go on in this one."""
         seam = self._tail + text[: text.find(b"\n", AROUND) + 1 or AROUND]
-        found = set(multiline.find_in_next_line(*_read_pair(seam, len(self._tail) - 1))) if self._tail else set()
+        found = set(multiline.find_continued_secrets(*_read_pair(seam, len(self._tail) - 1))) if self._tail else set()
         found.update(_find_below(_decode(seam[-3 * AROUND :])))
         if b"-----BEGIN" in self._tail:
-            found.update(multiline.find_in_blocks(_decode(self._tail + text[: multiline.MAX_KEY_CHARACTERS])))
+            found.update(multiline.find_key_material(_decode(self._tail + text[: multiline.MAX_KEY_CHARACTERS])))
         return found
 
     def _find_in_lines(self, text: bytes) -> set[str]:
@@ -62,7 +62,7 @@ class TextSearch:
             numbers, ends = self._finder.find_hits(text)
         for end in ends[numbers >= FIRST_ABOVE].tolist():
             if text[end - 1 : end] == b"\n":
-                found |= multiline.find_in_next_line(*_read_pair(text, end - 1))
+                found |= multiline.find_continued_secrets(*_read_pair(text, end - 1))
             elif LOWER.fullmatch(text, text.rfind(b"\n", 0, end) + 1, end) or UPPER.match(text, end):
                 found.update(_find_below(_decode(text[max(end - AROUND, 0) : end + AROUND])))
         done = -1
@@ -74,10 +74,10 @@ class TextSearch:
                 continue
             line, below = _read_pair(text, end - 1)
             if TELLS.search(text, max(begin, end - 20), done):
-                found |= secrets(line)
-            found |= multiline.find_in_next_line(line, below)
+                found |= extract_secrets(line)
+            found |= multiline.find_continued_secrets(line, below)
             if text.endswith((b"\\\n", b"\\\r\n"), 0, begin):
-                found |= multiline.find_in_next_line(_read_command(text, begin), line)
+                found |= multiline.find_continued_secrets(_read_command(text, begin), line)
         return found
 
 

@@ -28,8 +28,8 @@ MAX_FILLER_LINES = 100
 """More lines than any excerpt has."""
 
 
-class Reason(StrEnum):
-    """Why a file is left out."""
+class OmissionReason(StrEnum):
+    """Why a file is left out of a redacted copy."""
 
     SECRET = "key or password file"  # noqa: S105 - a label
     UNKNOWN = "not recognised"
@@ -39,7 +39,7 @@ class Reason(StrEnum):
 class Omission(NamedTuple):
     """A file that is left out, and the generated text that takes its place, if the analysis needs any."""
 
-    reason: Reason
+    reason: OmissionReason
     placeholder: bytes | None = None
 
 
@@ -74,27 +74,27 @@ def select_files(store: Store) -> Selection:
     return Selection(copied, omitted, _make_filler(sum(lost), "padding") if is_small else b"", foreign)
 
 
-def _find_reason(source: Row, around: set[int]) -> Reason | None:
+def _find_reason(source: Row, around: set[int]) -> OmissionReason | None:
     """Return why a file is left out, or None if it is copied; `around` are the files that are read near incidents."""
     # First, because a parser may accept a secret: lrm/secrets/RSC/hostname looks like a host name.
     if SECRET_PATH.search(source.path) and not source.classified:
-        return Reason.SECRET
+        return OmissionReason.SECRET
     if source.role in RECOGNISED_ROLES or source.id in around or SCHEDULER_INPUT.search(source.path):
         return None
     if source.role == "binary":
-        return Reason.BINARY
+        return OmissionReason.BINARY
     if source.format in RECOGNISED_FORMATS or PCSD_LOG.search(source.path) or not source.bytes:
         return None
-    return Reason.UNKNOWN
+    return OmissionReason.UNKNOWN
 
 
-def _keep_bundle_layout(sources: list[Row], reasons: dict[int, Reason]) -> dict[int, bytes]:
+def _keep_bundle_layout(sources: list[Row], reasons: dict[int, OmissionReason]) -> dict[int, bytes]:
     """Return empty placeholders for files whose names identify the collecting tool, or the folder of a node."""
     nodes = {source.node for source in sources if source.id not in reasons and NODE_FILE.search(source.path)}
     marks: set[str] = set()
     placeholders = {}
     for source in sources:
-        if reasons.get(source.id) is Reason.SECRET:
+        if reasons.get(source.id) is OmissionReason.SECRET:
             continue
         found = kinds.marks(source.path)
         if not found <= marks or (source.node and source.node not in nodes and NODE_FILE.search(source.path)):

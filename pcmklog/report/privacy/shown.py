@@ -7,7 +7,7 @@ from dataclasses import fields, is_dataclass, replace
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.report.privacy.known import known_secrets
+from pcmklog.report.privacy.known import collect_secrets
 from pcmklog.report.privacy.masking import HIDDEN, Masker, is_secret
 from pcmklog.store import Store
 
@@ -19,12 +19,12 @@ NO_TEXT = frozenset({int, float, bool, type(None)})
 MANY = 200  # values of a list, from which on it pays to treat them as a column
 
 
-class Shown:
-    """Hides the secrets of a bundle in texts, and in everything that holds texts."""
+class Redactor:
+    """Masks the secrets of a bundle in texts, and in any structure that holds texts."""
 
     def __init__(self, store: Store, redaction: Redaction | None = None) -> None:
         self._redaction = redaction
-        self._masker = redaction.masker if redaction else Masker(known_secrets(store))
+        self._masker = redaction.masker if redaction else Masker(collect_secrets(store))
 
     def text(self, text: str) -> str:
         """The text without secrets."""

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.report.privacy.patterns import NO_QUOTES, OPERATION, VALUE, is_plain, is_unlike_password, way
+from pcmklog.report.privacy.patterns import (
+    NO_QUOTES,
+    OPERATION,
+    VALUE,
+    is_harmless_value,
+    is_unlike_password,
+    make_secret_pattern,
+)
 
 PARAMETER_ENDINGS = ("key", "sid", "session", "sess", "auth", "ticket", "jwt", "assertion", "verifier", "hmac", "nonce")
 PARAMETER_NAMES = ("code", "samlresponse", "samlrequest", "samlart", "wresult", "authcode", "authorization_code")
@@ -22,7 +29,7 @@ SCHEMES = r"(?:basic|bearer|digest|negotiate|ntlm|token|splunk|oauth|apikey)"
 
 
 def _is_harmless(value: str) -> bool:
-    return HARMLESS_PARAMETER.fullmatch(value) is not None or is_plain(value)
+    return HARMLESS_PARAMETER.fullmatch(value) is not None or is_harmless_value(value)
 
 
 def _is_user(value: str) -> bool:
@@ -30,43 +37,47 @@ def _is_user(value: str) -> bool:
     return re.fullmatch(r"[A-Za-z._-]{1,19}\d{0,4}", value) is not None and is_unlike_password(value)
 
 
-COOKIES = way(
+COOKIES = make_secret_pattern(
     "cookie curl",
     rf"""(?:(?<!set-)cookies?{HEADER_VALUE}|cookie[= ]["']?|\bcurl\s(?:[^|\n]{{0,300}}?\s)?-b ?["']?)""",
     NO_QUOTES + rf"(?P<bare>{COOKIE}(?:; ?{COOKIE})*)",
 )._replace(options=("cookie", " -b"), is_certain=False)
 """All cookies of a request.  Of an answer only the first counts, since the rest are its attributes."""
 WEB = (
-    way(
+    make_secret_pattern(
         " ".join(f"{name}=" for name in (*PARAMETER_ENDINGS, *PARAMETER_NAMES, "sessionid", "n_id", "signature")),
         rf"[?&]{PARAMETER}=",
         NO_QUOTES + f"(?P<bare>{PARAMETER_VALUE})",
         _is_harmless,
     )._replace(is_certain=False),
     # A password may have a slash or an @; digits before a slash are a port.
-    way(
+    make_secret_pattern(
         "://",
         rf"{SCHEME}(?:[^\s/:@\[]{{0,100}}|[\w.+-]{{1,64}}@[\w.-]{{1,100}}):",
         NO_QUOTES + r"""(?P<bare>[^\s/]{1,200}(?=@)|(?!\d{1,5}/|[${%])[^\s@"',]{1,200}(?=@))""",
     ),
-    way("://", r"\bhttps?://", NO_QUOTES + r"(?P<bare>[^\s/:@]{6,300})(?=(?::(?:x-oauth-basic)?)?@)", _is_user),
-    way(
+    make_secret_pattern(
+        "://", r"\bhttps?://", NO_QUOTES + r"(?P<bare>[^\s/:@]{6,300})(?=(?::(?:x-oauth-basic)?)?@)", _is_user
+    ),
+    make_secret_pattern(
         "proxy",
         r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+)["']?[\w.-]{1,64}:(?!//)""",
         NO_QUOTES + r"(?P<bare>\S{1,200})(?=@\w)",
     ),
-    way("@tcp( @unix(", r"(?<![\w.-])[\w.-]{1,64}:(?!//)", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?:tcp|unix)\()"),
-    way(
+    make_secret_pattern(
+        "@tcp( @unix(", r"(?<![\w.-])[\w.-]{1,64}:(?!//)", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?:tcp|unix)\()"
+    ),
+    make_secret_pattern(
         "authorization",
         rf"""{AUTHORIZATION}[a-z][\w-]{{1,30}} (?=\w+=(?:\\*"|[^\s,]+, ?\w+=))""",
         NO_QUOTES + r"""(?P<bare>(?:\w+=(?:\\*"[^"]*"|[^\s,"'\\]+)(?:, ?)?)+)""",
     )._replace(is_certain=False),
-    way("authorization", rf"{AUTHORIZATION}[a-z][\w-]{{1,30}} +(?=[\w+/=.~-]{{20}})", VALUE),
-    way(
+    make_secret_pattern("authorization", rf"{AUTHORIZATION}[a-z][\w-]{{1,30}} +(?=[\w+/=.~-]{{20}})", VALUE),
+    make_secret_pattern(
         "authorization cookie x-",
         r"\b(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]{0,40}(?:token|key|auth|secret|signature)[\w-]{0,20})"
         rf"{HEADER_VALUE}(?:{SCHEMES}\s+)?+",
     ),
-    way("bearer", r"""\bbearer\s+(?=[^\s"']*\d)"""),
+    make_secret_pattern("bearer", r"""\bbearer\s+(?=[^\s"']*\d)"""),
 )
 """The places of this kind, in the order in which they are tried."""

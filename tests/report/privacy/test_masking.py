@@ -10,7 +10,7 @@ import pytest
 from pcmklog.analyze import examine
 from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.shown import Shown
+from pcmklog.report.privacy.shown import Redactor
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.paths import ROOT
 from tests.support.reports import unpack_lines, with_embedded_lines
@@ -180,7 +180,7 @@ def test_each_secret_is_found_in_a_bundle_and_hidden_on_every_line(tmp_path):
     )
     (tmp_path / "history.txt").write_text(written)
     done = examine([tmp_path])
-    shown = Shown(done.store).text("\n".join(values))
+    shown = Redactor(done.store).text("\n".join(values))
     assert shown == "\n".join([HIDDEN] * len(values))
     copy = Redaction(done.store, StandIns()).lines(written.encode()).decode()
     assert not [value for value in values if value in copy]

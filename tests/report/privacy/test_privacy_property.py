@@ -9,8 +9,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pcmklog.parsers import config, status
-from pcmklog.report.privacy.masking import HIDDEN, masked, secrets
-from pcmklog.report.privacy.replace import Replacer
+from pcmklog.report.privacy.masking import HIDDEN, extract_secrets, masked
+from pcmklog.report.privacy.replace import WordReplacer
 from pcmklog.report.privacy.standins import StandIns
 
 SEEDED = settings(max_examples=60, derandomize=True, deadline=None, database=None)
@@ -35,7 +35,7 @@ def test_no_secret_shows_in_any_place_and_masking_twice_changes_nothing(secret, 
     assert secret not in shown
     assert HIDDEN in shown
     assert masked(shown) == shown
-    assert any(secret in value for value in secrets(text))
+    assert any(secret in value for value in extract_secrets(text))
 
 
 @SEEDED
@@ -44,7 +44,7 @@ def test_no_name_stays_as_a_word_and_lines_stay_lines(names, data):
     parts = data.draw(st.lists(st.tuples(st.sampled_from([*names, "é", "corosync", "12"]), BETWEEN), max_size=20))
     text = "".join(part for pair in parts for part in pair)
     known = StandIns()
-    shown = Replacer({name: f"<{known.name('node', name)}>" for name in names}).text(text)
+    shown = WordReplacer({name: f"<{known.name('node', name)}>" for name in names}).text(text)
     assert shown.count("\n") == text.count("\n")
     rest = re.sub("<node[0-9]+>", "<>", shown)
     assert not any(re.search(rf"(?<![a-z0-9]){re.escape(name)}(?![a-z0-9])", rest) for name in names)

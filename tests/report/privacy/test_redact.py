@@ -79,7 +79,7 @@ def redacted(paths, output):
     """The findings before and after, and the map."""
     known = standins.StandIns()
     before = examine(paths)
-    archive.write(paths, output, Redaction(before.store, known))
+    archive.write_redacted_copy(paths, output, Redaction(before.store, known))
     return before.findings, examine([output]).findings, known
 
 

@@ -68,7 +68,7 @@ def redact(tmp_path, files, known=None):
     """Return the files of the copy by name, after checking that it gives the findings of the original."""
     folder, output = write_files(tmp_path / "bundle", files), tmp_path / "clean.tar"
     before = examine([folder])
-    archive.write([folder], output, Redaction(before.store, known or standins.StandIns()))
+    archive.write_redacted_copy([folder], output, Redaction(before.store, known or standins.StandIns()))
     after = examine([output])
     assert sorted(one.code for one in after.findings) == sorted(one.code for one in before.findings)
     assert after.bundle.kind == before.bundle.kind
@@ -240,7 +240,9 @@ def test_no_copy_stays_without_its_map(run, tmp_path):
 def test_no_copy_stays_if_the_map_fails_at_the_very_end(tmp_path):
     folder, known = write_files(tmp_path / "in", {"messages": LOG}), standins.StandIns()
     with pytest.raises(PcmklogError, match="cannot be written"):
-        archive.write([folder], tmp_path / "clean.tar", Redaction(examine([folder]).store, known), tmp_path / "no/map")
+        archive.write_redacted_copy(
+            [folder], tmp_path / "clean.tar", Redaction(examine([folder]).store, known), tmp_path / "no/map"
+        )
     assert [path.name for path in tmp_path.iterdir()] == ["in"]
 
 

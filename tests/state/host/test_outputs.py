@@ -62,7 +62,7 @@ def test_lines_has_them_in_order_and_filters_them_by_program_and_level(case):
 def test_a_redacted_copy_has_the_same_diagnosis_and_only_what_it_needs(case, tmp_path):
     folder, report = case
     copy = tmp_path / "copy.tar"
-    result = archive.write([folder], copy, Redaction(examine([folder]).store, standins.StandIns()))
+    result = archive.write_redacted_copy([folder], copy, Redaction(examine([folder]).store, standins.StandIns()))
     assert sorted(name.rpartition("/")[2] for _, name in result.left_out) == ["notes.txt", "setup.log"]
     assert [name.rpartition("/")[2] for name in result.foreign] == ["error.log"]
     with tarfile.open(copy) as tar:
