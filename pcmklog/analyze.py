@@ -14,14 +14,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.options import Options, warn_of_unknown
+from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
-    from pcmklog.query.export import Case
+    from pcmklog.query.export import ExportSource
     from pcmklog.query.quick_open import SavedAnalysis
-    from pcmklog.query.sql import Answers
+    from pcmklog.query.sql import BundleSession
     from pcmklog.query.timeline import Timeline, Wanted
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
@@ -61,7 +61,7 @@ def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) 
     from pcmklog.query import timeline as timelines
 
     done = _open_or_examine(paths, options)
-    found = timelines.timeline(done.store, done.bundle.name, done.findings, wanted)
+    found = timelines.build_timeline(done.store, done.bundle.name, done.findings, wanted)
     clean = _redactor_for(done, options)
     return clean(found) if clean else found
 
@@ -96,7 +96,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     from pcmklog.report.picture import svg
 
     done = _run_pipeline(paths, **options)
-    nodes, since, until = timelines.stretch(done.store, done.findings, wanted)
+    nodes, since, until = timelines.resolve_nodes_and_range(done.store, done.findings, wanted)
     report = build_report(done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False)
     span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
     return render_scene(svg.build_report_scene(report, nodes if wanted.nodes else (), span), fmt)
@@ -107,22 +107,22 @@ def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> 
     from pcmklog.query.timeline import rawlines
 
     done = _open_or_examine(paths, options, shows_findings=False)
-    found = rawlines.chosen(done.store, done.findings, wanted)
+    found = rawlines.select_lines(done.store, done.findings, wanted)
     clean = _redactor_for(done, options)
-    return rawlines.cleaned(found, clean.texts) if clean else found
+    return rawlines.redact_lines(found, clean.texts) if clean else found
 
 
-def answers(paths: Sequence[Path], **options: Unpack[Options]) -> Answers:
+def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     """Open a bundle for SQL queries on its views."""
     from pcmklog.query.quick_open import open_if_current
-    from pcmklog.query.sql import Answers
+    from pcmklog.query.sql import BundleSession
 
     done = open_if_current(paths, options, shows_findings=False)
     if done is None:
         return case(paths, **options).answers
     clean = _redactor_for(done, options)
     worded = partial(_examine_into_tables, paths, options) if options.get("display_tz") else None
-    return Answers(done.store, clean.texts if clean else None, worded)
+    return BundleSession(done.store, clean.texts if clean else None, worded)
 
 
 def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
@@ -132,21 +132,23 @@ def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
     return done.store
 
 
-def case(paths: Sequence[Path], **options: Unpack[Options]) -> Case:
+def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
     """Analyse a bundle for an export, which needs both its views and its report."""
     from pcmklog import pipeline
-    from pcmklog.query.export import Case
-    from pcmklog.query.sql import Answers
+    from pcmklog.query.export import ExportSource
+    from pcmklog.query.sql import BundleSession
 
     done = _run_pipeline(paths, **options)
     done.write_tables()
     clean = _redactor_for(done, options)
-    return Case(Answers(done.store, clean.texts if clean else None), partial(pipeline.assemble_report, done, clean))
+    return ExportSource(
+        BundleSession(done.store, clean.texts if clean else None), partial(pipeline.assemble_report, done, clean)
+    )
 
 
 def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
     """Describe each node, resource, process or finding with this name; it is an error if there is none."""
-    from pcmklog.query.whois import whois as known
+    from pcmklog.query.whois import find_profiles as known
 
     with _open_for_question(paths, options) as done:
         found = known(done.store, done.findings, name)
@@ -171,7 +173,7 @@ def why(
     from pcmklog.query.why.lone import ask_file, find_lone_cib
 
     if at is None and (text := find_lone_cib(paths, options)):
-        warn_of_unknown(options)
+        warn_of_unknown_options(options)
         return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False))
     from pcmklog.query.why.bundle import ask_bundle
 
@@ -183,24 +185,24 @@ def why(
 
 def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> list[Plan]:
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
-    from pcmklog.query.transitions.differences import asked
+    from pcmklog.query.transitions.differences import select_transitions
 
     with _open_for_question(paths, options, shows_findings=False) as done:
-        found = asked(done.store, done.findings, wanted)
+        found = select_transitions(done.store, done.findings, wanted)
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 
 
 def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> str:
     """Return the XML from which the scheduler calculated a transition, for `crm_simulate`."""
-    from pcmklog.query.transitions.differences import asked
-    from pcmklog.query.transitions.scores import content
+    from pcmklog.query.transitions.differences import select_transitions
+    from pcmklog.query.transitions.scores import read_input_xml
 
     with _open_for_question(paths, options, shows_findings=False) as done:
-        found = asked(done.store, done.findings, wanted or "last")
+        found = select_transitions(done.store, done.findings, wanted or "last")
         clean = _redactor_for(done, options)
         plan = next((plan for plan in reversed(found) if plan.input), found[-1])
-        text = content(done.store, plan.source)
+        text = read_input_xml(done.store, plan.source)
         if not text:
             why = plan.note or f"The bundle has no scheduler input of transition {plan.name}."
             raise PcmklogError(clean.text(why) if clean else why)

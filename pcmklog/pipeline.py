@@ -26,7 +26,7 @@ from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_n
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
+from pcmklog.query.options import Options, list_message_folders, warn_of_unknown_options
 from pcmklog.report.data import assemble
 from pcmklog.report.data.application_lines import mask_application_lines
 from pcmklog.report.data.types import Report
@@ -55,7 +55,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
 
     `with_tables` also puts all findings and incidents into the store, as a saved database has them.
     """
-    warn_of_unknown(options)
+    warn_of_unknown_options(options)
     paths = [*map(Path, paths)]  # scripts pass strings too
     options["messages"] = list_message_folders(options)
 

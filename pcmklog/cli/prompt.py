@@ -9,7 +9,7 @@ from textwrap import fill
 
 from pcmklog.cli.terminal import columns, out
 from pcmklog.model import PcmklogError
-from pcmklog.query.sql import Questions, write
+from pcmklog.query.sql import SqlSession, format_result
 
 PROMPT, MORE = "pcmklog> ", "    ...> "
 HELLO = (
@@ -24,7 +24,7 @@ WORDS = (
 )  # fmt: skip
 
 
-def talk(known: Questions, fmt: str) -> None:
+def talk(known: SqlSession, fmt: str) -> None:
     """Answers questions until the user has none left."""
     _complete(known)
     out(HELLO)
@@ -35,7 +35,7 @@ def talk(known: Questions, fmt: str) -> None:
             continue
         try:
             # A reader who has seen enough ends the answer, not the talk.
-            all(out(text) for answer in known.ask(question) for text in write(answer, fmt, columns(100)))
+            all(out(text) for answer in known.ask(question) for text in format_result(answer, fmt, columns(100)))
         except PcmklogError as error:
             out(f"{error}\n")
         except KeyboardInterrupt:
@@ -67,7 +67,7 @@ def _questions() -> Iterator[str]:
             yield question
 
 
-def _help(known: Questions, name: str) -> str:
+def _help(known: SqlSession, name: str) -> str:
     told = known.columns().get(name.lower()) if name else known.about()
     if told is None:
         return f"There is no view {name}; `help` lists them.\n"
@@ -78,7 +78,7 @@ def _help(known: Questions, name: str) -> str:
     )
 
 
-def _complete(known: Questions) -> None:
+def _complete(known: SqlSession) -> None:
     """History and completion, where Python has them."""
     with suppress(ImportError):
         import readline
@@ -89,7 +89,7 @@ def _complete(known: Questions) -> None:
         readline.parse_and_bind("bind ^I rl_complete" if is_editline else "tab: complete")
 
 
-def _completer(known: Questions) -> Callable[[str, int], str | None]:
+def _completer(known: SqlSession) -> Callable[[str, int], str | None]:
     columns_of = known.columns()
 
     def complete(begun: str, number: int) -> str | None:

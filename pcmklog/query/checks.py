@@ -36,7 +36,7 @@ AFTER_LOSS = {
 
 
 def check_clusters(done: Examined) -> Section:
-    """Return the checks of all clusters of a bundle; it is an error if there is nothing to check."""
+    """Run the configuration checks on all clusters of a bundle; raise PcmklogError if there is nothing to check."""
     with shown_in(done.store.zone):
         clusters = [_check_cluster(part.store, part.findings, part.name) for part in done.parts]
         clusters = clusters or [_check_cluster(done.store, done.findings, None)]
@@ -145,7 +145,7 @@ def _describe_loss(loss: Failover) -> Section:
 
 
 def count_status(answer: Mapping[str, Any], *statuses: str) -> int:
-    """Return how many checks of all clusters have one of these outcomes."""
+    """Count the checks of all clusters that have one of these statuses."""
     return sum(check["status"] in statuses for cluster in answer["clusters"] for check in cluster["checks"])
 
 
@@ -153,12 +153,12 @@ def count_status(answer: Mapping[str, Any], *statuses: str) -> int:
 
 
 def render_json(answer: Mapping[str, Any]) -> str:
-    """Return the whole answer as JSON."""
+    """Render the results of the checks as JSON."""
     return wording.escape_json_controls(json.dumps(answer, indent=1, ensure_ascii=False)) + "\n"
 
 
 def render_text(answer: Mapping[str, Any], width: int) -> str:
-    """Return the traps first, then the loss of each node, then what passed and what could not be checked."""
+    """Render the checks as text: problems, the effect of losing each node, then passed and skipped checks."""
     lines, wrapper = [], textwrap.TextWrapper(width, break_long_words=False, break_on_hyphens=False)
     for indent, text in (row for cluster in answer["clusters"] for row in _list_rows(answer, cluster)):
         plain = wording.flatten_text(text)

@@ -56,9 +56,9 @@ class Examined(NamedTuple):
 
     def apply_time_range(self, wanted: Wanted) -> Examined:
         """Keep the findings of a time range, and earlier ones that caused them."""
-        from pcmklog.query.timeline import time_range  # noqa: PLC0415 - only reports on a time range need it
+        from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only reports on a time range need it
 
-        since, until = time_range(self.store, self.findings, wanted)
+        since, until = resolve_time_range(self.store, self.findings, wanted)
         findings, incidents, window = narrow_to_window(self.findings, self.incidents, since, until)
         return _keep_findings(self, findings)._replace(incidents=incidents, window=window)
 

@@ -26,8 +26,8 @@ WIDTH = 80
 TEMPLATES = "select line, template, text from raw_event where template >= 0 order by line"
 
 
-class Meaning(NamedTuple):
-    """A line with its template; None for a line that is not recognised."""
+class LineExplanation(NamedTuple):
+    """A log line with its message template, source function and rules; no template if it is not recognised."""
 
     line: str
     template: Template | None
@@ -35,15 +35,15 @@ class Meaning(NamedTuple):
     rules: tuple[Rule, ...]
 
 
-def explain(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[Meaning]:
-    """The meaning of each line of a text, which may be bare messages without a header."""
+def explain_lines(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[LineExplanation]:
+    """Yield an explanation for each line of a text, which may hold bare messages without a header."""
     lines = [line for line in text.splitlines() if line.strip()]
     templates = {template.id: template for template in catalog.templates}
     logged = {row.line: (templates[row.template], row.text) for row in _logged("\n".join(lines), catalog)}
     for number, line in enumerate(lines, 1):
         template, message = logged.get(number) or ((catalog.find(line.strip()) or (None,))[0], line)
         known = tuple(rule for rule in rules if template and template.kind in rule.reads)
-        yield Meaning(line, template, find_function(line, message, template), known)
+        yield LineExplanation(line, template, find_function(line, message, template), known)
 
 
 def _logged(text: str, catalog: Catalog) -> list[Row]:
@@ -81,8 +81,8 @@ def describe_rule(code: str, rules: Sequence[Rule]) -> str:
     return f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}"
 
 
-def as_text(found: Meaning) -> str:
-    """The meaning in a few lines."""
+def format_explanation(found: LineExplanation) -> str:
+    """Format the explanation of a log line for the terminal."""
     template = found.template
     if template is None:
         return f"{flatten_text(found.line)}\n  not recognised\n"

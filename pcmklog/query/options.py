@@ -42,14 +42,14 @@ class Options(TypedDict, total=False):
     say: Callable[[str], None] | None  # a sentence for the user
 
 
-def find_unknown(options: Mapping[str, object]) -> list[str]:
-    """Return the names that are not options."""
+def find_unknown_options(options: Mapping[str, object]) -> list[str]:
+    """Return the keyword names that are not valid options."""
     return [name for name in options if name not in Options.__optional_keys__]
 
 
-def warn_of_unknown(options: Mapping[str, object]) -> None:
+def warn_of_unknown_options(options: Mapping[str, object]) -> None:
     """Warn of each misspelt option; it is not an error because earlier releases ignored it."""
-    for name in find_unknown(options):
+    for name in find_unknown_options(options):
         hint = "".join(f" Did you mean `{near}`?" for near in get_close_matches(name, Options.__optional_keys__, 1))
         warnings.warn(f"pcmklog has no option `{name}`, and ignores it.{hint}", stacklevel=2)
 

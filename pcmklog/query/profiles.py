@@ -8,7 +8,7 @@ from textwrap import wrap
 from typing import Any
 
 from pcmklog.ingest.time.raw_lines import RawLine
-from pcmklog.query.whois import Moment, Profile
+from pcmklog.query.whois import Profile, ProfileEntry
 from pcmklog.report.wording import escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, Zone, format_iso, local
 
@@ -17,14 +17,14 @@ ROOM = 17
 STAMP = "%Y-%m-%d %H:%M:%S"
 
 
-def as_text(profiles: Sequence[Profile], width: int) -> str:
-    """One after the other; chapters that are long are cut, and say so."""
+def render_text(profiles: Sequence[Profile], width: int) -> str:
+    """Render the profiles of `pcmklog whois` for the terminal, truncating long sections with a note."""
     text = "\n".join(_text(profile, max(width, 60)) for profile in profiles)
     return f"{text}\nTimes are in {profiles[0].zone.name}.\n"
 
 
-def as_json(profiles: Sequence[Profile]) -> str:
-    """All of it, uncut."""
+def render_json(profiles: Sequence[Profile]) -> str:
+    """Render the profiles of `pcmklog whois` as JSON, in full."""
     return (
         escape_json_controls(json.dumps([_document(profile) for profile in profiles], indent=1, ensure_ascii=False))
         + "\n"
@@ -56,7 +56,7 @@ def _wrapped(head: str, text: str, width: int) -> list[str]:
     return wrap(text, width, initial_indent=head, subsequent_indent=" " * len(head), break_on_hyphens=False)
 
 
-def _stamp(moment: Moment, zone: Zone) -> str:
+def _stamp(moment: ProfileEntry, zone: Zone) -> str:
     return "before the logs    " if moment.ts is None else local(moment.ts, zone).strftime(STAMP)
 
 

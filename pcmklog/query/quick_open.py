@@ -10,7 +10,7 @@ from pcmklog.database import saved
 from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
-from pcmklog.query.options import find_unknown
+from pcmklog.query.options import find_unknown_options
 from pcmklog.store import Store
 
 SAME_FINDINGS = frozenset(("given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
@@ -18,7 +18,7 @@ SAME_FINDINGS = frozenset(("given", "jobs", "limits", "progress", "redact", "say
 
 
 class SavedAnalysis(NamedTuple):
-    """The part of an analysis that questions need."""
+    """The parts of a saved analysis that queries need: its tables, bundle and findings."""
 
     store: Store
     bundle: Bundle
@@ -28,14 +28,14 @@ class SavedAnalysis(NamedTuple):
 def open_if_current(
     paths: Sequence[Path], options: Mapping[str, Any], *, shows_findings: bool = True
 ) -> SavedAnalysis | None:
-    """Open a saved database as it is; return None if anything has to be derived, searched for or worded again.
+    """Open a saved database as it is; return None if any part of the analysis has to be redone.
 
     Saved findings give times in UTC, so another display zone is possible only without `shows_findings`.
     """
     if len(paths) != 1 or not saved.is_kept(Path(paths[0])):
         return None
     same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz"}
-    if find_unknown(options) or any(value for name, value in options.items() if name not in same):
+    if find_unknown_options(options) or any(value for name, value in options.items() if name not in same):
         return None
     store = Store(bare=True)
     old = saved.attach(store, Path(paths[0]), (), options.get("given"))

@@ -17,8 +17,8 @@ from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local, shown_in
 
 
-class Moment(NamedTuple):
-    """What was so, or happened, at a time."""
+class ProfileEntry(NamedTuple):
+    """A state or event in a profile, with its time."""
 
     ts: float | None
     text: str
@@ -26,12 +26,12 @@ class Moment(NamedTuple):
 
 @dataclass(frozen=True)
 class Profile:
-    """What is known of one thing: facts, what it did by chapters, and the first and the last line about it."""
+    """The facts and history of one node, process, resource or finding, with its first and last log line."""
 
     name: str
     what: str
     facts: dict[str, str]
-    chapters: dict[str, list[Moment]] = field(default_factory=dict)
+    chapters: dict[str, list[ProfileEntry]] = field(default_factory=dict)
     first: RawLine | None = None
     last: RawLine | None = None
     zone: Zone = IN_UTC  # in which times are shown
@@ -71,8 +71,8 @@ ADDRESS = re.compile(r"[\d.]+|[\da-f]*:[\da-f:]+", re.IGNORECASE)
 ENDING = r"(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
 
 
-def whois(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]:
-    """The things that have this name; PcmklogError, with names that are like it, where nothing has."""
+def find_profiles(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]:
+    """Return the profile of everything with this name; raise PcmklogError, with similar names, if there is none."""
     nodes = store.rows(NODES)
     found = [_node(store, findings, node, name) for node in nodes if name.lower() in _names(node)]
     if name.isdecimal() and len(name) <= MAX_PID_DIGITS:
@@ -115,11 +115,13 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
     }
     chapters = {
         "Startups and shutdowns": [
-            Moment(row.ts, f"{row.kind} {row.outcome}" + (f" after {duration(row.seconds)}" if row.seconds else ""))
+            ProfileEntry(
+                row.ts, f"{row.kind} {row.outcome}" + (f" after {duration(row.seconds)}" if row.seconds else "")
+            )
             for row in store.rows(STARTUPS, node.name)
         ],
         "Losses": [
-            Moment(
+            ProfileEntry(
                 row.ts,
                 f"lost by {row.observer}"
                 + (
@@ -130,10 +132,11 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
             )
             for row in store.rows(ENDS, node.name)
         ],
-        "Fencing": [Moment(row.ts, _fencing(store, row, node.name)) for row in store.rows(FENCINGS, node.name)],
-        "DC": [Moment(row.ts, f"DC until {clock(row.until, store.zone)}") for row in store.rows(DC, node.name)],
+        "Fencing": [ProfileEntry(row.ts, _fencing(store, row, node.name)) for row in store.rows(FENCINGS, node.name)],
+        "DC": [ProfileEntry(row.ts, f"DC until {clock(row.until, store.zone)}") for row in store.rows(DC, node.name)],
         "Resources": [
-            Moment(row.began, f"{row.resource}: {_outage(row, store.zone)}") for row in store.rows(MOVES, node.name)
+            ProfileEntry(row.began, f"{row.resource}: {_outage(row, store.zone)}")
+            for row in store.rows(MOVES, node.name)
         ],
     }
     of_it = [one for one in findings if node.name in (one.node, *one.nodes)]
@@ -153,7 +156,7 @@ def _finding(store: Store, findings: Sequence[Finding], one: Finding) -> Profile
     lines = []
     for proof, said in zip(one.evidence, store.evidences(one.evidence, one.node, 1), strict=True):
         ts = one.at if isinstance(proof, Line) else store.event(proof).ts
-        lines += [Moment(ts, f"{line.file}:{line.line}: {line.text.strip()}") for line in said]
+        lines += [ProfileEntry(ts, f"{line.file}:{line.line}: {line.text.strip()}") for line in said]
     chapters = {
         "Caused by": _findings(each for each in findings if each.id in one.caused_by).get(FINDINGS, []),
         "Led to": _findings(each for each in findings if one.id in each.caused_by).get(FINDINGS, []),
@@ -190,9 +193,11 @@ def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
         "Down in all": duration(row.downtime) if row.downtime else "",
     }
     chapters = {
-        "Unavailable": [Moment(each.began, _outage(each, store.zone)) for each in store.rows(OUTAGES, row.resource)],
+        "Unavailable": [
+            ProfileEntry(each.began, _outage(each, store.zone)) for each in store.rows(OUTAGES, row.resource)
+        ],
         "Operations": [
-            Moment(each.ts, f"{each.task or 'operation'} on {each.node}: {_result(each)}")
+            ProfileEntry(each.ts, f"{each.task or 'operation'} on {each.node}: {_result(each)}")
             for each in store.rows(RESULTS, row.resource)
         ],
     }
@@ -206,7 +211,12 @@ def _result(row: Row) -> str:
 
 
 def _profile(
-    store: Store, name: str, what: str, facts: dict[str, Any], chapters: dict[str, list[Moment]], names: Iterable[str]
+    store: Store,
+    name: str,
+    what: str,
+    facts: dict[str, Any],
+    chapters: dict[str, list[ProfileEntry]],
+    names: Iterable[str],
 ) -> Profile:
     lines = find_first_and_last(store, _pattern(names))
     return Profile(name, what, _told(facts), {head: told for head, told in chapters.items() if told}, *(lines or ()))
@@ -216,13 +226,13 @@ def _told(facts: dict[str, Any]) -> dict[str, str]:
     return {name: str(value) for name, value in facts.items() if value}
 
 
-def _findings(found: Iterable[Finding]) -> dict[str, list[Moment]]:
+def _findings(found: Iterable[Finding]) -> dict[str, list[ProfileEntry]]:
     ordered = sorted(found, key=lambda one: int(one.id[1:]))
-    told = [Moment(one.at, f"{one.id} {one.severity} {one.code}: {one.title}") for one in ordered]
+    told = [ProfileEntry(one.at, f"{one.id} {one.severity} {one.code}: {one.title}") for one in ordered]
     return {FINDINGS: told} if told else {}
 
 
-def _about(store: Store, findings: Iterable[Finding], name: str) -> dict[str, list[Moment]]:
+def _about(store: Store, findings: Iterable[Finding], name: str) -> dict[str, list[ProfileEntry]]:
     """Return the findings that are about the name, or whose evidence has it in a message."""
     pattern = _pattern([name])
 

@@ -96,10 +96,10 @@ def test_an_export_that_fails_leaves_its_folder_as_it_was(tmp_path, exists):
         raise PcmklogError("It failed.")
 
     if exists:
-        export.save(iter([("formats/first", iter([b"old"]))]), tmp_path / "out")
+        export.save_files(iter([("formats/first", iter([b"old"]))]), tmp_path / "out")
     before = [*tmp_path.rglob("*")], contents(tmp_path)
     with pytest.raises(PcmklogError, match="It failed"):
-        export.save(files(), tmp_path / "out")
+        export.save_files(files(), tmp_path / "out")
     assert ([*tmp_path.rglob("*")], contents(tmp_path)) == before
 
 

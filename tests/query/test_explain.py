@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.cli import meant
 from pcmklog.packaged import table
-from pcmklog.query.explain import as_text, describe_kind, explain
+from pcmklog.query.explain import describe_kind, explain_lines, format_explanation
 from tests.support.catalog import CATALOG
 from tests.support.paths import ROOT
 
@@ -60,8 +60,8 @@ def test_the_page_says_of_each_proof_where_it_comes_from(run):
 
 
 def test_a_message_gets_its_meaning_in_words():
-    (found,) = explain("Token has not been received in 2737 ms", CATALOG, [])
-    assert as_text(found).splitlines()[1].startswith("  meaning   The token is overdue")
+    (found,) = explain_lines("Token has not been received in 2737 ms", CATALOG, [])
+    assert format_explanation(found).splitlines()[1].startswith("  meaning   The token is overdue")
 
 
 def test_every_kind_has_a_meaning_and_every_meaning_a_kind():

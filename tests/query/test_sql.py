@@ -17,7 +17,7 @@ import pytest
 from pcmklog.analyze import analyze, answers
 from pcmklog.cli.fleet.archive import Archive
 from pcmklog.database import views
-from pcmklog.query.sql import write
+from pcmklog.query.sql import format_result
 from tests.support.paths import ROOT
 
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
@@ -149,7 +149,7 @@ def test_names_can_be_replaced(run, kept):
 
 def test_what_people_wrote_stays_text(known):
     question = f"select '{HOSTILE}' as a, '=1+1' as \"=b\", [1, 2] as c, null as d"
-    told = {fmt: "".join(write(next(known.ask(question)), fmt)) for fmt in ("table", "csv", "json")}
+    told = {fmt: "".join(format_result(next(known.ask(question)), fmt)) for fmt in ("table", "csv", "json")}
     assert not any("\x1b" in text for text in told.values())
     assert next(csv.reader(io.StringIO(told["csv"].split("\n", 1)[1]))) == ["a\\x1b[2Jb =1+1", "'=1+1", "1, 2", ""]
     assert json.loads(told["json"]) == [{"a": HOSTILE, "=b": "=1+1", "c": [1, 2], "d": None}]
@@ -157,7 +157,7 @@ def test_what_people_wrote_stays_text(known):
 
 def test_a_long_table_has_every_row(known):
     (answer,) = known.ask("select range as n from range(2500)")
-    lines = "".join(write(answer, "table")).splitlines()
+    lines = "".join(format_result(answer, "table")).splitlines()
     assert [int(line) for line in lines[2:-1]] == [*range(2500)]
 
 
@@ -170,7 +170,7 @@ def test_lines_come_in_the_order_that_was_asked_for(known):
 def test_a_table_fits_the_terminal(known):
     for question in ("select time, title from findings", "from findings"):
         answer = next(known.ask(question))
-        lines = "".join(write(answer, "table", 80)).splitlines()
+        lines = "".join(format_result(answer, "table", 80)).splitlines()
         if question != "from findings":
             assert lines[-1] == "(10 rows, times in UTC; --format csv has the whole texts)"
             assert max(map(len, lines)) <= 80

@@ -11,7 +11,7 @@ from pcmklog.analyze import build_report, examine, scheduler_input, transitions
 from pcmklog.model import PcmklogError
 from pcmklog.query.transitions import differences
 from pcmklog.query.transitions import text as transitions_text
-from pcmklog.query.transitions.scores import Score, read
+from pcmklog.query.transitions.scores import Score, parse_scores
 from pcmklog.report import render
 from tests.support.paths import ROOT
 
@@ -39,7 +39,7 @@ def split():
 
 
 def asked(case, wanted):
-    return differences.asked(case.store, case.findings, wanted)
+    return differences.select_transitions(case.store, case.findings, wanted)
 
 
 def test_a_transition_has_its_reasons_actions_and_results(case):
@@ -90,7 +90,7 @@ def test_of_two_transitions_it_is_told_what_changed(case):
     assert any("resource f-pdu added" in text and "changed by cibadmin" in text for text in told)
     assert "start vip on pcmk-3: ok at 06:59:52" in told
     assert "members: pcmk-1, pcmk-2, pcmk-3 -> pcmk-1, pcmk-2" in told
-    assert json.loads(transitions_text.as_json([found]))[0]["compared_with"] == found.earlier
+    assert json.loads(transitions_text.render_json([found]))[0]["compared_with"] == found.earlier
 
 
 def test_a_resource_has_the_reasons_for_each_of_its_moves(case):
@@ -100,7 +100,7 @@ def test_a_resource_has_the_reasons_for_each_of_its_moves(case):
         "move vip pcmk-3 -> pcmk-1: ok at 07:00:11",
     ]
     assert not any("p2" in step.text and "unrunnable" in step.text for step in moved.why)
-    told = transitions_text.as_asked([started, moved], "vip", 100, "case.tar")
+    told = transitions_text.render_selection([started, moved], "vip", 100, "case.tar")
     assert "because: Node failure" in told
     with pytest.raises(PcmklogError, match=r"Nothing was planned for vipp, but for .*vip"):
         asked(case, "vipp")
@@ -113,13 +113,13 @@ def test_a_plan_has_no_results_of_a_later_one(split):
 
 def test_they_are_written_as_a_list_in_full_and_as_json(case):
     every = asked(case, "")
-    assert len(transitions_text.as_list(every, 80).splitlines()) == len(every) + 2
-    assert "Planned\n" in transitions_text.as_text(every, 80)
-    assert json.loads(transitions_text.as_json(every))[-1]["planned"]
+    assert len(transitions_text.render_list(every, 80).splitlines()) == len(every) + 2
+    assert "Planned\n" in transitions_text.render_details(every, 80)
+    assert json.loads(transitions_text.render_json(every))[-1]["planned"]
 
 
 def test_the_last_score_of_a_resource_counts():
-    assert read(SIMULATED) == (Score("p2", "pcmk-1", "0"), Score("p2", "pcmk-2", "-INFINITY"))
+    assert parse_scores(SIMULATED) == (Score("p2", "pcmk-1", "0"), Score("p2", "pcmk-2", "-INFINITY"))
 
 
 def test_a_plan_that_is_made_again_has_the_same_reasons(split):
@@ -155,8 +155,8 @@ def test_any_of_many_inputs_is_kept_and_one_that_an_older_database_lacks_is_name
     with pytest.raises(PcmklogError, match=r"pengine/pe-input-5\.bz2 was not read: only the first 200 "):
         scheduler_input([tmp_path / "db"], "pe-input-5")
     plans = transitions([tmp_path / "db"], "pe-input-5")
-    assert "only the first 200" in transitions_text.as_text(plans, 300)
-    assert "only the first 200" in json.loads(transitions_text.as_json(plans))[0]["note"]
+    assert "only the first 200" in transitions_text.render_details(plans, 300)
+    assert "only the first 200" in json.loads(transitions_text.render_json(plans))[0]["note"]
 
 
 def timed_out_stop(tmp_path, *left_out):

@@ -9,7 +9,7 @@ import pytest
 from pcmklog.analyze import examine
 from pcmklog.model import PcmklogError
 from pcmklog.query import profiles
-from pcmklog.query.whois import whois
+from pcmklog.query.whois import find_profiles
 from tests.support.paths import ROOT
 
 
@@ -19,7 +19,7 @@ def case():
 
 
 def asked(case, name):
-    return whois(case.store, case.findings, name)
+    return find_profiles(case.store, case.findings, name)
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_a_finding_has_its_causes_and_its_log_lines(case):
     fenced = next(finding for finding in case.findings if finding.code == "FEN601")
     (found,) = asked(case, fenced.id.upper())
     assert found.facts["What"] == fenced.title
-    told = profiles.as_text([found], 100)
+    told = profiles.render_text([found], 100)
     assert all(f"{command}\n" in told for command in re.findall(r"(?m)^ +`(.+)`$", fenced.advice))
     assert [moment.text.split()[0] for moment in found.chapters["Caused by"]] == [*fenced.caused_by]
     assert "pacemaker.log:" in found.chapters["Log lines"][0].text
@@ -92,9 +92,9 @@ def test_what_nothing_is_called_is_one_sentence(case, name, said):
 
 def test_it_is_written_as_text_and_json(case):
     found = asked(case, "pcmk-3")
-    text = profiles.as_text(found, 80)
+    text = profiles.render_text(found, 80)
     assert max(len(line) for line in text.partition("\nFirst line")[0].splitlines()) <= 80
-    (told,) = json.loads(profiles.as_json(found))
+    (told,) = json.loads(profiles.render_json(found))
     assert told["chapters"]["Startups and shutdowns"][0]["at"].startswith("2026-11-22T06:59:24")
 
 
@@ -103,5 +103,5 @@ def test_the_findings_of_a_resource_do_not_depend_on_their_wording():
     finding = next(one for one in failed.findings if one.code == "RSC802")
     reworded = replace(finding, title="It failed", explanation="", evidence=())
     other = replace(reworded, id="f99", title=f"Not {finding.resources[0]}", resources=("other",), extra={})
-    (found,) = whois(failed.store, [reworded, other], finding.resources[0])
+    (found,) = find_profiles(failed.store, [reworded, other], finding.resources[0])
     assert [moment.text.split()[0] for moment in found.chapters["Findings"]] == [finding.id]

@@ -8,7 +8,7 @@ import re
 import pytest
 
 from pcmklog import analyze
-from pcmklog.query.timeline import Wanted, timeline
+from pcmklog.query.timeline import Wanted, build_timeline
 from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
 
@@ -37,7 +37,7 @@ def test_a_finding_has_one_number_in_all_views(done):
         needed = {row["id"] for row in report["findings"] if row["severity"] == "critical" or not is_cut}
         assert needed <= {*again, *(name for name, _ in told)} <= {*codes}
         assert all(codes[name] == code for name, code in told)
-    line = timeline(done.store, "b", done.findings, Wanted(around="f6", within="1s"))
+    line = build_timeline(done.store, "b", done.findings, Wanted(around="f6", within="1s"))
     shown = re.search(r"▶ f6 critical (\w+) .*", laid_out(line, "text"))
     assert shown is not None
     assert shown[1] == codes["f6"]

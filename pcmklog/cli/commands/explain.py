@@ -33,8 +33,8 @@ def explain(
     """
     with sentences(debug=debug):
         from pcmklog.analyze import load_messages, load_rules
-        from pcmklog.query.explain import RULE_CODE, as_text, describe_rule
-        from pcmklog.query.explain import explain as explained
+        from pcmklog.query.explain import RULE_CODE, describe_rule, format_explanation
+        from pcmklog.query.explain import explain_lines as explained
 
         if not words and sys.stdin.isatty():
             raise PcmklogError("Name a log line in quotes, or pipe lines into it.")
@@ -48,5 +48,5 @@ def explain(
             return FINE
         found = [*explained(text, load_messages(rules), load_rules(rules))]
         with paged():
-            out("\n".join(map(as_text, found)))
+            out("\n".join(map(format_explanation, found)))
         return FINE if any(each.template for each in found) else FAILED

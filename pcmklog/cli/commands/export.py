@@ -65,17 +65,17 @@ def export(
         from shlex import quote
 
         from pcmklog.analyze import case
-        from pcmklog.query.export import contents, save
+        from pcmklog.query.export import export_files, save_files
 
         _check(target, output)
         inputs = input_paths(bundles, reading)
         protect_inputs(output, inputs)
         with reader(reading) as options:
-            found = contents(case(bundles, **options), target)
+            found = export_files(case(bundles, **options), target)
         if output is None:
             all(out(piece) for _, pieces in found for piece in pieces)
             return FINE
-        save(found, output, output_mode(reading), lambda file: protect_inputs(file, inputs))
+        save_files(found, output, output_mode(reading), lambda file: protect_inputs(file, inputs))
         if not reading.quiet and not CLOSED:
             out(NEXT[target].format(quote(str(output))) + "\n")
         return FINE

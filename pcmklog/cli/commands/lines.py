@@ -38,9 +38,9 @@ def lines(
         from pcmklog.query.timeline.rawlines import render as shown
 
         if count:
-            from pcmklog.query.timeline.counts import counted
+            from pcmklog.query.timeline.counts import render_histogram
 
-            shown = partial(counted, span=count)
+            shown = partial(render_histogram, span=count)
         bundles, chosen, names = words.wanted(bundles, chosen)
         with reader(reading) as options:
             every = found(bundles, chosen_lines(chosen, names, origins=source), **options)

@@ -20,7 +20,7 @@ from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
     from pcmklog.cli.fleet.archive import Archive
-    from pcmklog.query.sql import Questions
+    from pcmklog.query.sql import SqlSession
 
 
 class Rows(StrEnum):
@@ -57,7 +57,7 @@ def sql(
     """
     with sentences(debug=reading.debug):
         from pcmklog.analyze import answers
-        from pcmklog.query.sql import Questions
+        from pcmklog.query.sql import SqlSession
 
         bundles, question = _parted(words)
         if fmt is Rows.PARQUET and output is None:
@@ -66,7 +66,7 @@ def sql(
         if question is None and not sys.stdin.isatty():
             question = sys.stdin.read()
         if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
-            known = Questions(archive.connect(), [archive.folder])
+            known = SqlSession(archive.connect(), [archive.folder])
         else:
             with reader(reading) as options:
                 known = answers(bundles, **options)
@@ -107,19 +107,19 @@ def _is_bundle(word: str) -> bool:
     return _exists(word) or ("." in word and not any(map(str.isspace, word)))
 
 
-def _write(known: Questions, question: str, fmt: str, output: Path | None, mode: int | None) -> None:
+def _write(known: SqlSession, question: str, fmt: str, output: Path | None, mode: int | None) -> None:
     from pcmklog.database import atomic_write
-    from pcmklog.query.sql import write
+    from pcmklog.query.sql import format_result
 
     if output is None:
         width = columns(0) or None
         with paged():
-            all(out(text) for answer in known.ask(question) for text in write(answer, fmt, width))
+            all(out(text) for answer in known.ask(question) for text in format_result(answer, fmt, width))
         return
     with atomic_write.open_file(output, mode) as stream:
         if fmt == Rows.PARQUET:
             stream.writelines(known.parquet(question))
             return
         for answer in known.ask(question):
-            for text in write(answer, fmt):
+            for text in format_result(answer, fmt):
                 stream.write(text.encode("utf-8", "replace"))

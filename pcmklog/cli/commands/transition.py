@@ -69,7 +69,7 @@ def transition(
             plans = found(bundles, wanted, **options)
         with paged():
             if fmt is Form.JSON:
-                out(text.as_json(plans))
+                out(text.render_json(plans))
             else:
-                out(text.as_asked(plans, wanted, columns(100), join(map(str, bundles))))
+                out(text.render_selection(plans, wanted, columns(100), join(map(str, bundles))))
         return FINE

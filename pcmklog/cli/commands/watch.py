@@ -76,7 +76,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.incidents.baseline import load_baseline
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import parse_clock_options
-        from pcmklog.query.timeline.moments import Known, moment
+        from pcmklog.query.timeline.moments import TimeContext, parse_time
         from pcmklog.words import shown_in
 
         # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.
@@ -90,7 +90,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         history = History(state or default_state_file(logs))
         config = open_sources(logs, reporter.warn)
         config.settle = settle
-        config.since = moment(since, Known(0.0, now, {}, shown)) if since else None
+        config.since = parse_time(since, TimeContext(0.0, now, {}, shown)) if since else None
         config.options = {
             "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
             "given": parse_clock_options(None, [zone], []),

@@ -55,5 +55,5 @@ def whois(
         with reader(reading) as options:
             known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
         with paged():
-            out(profiles.as_json(known) if fmt is Form.JSON else profiles.as_text(known, columns(100)))
+            out(profiles.render_json(known) if fmt is Form.JSON else profiles.render_text(known, columns(100)))
         return FINE

@@ -14,16 +14,16 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.database import atomic_write
-from pcmklog.query.sql import Answers
+from pcmklog.query.sql import BundleSession
 from pcmklog.report.data.types import Report
 
 Files = Iterator[tuple[str, Iterator[bytes]]]
 
 
-class Case(NamedTuple):
-    """An analysed bundle as exports need it: its views, and its report."""
+class ExportSource(NamedTuple):
+    """An analysed bundle as the exporters need it: its SQL views and its report."""
 
-    answers: Answers
+    answers: BundleSession
     report: Callable[[], Report]
 
     def rows(self, query: str) -> Iterator[dict[str, Any]]:
@@ -33,13 +33,15 @@ class Case(NamedTuple):
                 yield from (dict(zip(answer.names, row, strict=True)) for row in batch)
 
 
-def contents(case: Case, fmt: str) -> Files:
-    """The files of a format, which has the name of a module here."""
+def export_files(case: ExportSource, fmt: str) -> Files:
+    """Return the files of an export; `fmt` is the name of a module in this package."""
     found: Files = import_module(f"{__name__}.{fmt}").files(case)
     return found
 
 
-def save(found: Files, target: Path, mode: int | None = None, check: Callable[[Path], None] | None = None) -> None:
+def save_files(
+    found: Files, target: Path, mode: int | None = None, check: Callable[[Path], None] | None = None
+) -> None:
     """Write the only file to `target`, or several into a folder of that name; an error leaves none of them.
 
     `mode` is that of the files.  `check` is called for each file of an existing folder before any is replaced.

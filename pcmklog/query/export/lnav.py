@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from importlib.resources import files as packaged
 
-from pcmklog.query.export import Case, Files
-from pcmklog.query.export.merged import merged
+from pcmklog.query.export import ExportSource, Files
+from pcmklog.query.export.merged import stream_merged_log
 from pcmklog.report.wording import escape_controls
 
 
-def files(case: Case) -> Files:
-    """The format where lnav looks for it, and the log; its text is tame, because lnav obeys escape sequences."""
+def files(case: ExportSource) -> Files:
+    """Yield lnav's format definition and the merged log, with control characters escaped because lnav obeys them."""
     yield "formats/pcmklog/pcmklog.json", iter([packaged(__package__).joinpath("lnav.json").read_bytes()])
-    yield "merged.jsonl", merged(case, escape_controls)
+    yield "merged.jsonl", stream_merged_log(case, escape_controls)

@@ -8,14 +8,14 @@ from datetime import UTC
 from itertools import islice
 from typing import Any
 
-from pcmklog.query.export import Case
+from pcmklog.query.export import ExportSource
 from pcmklog.report.wording import escape_json_controls
 
 SOME = 1000
 
 
-def merged(case: Case, clean: Callable[[str], str] = str) -> Iterator[bytes]:
-    """An object for each line and each finding, some hundred at a time; `clean` is applied to the text."""
+def stream_merged_log(case: ExportSource, clean: Callable[[str], str] = str) -> Iterator[bytes]:
+    """Yield batches of JSON lines, one for each log line and finding; `clean` is applied to the text."""
     rows = case.rows("merged.sql")
     while some := list(islice(rows, SOME)):
         yield "".join(f"{_line(row, clean)}\n" for row in some).encode("utf-8", "replace")

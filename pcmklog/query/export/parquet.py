@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from pcmklog.query.export import Case, Files
+from pcmklog.query.export import ExportSource, Files
 
 
-def files(case: Case) -> Files:
-    """A file for each view."""
+def files(case: ExportSource) -> Files:
+    """Yield a Parquet file for each SQL view."""
     for view in case.answers.about():
         yield f"{view}.parquet", case.answers.parquet(f"from {view}")

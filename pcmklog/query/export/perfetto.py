@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from perfetto.protos.perfetto.trace import perfetto_trace_pb2 as proto
 
-from pcmklog.query.export import Case, Files
+from pcmklog.query.export import ExportSource, Files
 from pcmklog.report.wording import escape_controls
 
 ROOT = 0
@@ -22,8 +22,8 @@ CLOCKS = (proto.BUILTIN_CLOCK_BOOTTIME, proto.BUILTIN_CLOCK_REALTIME)
 """The first is that of all timestamps, the second is shown as the time of day."""
 
 
-class Bar(NamedTuple):
-    """What is on a track from when to when, in nanoseconds; `flows` are the numbers of its arrows."""
+class TrackSlice(NamedTuple):
+    """An interval on a Perfetto track, in nanoseconds; `flows` are the ids of its arrows."""
 
     track: int
     began: int
@@ -33,8 +33,8 @@ class Bar(NamedTuple):
     flows: Sequence[int]
 
 
-def files(case: Case) -> Files:
-    """One file, usually called `.pftrace`."""
+def files(case: ExportSource) -> Files:
+    """Yield the Perfetto trace as one file, usually called `.pftrace`."""
     yield "", _trace(list(case.rows("tracks.sql")))
 
 
@@ -44,7 +44,7 @@ def _trace(rows: Sequence[dict[str, Any]]) -> Iterator[bytes]:
     yield _encode_packet(timestamp=first, clock_snapshot={"clocks": clocks})
     tracks = _Tracks()
     bars = [
-        Bar(tracks.free(row), row["began"], row["ended"], row["name"], json.loads(row["details"] or "{}"), flows)
+        TrackSlice(tracks.free(row), row["began"], row["ended"], row["name"], json.loads(row["details"] or "{}"), flows)
         for row, flows in zip(rows, _arrows(rows), strict=True)
     ]
     yield from tracks.described
@@ -96,7 +96,7 @@ def _describe_track(uuid: int, **fields: object) -> bytes:
     return _encode_packet(track_descriptor={"uuid": uuid, "child_ordering": "EXPLICIT", **fields})
 
 
-def _encode_events(bar: Bar) -> Iterator[tuple[int, int, bytes]]:
+def _encode_events(bar: TrackSlice) -> Iterator[tuple[int, int, bytes]]:
     """Yield the begin and the end of a bar, or one event if it has no duration; at one time, ends sort first."""
     lasts = bar.ended > bar.began
     begin = {

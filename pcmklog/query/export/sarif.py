@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote
 
-from pcmklog.query.export import Case, Files
+from pcmklog.query.export import ExportSource, Files
 from pcmklog.report.upstream import Documentation, find_documentation, find_pacemaker_release
 from pcmklog.report.wording import escape_controls, escape_json_controls
 
@@ -15,8 +15,8 @@ SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sar
 LEVELS = {"critical": "error", "error": "error", "warning": "warning", "info": "note"}
 
 
-def files(case: Case) -> Files:
-    """One file, usually called `.sarif`."""
+def files(case: ExportSource) -> Files:
+    """Yield the findings as one SARIF file."""
     log = escape_json_controls(json.dumps(_log(case.report()), ensure_ascii=False, indent=1))
     yield "", iter([f"{log}\n".encode("utf-8", "replace")])
 

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.database.atomic_write import make_temporary_folder
-from pcmklog.query.export import Case, Files
-from pcmklog.query.sql import Answer
+from pcmklog.query.export import ExportSource, Files
+from pcmklog.query.sql import QueryResult
 
 PIECE = 1 << 20
 NUMBERS = {"BIGINT": "integer", "INTEGER": "integer", "BOOLEAN": "integer", "DOUBLE": "real"}
@@ -28,12 +28,12 @@ insert into log_search(log_search) values ('rebuild');
 """
 
 
-def files(case: Case) -> Files:
-    """The only file."""
+def files(case: ExportSource) -> Files:
+    """Yield one SQLite database with a table for each SQL view."""
     yield "", _pieces(case)
 
 
-def _pieces(case: Case) -> Iterator[bytes]:
+def _pieces(case: ExportSource) -> Iterator[bytes]:
     folder = Path(make_temporary_folder())
     try:
         with closing(sqlite3.connect(folder / "case", isolation_level=None)) as made:
@@ -52,7 +52,7 @@ def _pieces(case: Case) -> Iterator[bytes]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def _fill(made: sqlite3.Connection, view: str, answer: Answer, about: Mapping[str, str]) -> None:
+def _fill(made: sqlite3.Connection, view: str, answer: QueryResult, about: Mapping[str, str]) -> None:
     """Makes the table of a view; its columns are described in the schema, where `.schema` shows them."""
     last = len(answer.names) - 1
     columns = "".join(

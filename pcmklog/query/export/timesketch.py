@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from pcmklog.query.export import Case, Files
-from pcmklog.query.export.merged import merged
+from pcmklog.query.export import ExportSource, Files
+from pcmklog.query.export.merged import stream_merged_log
 
 
-def files(case: Case) -> Files:
-    """One file, whose name has to end with `.jsonl`."""
-    yield "", merged(case)
+def files(case: ExportSource) -> Files:
+    """Yield the merged log as one file for Timesketch, whose name has to end with `.jsonl`."""
+    yield "", stream_merged_log(case)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pcmklog.query.sql.answers import Answers
-from pcmklog.query.sql.output import FORMATS, write
-from pcmklog.query.sql.questions import Answer, Questions
+from pcmklog.query.sql.answers import BundleSession
+from pcmklog.query.sql.output import FORMATS, format_result
+from pcmklog.query.sql.questions import QueryResult, SqlSession
 
-__all__ = ["FORMATS", "Answer", "Answers", "Questions", "write"]
+__all__ = ["FORMATS", "BundleSession", "QueryResult", "SqlSession", "format_result"]

@@ -17,8 +17,8 @@ import numpy as np
 
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays
-from pcmklog.query.sql.bounds import needed
-from pcmklog.query.sql.questions import BATCH, Questions, quoted
+from pcmklog.query.sql.bounds import infer_time_bounds
+from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
 from pcmklog.report.privacy.json_values import clean_json
 from pcmklog.report.privacy.masking import HIDDEN, is_secret
 from pcmklog.store import Store
@@ -43,8 +43,8 @@ order by name not like 'Etc/%', name
 """
 
 
-class Answers(Questions):
-    """Answers questions about the bundle in `store`.
+class BundleSession(SqlSession):
+    """An SQL session with the documented views of the bundle in `store`.
 
     `clean` takes out of texts what is not to be shown: secrets, and names where they are wanted otherwise.  `worded`
     gives the store that has the texts of findings, where `store` has them in another zone of display.
@@ -79,7 +79,7 @@ class Answers(Questions):
         for name in known - {views.LOG}:
             self._fill(name)
         if views.LOG in known:
-            self._fill_log(*needed(self._open, query))
+            self._fill_log(*infer_time_bounds(self._open, query))
 
     # ------------------------------------------------------------------ rows
 
@@ -88,7 +88,7 @@ class Answers(Questions):
         if self._listed:
             return
         self._listed = True
-        self._tables.execute(f"attach '{quoted(self._path(SHAPES))}' as {SHAPES}")
+        self._tables.execute(f"attach '{escape_sql_path(self._path(SHAPES))}' as {SHAPES}")
         for name in views.scripts():
             self._tables.execute(f"create table {SHAPES}.{name} as {views.query(name)} limit 0")
         self._tables.execute(f"detach {SHAPES}")
@@ -98,7 +98,7 @@ class Answers(Questions):
     def _show(self, name: str, source: str) -> None:
         """Gives the view the rows of one of our files."""
         self._sources[name] = source
-        self._open.execute(f"attach if not exists '{quoted(self._path(source))}' as {source}_rows (read_only)")
+        self._open.execute(f"attach if not exists '{escape_sql_path(self._path(source))}' as {source}_rows (read_only)")
         self._open.execute(f"create or replace view main.{name} as from {source}_rows.{name}")
         if self._listed:
             views.describe(self._open, name)
@@ -109,7 +109,7 @@ class Answers(Questions):
         if self._worded and name in WORDED:
             self._store, self._worded = self._worded(), None
             self._tables = self._store.connection.cursor()
-        self._tables.execute(f"attach '{quoted(self._path(name))}' as filled")
+        self._tables.execute(f"attach '{escape_sql_path(self._path(name))}' as filled")
         try:
             self._tables.execute(f"create or replace table filled.{name} as {views.query(name)}")
             if self._clean:
@@ -124,7 +124,7 @@ class Answers(Questions):
             return
         self._lines = first, last
         source = f"{views.LOG}{next(self._numbers)}"
-        self._tables.execute(f"attach '{quoted(self._path(source))}' as filled")
+        self._tables.execute(f"attach '{escape_sql_path(self._path(source))}' as filled")
         try:
             self._tables.execute(f"create or replace table filled.log as {views.query(views.LOG)}")
             self._unpack(first - SLACK, last + SLACK)

@@ -18,8 +18,8 @@ EARLIER = frozenset({"COMPARE_LESSTHAN", "COMPARE_LESSTHANOREQUALTO"})
 ALL = (-inf, inf)
 
 
-def needed(opened: duckdb.DuckDBPyConnection, query: str, table: str = "log") -> tuple[float, float]:
-    """The first and last time, in seconds since 1970, of rows of `table` that can be in the answer."""
+def infer_time_bounds(opened: duckdb.DuckDBPyConnection, query: str, table: str = "log") -> tuple[float, float]:
+    """Return the time range, in seconds since 1970, to which a query's conditions restrict the rows of `table`."""
     try:
         tree = json.loads(opened.execute("select json_serialize_sql(?::varchar)", [query]).fetchall()[0][0])
         if query and sum(node.get("table_name") == table for node in _nodes(tree)) == 1:

@@ -20,8 +20,8 @@ OTHER_NAMES = {
 CLOSED = "file system operations are disabled"
 
 
-def sentence(text: str, known: Mapping[str, Sequence[str]]) -> str:
-    """The error in a sentence; `known` are the columns of each view."""
+def explain_sql_error(text: str, known: Mapping[str, Sequence[str]]) -> str:
+    """Turn a DuckDB error into one sentence that suggests similar names; `known` has the columns of each view."""
     if CLOSED in text:
         return "No file can be read or written from SQL; `--format csv --output FILE` writes the answer to a file."
     place = PLACE.search(text)

@@ -16,7 +16,7 @@ from decimal import Decimal
 from itertools import chain, islice
 from typing import Any
 
-from pcmklog.query.sql.questions import Answer
+from pcmklog.query.sql.questions import QueryResult
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text, flatten_texts, format_count
 from pcmklog.words import duration
@@ -28,12 +28,12 @@ GAP = "  "
 NUMBERS = re.compile(r"(?:U?(?:TINY|SMALL|BIG|HUGE)?INT(?:EGER)?|DOUBLE|FLOAT|DECIMAL.*)")
 
 
-def write(answer: Answer, fmt: str, width: int | None = None) -> Iterator[str]:
-    """The answer in pieces; a table is no wider than `width` cells (None: as wide as its texts)."""
+def format_result(answer: QueryResult, fmt: str, width: int | None = None) -> Iterator[str]:
+    """Yield a query result in pieces, as a table, CSV or JSON; `width` limits a table unless it is None."""
     return {"table": _table, "csv": _csv, "json": _json}[fmt](answer, width)
 
 
-def _csv(answer: Answer, _: int | None) -> Iterator[str]:
+def _csv(answer: QueryResult, _: int | None) -> Iterator[str]:
     heads: list[Any] = [list(map(escape_csv_cell, answer.names))]
     for batch in chain([heads], answer.batches):
         out = io.StringIO()
@@ -43,7 +43,7 @@ def _csv(answer: Answer, _: int | None) -> Iterator[str]:
         yield out.getvalue()
 
 
-def _json(answer: Answer, _: int | None) -> Iterator[str]:
+def _json(answer: QueryResult, _: int | None) -> Iterator[str]:
     """A list with an object for each row, one a line."""
     before = "[\n"
     names = [name if name not in answer.names[:n] else f"{name}_{n}" for n, name in enumerate(answer.names)]
@@ -62,7 +62,7 @@ def _json(answer: Answer, _: int | None) -> Iterator[str]:
     yield "\n]\n" if before == ",\n" else "[]\n"
 
 
-def _table(answer: Answer, width: int | None) -> Iterator[str]:
+def _table(answer: QueryResult, width: int | None) -> Iterator[str]:
     """Columns side by side; where they do not fit, each row as a list of its values."""
     if not answer.names:
         yield "Done.\n"

@@ -13,7 +13,7 @@ import duckdb
 
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
-from pcmklog.query.sql.errors import sentence
+from pcmklog.query.sql.errors import explain_sql_error
 from pcmklog.words import IN_UTC, Zone
 
 BATCH = 20_000
@@ -40,8 +40,8 @@ TIME = "TIMESTAMP WITH TIME ZONE"
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-class Answer(NamedTuple):
-    """The rows that answer a question, batch by batch, with the names and the types of their columns."""
+class QueryResult(NamedTuple):
+    """The rows of a query in batches, with the names and types of the columns."""
 
     names: tuple[str, ...]
     types: tuple[str, ...]
@@ -49,16 +49,16 @@ class Answer(NamedTuple):
     zone: Zone = IN_UTC  # in which times are shown
 
 
-class Questions:
-    """Takes questions to a connection, which is closed off here; `folders` are those whose files it reads."""
+class SqlSession:
+    """Runs the user's SQL on a locked-down connection that can only read the files in `folders`."""
 
     def __init__(self, opened: duckdb.DuckDBPyConnection, folders: Sequence[Path] = (), zone: Zone = IN_UTC) -> None:
         self._zone = zone
         self._open = opened
         self._folder = Path(atomic_write.make_temporary_folder())
         weakref.finalize(self, shutil.rmtree, self._folder, ignore_errors=True)
-        opened.execute(f"set temp_directory = '{quoted(self._folder)}'")
-        allowed = ", ".join(f"'{quoted(folder)}'" for folder in (self._folder, *folders))
+        opened.execute(f"set temp_directory = '{escape_sql_path(self._folder)}'")
+        allowed = ", ".join(f"'{escape_sql_path(folder)}'" for folder in (self._folder, *folders))
         opened.execute(f"set allowed_directories = [{allowed}]")
         opened.execute(CLOSED)
 
@@ -73,7 +73,7 @@ class Questions:
         """What each table has."""
         return {name: comment or "" for name, comment in self._open.execute(TABLES).fetchall()}
 
-    def ask(self, question: str) -> Iterator[Answer]:
+    def ask(self, question: str) -> Iterator[QueryResult]:
         """The answers to one or several questions, each before the next is asked; PcmklogError for what is none."""
         for query in self._parsed(question):
             self._prepare(query)
@@ -85,7 +85,7 @@ class Questions:
             except duckdb.Error as error:
                 raise self._error(error) from error
             described = told.description or []
-            yield Answer(
+            yield QueryResult(
                 tuple(column[0] for column in described),
                 tuple(str(column[1]) for column in described),
                 self._rows(told),
@@ -101,7 +101,7 @@ class Questions:
         part = self._folder / "answer.parquet"
         try:
             self._open.execute(
-                f"copy (from ({queries[0].rstrip().rstrip(';')}\n)) to '{quoted(part)}' (format parquet)"
+                f"copy (from ({queries[0].rstrip().rstrip(';')}\n)) to '{escape_sql_path(part)}' (format parquet)"
             )
         except duckdb.Error as error:
             raise self._error(error) from error
@@ -118,7 +118,7 @@ class Questions:
         except duckdb.Error as error:
             raise self._error(error) from error
 
-    def _timed(self, query: str) -> Answer | None:
+    def _timed(self, query: str) -> QueryResult | None:
         """The answer to a question with times; None for any other, and for what cannot be asked in this way.
 
         DuckDB takes longer to make a time for Python than to find its row, and many lines are logged in one moment.
@@ -134,7 +134,7 @@ class Questions:
         except duckdb.Error:
             return None
         names, kinds = zip(*described, strict=True)
-        return Answer(names, kinds, self._with_times(told, times), self._zone)
+        return QueryResult(names, kinds, self._with_times(told, times), self._zone)
 
     def _with_times(self, told: duckdb.DuckDBPyConnection, places: set[int]) -> Iterator[list[tuple[Any, ...]]]:
         rules = self._zone.rules
@@ -157,9 +157,9 @@ class Questions:
             raise self._error(error) from error
 
     def _error(self, error: duckdb.Error) -> PcmklogError:
-        return PcmklogError(sentence(str(error), {name: [*known] for name, known in self.columns().items()}))
+        return PcmklogError(explain_sql_error(str(error), {name: [*known] for name, known in self.columns().items()}))
 
 
-def quoted(path: Path) -> str:
-    """A path as a literal of SQL has it."""
+def escape_sql_path(path: Path) -> str:
+    """Escape a path for use inside an SQL string literal."""
     return str(path).replace("'", "''")

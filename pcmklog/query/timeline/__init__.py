@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from pcmklog.query.timeline import columns, tables
-from pcmklog.query.timeline.entries import Timeline, Wanted, stretch, time_range, timeline
+from pcmklog.query.timeline.entries import Timeline, Wanted, build_timeline, resolve_nodes_and_range, resolve_time_range
 
-__all__ = ["FORMATS", "Timeline", "Wanted", "render", "stretch", "time_range", "timeline"]
+__all__ = ["FORMATS", "Timeline", "Wanted", "build_timeline", "render", "resolve_nodes_and_range", "resolve_time_range"]
 
 FORMATS = ("text", "csv", "json", "md")
 
 
 def render(what: Timeline, fmt: str, *, colour: bool = False, width: int = 160, brief: bool = False) -> str:
-    """The timeline in one of the `FORMATS`; colour, width and `brief` (routine events are counted) are for text."""
+    """Render a timeline in one of the `FORMATS`; `colour`, `width` and `brief` only apply to text."""
     if fmt == "text":
         return columns.render(what, colour=colour, width=width, brief=brief)
-    return {"csv": tables.as_csv, "json": tables.as_json, "md": tables.as_markdown}[fmt](what)
+    return {"csv": tables.render_csv, "json": tables.render_json, "md": tables.render_markdown}[fmt](what)

@@ -16,8 +16,8 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 
 from pcmklog.model import Finding
-from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Entry, Timeline
-from pcmklog.query.timeline.topics import topics
+from pcmklog.query.timeline.entries import CHANGED, ConditionChange, Timeline, TimelineEntry
+from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
 from pcmklog.report.wording import flatten_text, format_count, format_exact_duration
 from pcmklog.words import IN_UTC, Zone, local
@@ -47,11 +47,11 @@ TOPICS = {"startup": "32", "shutdown": "36", "membership": "1", "quorum": "1", "
 FINDING = {"critical": "1;31", "error": "31", "warning": "33", "info": "36"}
 ANSI = re.compile("\x1b\\[[0-9;]*m")
 HEAD, QUIET = "1", "2"
-Rows = list[Entry | Finding]
+Rows = list[TimelineEntry | Finding]
 
 
 def render(timeline: Timeline, *, colour: bool = False, width: int = 160, brief: bool = False) -> str:
-    """Give the timeline in lines of so many cells, ANSI sequences only with `colour`; `brief` counts routine events."""
+    """Render a timeline as terminal text with a column for each node; `brief` only counts routine events."""
     page = _Page(timeline, colour=colour, width=width, brief=brief)
     return "".join(f"{line}\n" for line in (*page.head(), *page.body(), *page.foot()))
 
@@ -131,7 +131,7 @@ class _Page:
         elif rows[0].kind == CHANGED:
             yield self._change(at, rows[0])
         else:
-            entries = {row.node: row for row in rows if isinstance(row, Entry)}
+            entries = {row.node: row for row in rows if isinstance(row, TimelineEntry)}
             yield from self._list(at, entries) if self.listed else (self._row(at, entries),)
 
     def foot(self) -> Iterator[str]:
@@ -151,7 +151,7 @@ class _Page:
     def _moments(self) -> list[float]:
         return [self.timeline.since, *(entry.ts for entry in self.timeline.entries)]
 
-    def _row(self, at: float, entries: dict[str, Entry]) -> str:
+    def _row(self, at: float, entries: dict[str, TimelineEntry]) -> str:
         cells = []
         for node in self.timeline.nodes:
             shape, style, _ = BARS[_bar(self.timeline.state(node, at))]
@@ -161,7 +161,7 @@ class _Page:
             cells.append(f"{self._in(shape, style)} {shown}{' ' * (self.cell - 2 - measure_width(text))}")
         return f"{_clock(at, self.zone)} {' '.join(cells)}".rstrip()
 
-    def _list(self, at: float, entries: dict[str, Entry]) -> Iterator[str]:
+    def _list(self, at: float, entries: dict[str, TimelineEntry]) -> Iterator[str]:
         """A line for each node that said something at that moment."""
         bars = " ".join(self._in(*BARS[_bar(self.timeline.state(node, at))][:2]) for node in self.timeline.nodes)
         left = TIME + 2 * len(self.names) + self.name + 2
@@ -177,7 +177,7 @@ class _Page:
         style = FINDING.get(finding.severity or "", "")
         return f"{_clock(at, self.zone)} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), style)}"
 
-    def _change(self, at: float, entry: Entry) -> str:
+    def _change(self, at: float, entry: TimelineEntry) -> str:
         """Who changed the configuration, and then what, for the end may be cut."""
         what, _, who = entry.text.rpartition(" (")
         text = f"± {entry.node}: configuration {who.removesuffix(')')}: {what}"
@@ -193,18 +193,18 @@ def _gravest(findings: Sequence[Finding]) -> list[Finding]:
     return [finding for finding in findings if finding.severity == worst][:FIRST]
 
 
-def _stands_out(row: Entry | Finding) -> bool:
+def _stands_out(row: TimelineEntry | Finding) -> bool:
     """Whether a row is shown by itself where routine events are counted."""
-    return isinstance(row, Finding) or row.severity >= ERROR or row.kind == CHANGED or row.kind in topics()
+    return isinstance(row, Finding) or row.severity >= ERROR or row.kind == CHANGED or row.kind in load_topics()
 
 
 def _times(moment: tuple[float, Rows]) -> int:
-    return sum(row.times for row in moment[1] if isinstance(row, Entry))
+    return sum(row.times for row in moment[1] if isinstance(row, TimelineEntry))
 
 
-def _style(entry: Entry) -> str:
+def _style(entry: TimelineEntry) -> str:
     """The colour of an entry: its severity, else what it is about."""
-    return HEAVY[entry.severity][1] if entry.severity in HEAVY else TOPICS.get(topics().get(entry.kind, ""), "")
+    return HEAVY[entry.severity][1] if entry.severity in HEAVY else TOPICS.get(load_topics().get(entry.kind, ""), "")
 
 
 def _short(nodes: tuple[str, ...]) -> dict[str, str]:
@@ -228,14 +228,16 @@ def _filled(parts: list[str], width: int) -> Iterator[str]:
 def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
     """Entries and findings in the order of time; entries of one millisecond on different nodes are one row."""
     every: Rows = sorted([*timeline.findings, *timeline.entries], key=_at)
-    row: list[Entry] = []
+    row: list[TimelineEntry] = []
     for one in every:
-        joins = isinstance(one, Entry) and row and _clock(row[0].ts, timeline.zone) == _clock(one.ts, timeline.zone)
+        joins = (
+            isinstance(one, TimelineEntry) and row and _clock(row[0].ts, timeline.zone) == _clock(one.ts, timeline.zone)
+        )
         joins = joins and CHANGED not in (row[0].kind, getattr(one, "kind", ""))  # that has a line for itself
-        if not (joins and isinstance(one, Entry) and one.node not in {entry.node for entry in row}) and row:
+        if not (joins and isinstance(one, TimelineEntry) and one.node not in {entry.node for entry in row}) and row:
             yield row[0].ts, [*row]
             row = []
-        if isinstance(one, Entry):
+        if isinstance(one, TimelineEntry):
             row.append(one)
         else:
             yield _at(one), [one]
@@ -243,8 +245,8 @@ def _together(timeline: Timeline) -> Iterator[tuple[float, Rows]]:
         yield row[0].ts, [*row]
 
 
-def _at(row: Entry | Finding) -> float:
-    return row.ts if isinstance(row, Entry) else row.at or 0.0
+def _at(row: TimelineEntry | Finding) -> float:
+    return row.ts if isinstance(row, TimelineEntry) else row.at or 0.0
 
 
 def _bar(state: ConditionChange | None) -> str:
@@ -253,17 +255,17 @@ def _bar(state: ConditionChange | None) -> str:
     return "dc" if state.dc and state.condition == "quorate" else state.condition
 
 
-def _said(entry: Entry, zone: Zone) -> str:
+def _said(entry: TimelineEntry, zone: Zone) -> str:
     """The text of a cell; what matters most stands first, for the end may be cut."""
-    parts = [] if (own := own_stamp(entry, zone)) is None else [f"[{own}]"]
+    parts = [] if (own := format_node_time(entry, zone)) is None else [f"[{own}]"]
     parts += [f"{entry.times}×"] if entry.times > 1 else []  # noqa: RUF001 - the sign is meant
     parts += [f"<{','.join(entry.findings)}>"] if entry.findings else []
     level = f" {HEAVY[entry.severity][0]}" if entry.severity in HEAVY else ""
     return flatten_text(" ".join((*parts, f"{entry.daemon.removeprefix('pacemaker-')}{level}: {entry.text}")))
 
 
-def own_stamp(entry: Entry, zone: Zone) -> str | None:
-    """What the clock of the node showed, where that is not the cluster clock: `15:03:22.123`."""
+def format_node_time(entry: TimelineEntry, zone: Zone) -> str | None:
+    """Format an entry's time on its node's own clock, `15:03:22.123`; return None if that matches the cluster's."""
     face = entry.logged if entry.face is None else entry.face
     east = (local(entry.ts, zone).utcoffset() or timedelta()).total_seconds()
     if abs((face - entry.ts - east + 43200) % 86400 - 43200) < DIFFERS_S:

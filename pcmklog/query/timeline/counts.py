@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline.moments import seconds
+from pcmklog.query.timeline.moments import parse_duration
 from pcmklog.report.wording import flatten_text
 from pcmklog.words import NODE_TIME, local, natural
 
@@ -16,9 +16,9 @@ ROOM = 19  # of a time
 LONGEST = 30  # of a bar
 
 
-def counted(lines: Iterable[RawLine], span: str) -> Iterator[str]:
-    """A row for each span in which there are lines: `10s`, `1min`, `1h`.  Raises PcmklogError for what is none."""
-    length = seconds(span)
+def render_histogram(lines: Iterable[RawLine], span: str) -> Iterator[str]:
+    """Yield a row of line counts for each interval (`10s`, `1min`, `1h`); raise PcmklogError for a bad `span`."""
+    length = parse_duration(span)
     if length <= 0:
         raise PcmklogError(f"'{span}' is no span of time to count in: write 10s, 1min or 1h.")
     found: Counter[tuple[float, str]] = Counter()

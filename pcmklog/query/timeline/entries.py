@@ -16,7 +16,7 @@ from duckdb import DuckDBPyRelation, Expression
 
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.timeline import fields
-from pcmklog.query.timeline.topics import topics
+from pcmklog.query.timeline.topics import load_topics
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.store import Row, Store
@@ -40,7 +40,7 @@ SPAN = "select min(ts) as first, max(ts) as last from event"
 
 @dataclass(frozen=True)
 class Wanted:
-    """What the user asks for, in the words of the command line."""
+    """A time range, nodes and filters for a timeline, as typed on the command line."""
 
     since: str | None = None
     until: str | None = None
@@ -55,8 +55,8 @@ class Wanted:
     about: Sequence[str] = ()  # names: what is of such a node, or names one of them
 
 
-class Entry(NamedTuple):
-    """Events of one node that say the same, one after the other; the first stands for all.
+class TimelineEntry(NamedTuple):
+    """One event, or a run of identical events, of one node in the timeline.
 
     `ts` and `until` are on the cluster clock, `logged` is the node's own, `face` what its clock showed in its zone.
     """
@@ -90,13 +90,13 @@ class ConditionChange(NamedTuple):
 
 @dataclass(frozen=True)
 class Timeline:
-    """A stretch of the bundle's time, ready to be shown."""
+    """The events, findings and node states of a bundle in one time range, ready to be rendered."""
 
     bundle: str
     nodes: tuple[str, ...]
     since: float
     until: float
-    entries: tuple[Entry, ...]
+    entries: tuple[TimelineEntry, ...]
     findings: tuple[Finding, ...]
     states: dict[str, list[ConditionChange]] = field(default_factory=dict)
     clocks: tuple[Row, ...] = ()
@@ -111,12 +111,12 @@ class Timeline:
         return own[at - 1] if at else None
 
 
-def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted) -> Timeline:
-    """The timeline of an analysed bundle.  Raises PcmklogError for a wish that is not understood or names nothing."""
-    nodes, since, until = stretch(store, findings, wanted)
+def build_timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted) -> Timeline:
+    """Build the timeline of an analysed bundle; raise PcmklogError for an invalid filter or an unknown name."""
+    nodes, since, until = resolve_nodes_and_range(store, findings, wanted)
     inside = (Column("ts") >= Constant(since)) & (Column("ts") <= Constant(until))
     inside = inside & Column("node").isin(*map(Constant, nodes))
-    for condition in conditions(wanted):
+    for condition in build_filter_conditions(wanted):
         inside = inside & condition
     heavy = _heavy(wanted)
     chosen = store.connection.table("entry").filter(inside)
@@ -130,7 +130,7 @@ def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wan
         nodes,
         since,
         until,
-        tuple(Entry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=_number)))) for row in rows),
+        tuple(TimelineEntry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=_number)))) for row in rows),
         tuple(f for f in findings if plain and _concerns(f, nodes, since, until) and _names(f, wanted.about)),
         _list_condition_changes(store, nodes),
         tuple(store.rows("select * from clock order by node")),
@@ -140,24 +140,26 @@ def timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wan
     )
 
 
-def conditions(wanted: Wanted) -> list[Expression]:
-    """What is asked of daemon and text, of events and of raw lines alike; raises what `timeline` does."""
-    found = [fields.about(list(wanted.about))] if wanted.about else []
+def build_filter_conditions(wanted: Wanted) -> list[Expression]:
+    """Return the SQL conditions for the daemon, name and text filters; raise PcmklogError for an invalid one."""
+    found = [fields.match_names(list(wanted.about))] if wanted.about else []
     if wanted.daemons:
         names = list(wanted.daemons)
-        found.append(fields.one_of("daemon", names) | fields.one_of("role", names))
+        found.append(fields.match_any_value("daemon", names) | fields.match_any_value("role", names))
     if wanted.where:
         from pcmklog.query.timeline import filters
 
-        found.append(filters.condition(wanted.where))
-    return found + [~fields.shown_as(pattern) for pattern in wanted.exclude]
+        found.append(filters.parse_filter(wanted.where))
+    return found + [~fields.match_displayed_text(pattern) for pattern in wanted.exclude]
 
 
-def stretch(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[tuple[str, ...], float, float]:
-    """The nodes that are meant, and from when to when; raises what `timeline` does."""
+def resolve_nodes_and_range(
+    store: Store, findings: Sequence[Finding], wanted: Wanted
+) -> tuple[tuple[str, ...], float, float]:
+    """Return the selected nodes and the start and end of the time range; raise PcmklogError if they are invalid."""
     _prepare(store, findings)
     nodes = _nodes(store, wanted.nodes)
-    return nodes, *time_range(store, findings, wanted)
+    return nodes, *resolve_time_range(store, findings, wanted)
 
 
 def _asked(shown: DuckDBPyRelation, query: str) -> list[tuple[Any, ...]]:
@@ -198,7 +200,7 @@ def _nodes(store: Store, wanted: Sequence[str]) -> tuple[str, ...]:
     every = tuple(row.node for row in store.rows("select distinct node from entry order by node"))
     if not wanted:
         return every
-    found = store.connection.table("entry").filter(fields.one_of("node", list(wanted)))
+    found = store.connection.table("entry").filter(fields.match_any_value("node", list(wanted)))
     some = {name for (name,) in _asked(found, "select distinct node from shown")}
     for name in wanted:
         if "*" not in name and name.lower() not in {node.lower() for node in some}:
@@ -206,8 +208,8 @@ def _nodes(store: Store, wanted: Sequence[str]) -> tuple[str, ...]:
     return tuple(node for node in every if node in some)
 
 
-def time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[float, float]:
-    """From when to when; raises PcmklogError for what is not understood and for a range that the logs do not cover."""
+def resolve_time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[float, float]:
+    """Return the start and end of the requested time range; raise PcmklogError if it is invalid or has no logs."""
     span = store.one(SPAN)
     if span is None or span.first is None:
         raise PcmklogError("No event of this bundle has a time, so no time range can be chosen.")
@@ -215,18 +217,19 @@ def time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tup
         return span.first, span.last
     from pcmklog.query.timeline import moments
 
-    known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
+    known = moments.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
     since, until = known.first, known.last
     if wanted.around:
-        middle = moments.moment(wanted.around, known)
-        within = moments.seconds(wanted.within) if wanted.within else AROUND_S
+        middle = moments.parse_time(wanted.around, known)
+        within = moments.parse_duration(wanted.within) if wanted.within else AROUND_S
         since, until = middle - within, middle + within
-    since = moments.moment(wanted.since, known) if wanted.since else since
-    until = moments.moment(wanted.until, known) if wanted.until else until
+    since = moments.parse_time(wanted.since, known) if wanted.since else since
+    until = moments.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:
         raise PcmklogError(f"The time range ends before it begins: {wanted.since} is later than {wanted.until}.")
     if since > until or since > known.last or until < known.first:
-        logs = f"{moments.shown(known.first, store.zone)} to {moments.shown(known.last, store.zone)} {store.zone.name}"
+        first, last = moments.format_time(known.first, store.zone), moments.format_time(known.last, store.zone)
+        logs = f"{first} to {last} {store.zone.name}"
         raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}.")
     return since, until
 
@@ -234,11 +237,11 @@ def time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tup
 def _heavy(wanted: Wanted) -> Expression | None:
     """The condition of severity; None where everything is shown.  By default what proves a finding is shown anyway."""
     if wanted.min_severity:
-        return Column("severity") >= Constant(fields.severity(wanted.min_severity))
+        return Column("severity") >= Constant(fields.parse_level(wanted.min_severity))
     if wanted.where:
         return None
-    notable = Column("kind").isin(*map(Constant, (*NOTABLE, *topics()))) | Column("findings").isnotnull()
-    return (Column("severity") >= Constant(fields.severity("notice"))) | notable
+    notable = Column("kind").isin(*map(Constant, (*NOTABLE, *load_topics()))) | Column("findings").isnotnull()
+    return (Column("severity") >= Constant(fields.parse_level("notice"))) | notable
 
 
 def _concerns(finding: Finding, nodes: Iterable[str], since: float, until: float) -> bool:
@@ -250,7 +253,7 @@ def _concerns(finding: Finding, nodes: Iterable[str], since: float, until: float
 def _names(finding: Finding, names: Sequence[str]) -> bool:
     """Whether a finding is about one of the names, if any are asked for."""
     told = f"{finding.title} {finding.explanation}"
-    return not names or re.search(fields.named(names), told, re.IGNORECASE) is not None
+    return not names or re.search(fields.make_name_pattern(names), told, re.IGNORECASE) is not None
 
 
 def _number(name: str) -> tuple[int, str]:

@@ -31,27 +31,27 @@ COMPARE: dict[str, Callable[[Expression, Expression], Expression]] = {
 }
 
 
-def severity(level: str) -> int:
-    """The weight of a level, 0 for trace to 8 for emerg.  Raises PcmklogError for what is no level."""
+def parse_level(level: str) -> int:
+    """Convert a log level to a number, 0 for trace to 8 for emerg; raise PcmklogError for an unknown level."""
     name = OTHER_NAMES.get(level.lower(), level.lower())
     if name not in LEVELS:
         raise PcmklogError(f"There is no level {level!r}; the levels are {', '.join(LEVELS)}.")
     return LEVELS.index(name)
 
 
-def one_of(field: str, values: list[str]) -> Expression:
-    """True of rows whose field equals one of the values, letter case aside; `*` stands for anything."""
+def match_any_value(field: str, values: list[str]) -> Expression:
+    """Build the SQL condition that a field equals one of the values, ignoring case; `*` is a wildcard."""
     found = _equal(field, values[0])
     for value in values[1:]:
         found = found | _equal(field, value)
     return found
 
 
-def compared(field: str, operator: str, values: list[str]) -> Expression:
-    """A field beside the values behind an operator.  Raises PcmklogError for what cannot be compared."""
+def build_comparison(field: str, operator: str, values: list[str]) -> Expression:
+    """Build the SQL condition that compares a field with values; raise PcmklogError if they cannot be compared."""
     value = values[0]
     if operator == "in":
-        return one_of(field, values)
+        return match_any_value(field, values)
     if operator in ("=", "=="):
         return _equal(field, value)
     if operator == "!=":
@@ -62,20 +62,20 @@ def compared(field: str, operator: str, values: list[str]) -> Expression:
     return COMPARE[operator](*_weighed(field, value))
 
 
-def shown_as(pattern: str) -> Expression:
-    """True of rows that contain the expression as a timeline shows them: `corosync: Members[1]: 1`."""
+def match_displayed_text(pattern: str) -> Expression:
+    """Build the SQL condition that a row, as displayed (`corosync: Members[1]: 1`), matches a pattern."""
     return _matching(Call("concat", Column("daemon"), Constant(": "), Column("text")), pattern)
 
 
-def named(names: Sequence[str]) -> str:
-    """An expression for any of the names as a whole word, or before an operation: web_start_0."""
+def make_name_pattern(names: Sequence[str]) -> str:
+    """Build a regular expression for any of the names, as a whole word or before an operation (`web_start_0`)."""
     some = "|".join(map(re.escape, names))
     return rf"(?:^|[^\w.-])(?:{some})(?:$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
 
 
-def about(names: Sequence[str]) -> Expression:
-    """True of rows of a node with one of the names, and of those whose text has one."""
-    return one_of("node", list(names)) | _matching(Column("text"), named(names))
+def match_names(names: Sequence[str]) -> Expression:
+    """Build the SQL condition that a row's node is one of the names, or its text mentions one."""
+    return match_any_value("node", list(names)) | _matching(Column("text"), make_name_pattern(names))
 
 
 def _equal(field: str, value: str) -> Expression:
@@ -102,7 +102,7 @@ def _true(found: Expression) -> Expression:
 
 def _weighed(field: str, value: str) -> tuple[Expression, Expression]:
     if field == "level":
-        return Column("severity"), Constant(severity(value))
+        return Column("severity"), Constant(parse_level(value))
     if field not in NUMBERS:
         raise PcmklogError(f"{field} is a text: it can be =, != or ~")
     if not value.isdecimal():

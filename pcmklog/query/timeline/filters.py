@@ -20,16 +20,16 @@ import pyparsing as pp
 from duckdb import Expression
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline.fields import NUMBERS, TEXTS, compared
+from pcmklog.query.timeline.fields import NUMBERS, TEXTS, build_comparison
 
 DEEP = 5000  # calls: pyparsing takes some dozens for each parenthesis
 ANY = f"a comparison such as daemon = corosync, of {', '.join((*TEXTS, *NUMBERS, 'level'))}"
 
 
-def condition(text: str) -> Expression:
-    """The filter as a condition on the rows of `sql/timeline.sql`.
+def parse_filter(text: str) -> Expression:
+    """Parse a filter expression into a condition on the rows of `sql/timeline.sql`.
 
-    Raises PcmklogError with the place of what was not understood.
+    Raises PcmklogError with the position of a syntax error.
     """
     before = sys.getrecursionlimit()
     sys.setrecursionlimit(max(before, DEEP))
@@ -74,7 +74,7 @@ def _grammar() -> pp.ParserElement:
 
 def _comparison(text: str, place: int, found: pp.ParseResults) -> Expression:
     try:
-        return compared(found[0], found[1].lower(), list(found[2:]))
+        return build_comparison(found[0], found[1].lower(), list(found[2:]))
     except PcmklogError as error:
         raise pp.ParseFatalException(text, place, str(error).rstrip(".")) from error
 

@@ -28,8 +28,8 @@ TIME_OF_DAY = re.compile(
 DAYS_AGO = {"today": 0, "yesterday": 1}
 
 
-class Known(NamedTuple):
-    """What a moment may refer to: the first and last moment of the logs, and when each finding was.
+class TimeContext(NamedTuple):
+    """What a relative time may refer to: the first and last time of the logs, and the time of each finding.
 
     `zone` is that of times which name none; by default the bound one.
     """
@@ -40,8 +40,8 @@ class Known(NamedTuple):
     zone: Zone | None = None
 
 
-def moment(text: str, known: Known) -> float:
-    """Seconds since 1970 UTC.  Raises PcmklogError for what is no moment, or names a finding that there is not."""
+def parse_time(text: str, known: TimeContext) -> float:
+    """Parse a time as the user typed it into seconds since 1970; raise PcmklogError if it cannot be resolved."""
     try:
         (found,) = _grammar().parse_string(text, parse_all=True)
     except pp.ParseException as error:
@@ -49,13 +49,13 @@ def moment(text: str, known: Known) -> float:
     return _resolved(found, text, known)
 
 
-def shown(ts: float, zone: Zone) -> str:
-    """A moment as it may be written: `2026-11-22 06:59:03`."""
+def format_time(ts: float, zone: Zone) -> str:
+    """Format a time in a form that `parse_time` accepts: `2026-11-22 06:59:03`."""
     return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")
 
 
-def seconds(text: str) -> float:
-    """A length of time such as `30s`, `10 min` or `1 h 30 min`, in seconds.  Raises PcmklogError for what is none."""
+def parse_duration(text: str) -> float:
+    """Parse a duration such as `30s` or `1 h 30 min` into seconds; raise PcmklogError if it is invalid."""
     try:
         (found,) = _length().parse_string(text, parse_all=True)
     except pp.ParseException as error:
@@ -103,7 +103,7 @@ def _grammar() -> pp.ParserElement:
     return shifted | relative | point
 
 
-def _resolved(found: tuple[object, ...], text: str, known: Known) -> float:
+def _resolved(found: tuple[object, ...], text: str, known: TimeContext) -> float:
     match found:
         case ("shifted", float() as by, tuple() as point):
             return _resolved(point, text, known) + by
@@ -120,7 +120,7 @@ def _resolved(found: tuple[object, ...], text: str, known: Known) -> float:
     raise PcmklogError(f"'{text}' is not a time: {HELP}.")
 
 
-def _finding(name: str, known: Known) -> float:
+def _finding(name: str, known: TimeContext) -> float:
     if name not in known.findings:
         raise PcmklogError(f"There is no finding {name}; this bundle has {_range(known)}.")
     at = known.findings[name]
@@ -129,12 +129,12 @@ def _finding(name: str, known: Known) -> float:
     return at
 
 
-def _range(known: Known) -> str:
+def _range(known: TimeContext) -> str:
     names = sorted(known.findings, key=natural)
     return f"{names[0]} to {names[-1]}" if names else "no findings"
 
 
-def _absolute(iso: str, text: str, known: Known) -> float:
+def _absolute(iso: str, text: str, known: TimeContext) -> float:
     written = iso[:10] + iso[10:].replace(" UTC", "Z").replace("UTC", "Z")
     if len(written) > 11 and written[12] == ":":  # 2026-11-22 9:15
         written = f"{written[:11]}0{written[11:]}"
@@ -145,21 +145,21 @@ def _absolute(iso: str, text: str, known: Known) -> float:
     return _seconds(at, known)
 
 
-def _last_day(clock: str, text: str, known: Known) -> float:
+def _last_day(clock: str, text: str, known: TimeContext) -> float:
     """That time on the last day of the logs that has it, else on their last day."""
     last = local(known.last, known.zone).date()
     at, before = (_on(last - timedelta(days=days), clock, text, known) for days in (0, 1))
     return before if at > known.last and before >= known.first else at
 
 
-def _days_ago(words: str, text: str, known: Known) -> float:
+def _days_ago(words: str, text: str, known: TimeContext) -> float:
     """`yesterday 14:00`: the day before the last one of the logs."""
     day, _, clock = words.partition(" ")
     date_ = local(known.last, known.zone).date() - timedelta(days=DAYS_AGO[day])
     return _on(date_, clock.strip().removeprefix("at ").strip() or "0:00", text, known)
 
 
-def _on(day: date, clock: str, text: str, known: Known) -> float:
+def _on(day: date, clock: str, text: str, known: TimeContext) -> float:
     """A time of day on a date: `14:00`, `2pm`, `9:15:30 am`, `14:00 +08:00`."""
     found = TIME_OF_DAY.fullmatch(clock)
     assert found is not None
@@ -174,5 +174,5 @@ def _on(day: date, clock: str, text: str, known: Known) -> float:
     return _seconds(datetime.fromisoformat(f"{at.isoformat()}{zone.replace('UTC', 'Z')}"), known)
 
 
-def _seconds(at: datetime, known: Known) -> float:
+def _seconds(at: datetime, known: TimeContext) -> float:
     return at.replace(tzinfo=at.tzinfo or (known.zone or display_zone()).rules).timestamp()

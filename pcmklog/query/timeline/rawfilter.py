@@ -17,7 +17,7 @@ from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, Head, HeadParser
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.parsers import formats
 from pcmklog.query.timeline import fields
-from pcmklog.query.timeline.entries import Wanted, conditions
+from pcmklog.query.timeline.entries import Wanted, build_filter_conditions
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
 
@@ -43,19 +43,19 @@ left join daemon d on d.name = coalesce(nullif(a.daemon, ''), r.daemon)
 """
 
 
-def condition(wanted: Wanted) -> Expression | None:
-    """What is asked of each line; None where every line is wanted."""
-    found = conditions(wanted)
+def build_line_filter(wanted: Wanted) -> Expression | None:
+    """Combine the user's filters into one SQL condition on log lines; return None if there are none."""
+    found = build_filter_conditions(wanted)
     if wanted.min_severity:
-        found.append(Column("severity") >= Constant(fields.severity(wanted.min_severity)))
+        found.append(Column("severity") >= Constant(fields.parse_level(wanted.min_severity)))
     every = None
     for one in found:
         every = one if every is None else every & one
     return every
 
 
-def fitting(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterator[RawLine]:
-    """The lines for which the condition is true, in the same order."""
+def filter_lines(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterator[RawLine]:
+    """Yield the log lines that satisfy a condition, in their original order."""
     rest, heads = iter(lines), HeadParser(formats())
     before: dict[str, tuple[Head, int | None]] = {}
     while some := list(islice(rest, SOME)):

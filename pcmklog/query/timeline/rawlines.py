@@ -13,34 +13,34 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
 from pcmklog.model import Finding
-from pcmklog.query.timeline.entries import Wanted, stretch
-from pcmklog.query.timeline.rawfilter import condition, fitting
+from pcmklog.query.timeline.entries import Wanted, resolve_nodes_and_range
+from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
 from pcmklog.report.wording import escape_controls, flatten_text
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 from pcmklog.words import local
 
-__all__ = ["CHUNKS_PER_SLICE", "RawLine", "chosen", "find_first_and_last", "read_raw_lines", "render"]
+__all__ = ["CHUNKS_PER_SLICE", "RawLine", "find_first_and_last", "read_raw_lines", "render", "select_lines"]
 
 SOME = 500
 
 
-def chosen(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterator[RawLine]:
-    """The lines that the user asks for."""
-    nodes, since, until = stretch(store, findings, wanted)
+def select_lines(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterator[RawLine]:
+    """Return the log lines that match the user's time range, nodes and filters."""
+    nodes, since, until = resolve_nodes_and_range(store, findings, wanted)
     if not wanted.around:  # lines may stand before the first event and behind the last
         since, until = since if wanted.since else -inf, until if wanted.until else inf
     batches = read_all_lines(store, since, until, nodes if wanted.nodes else ())
     found: Iterator[RawLine] = (line for some in batches for line in iterate_rows(some, store.zone))
     if wanted.about:
         found, wanted = _about(found, wanted.about), replace(wanted, about=())
-    if (asked := condition(wanted)) is not None:
-        found = fitting(store, found, asked)
+    if (asked := build_line_filter(wanted)) is not None:
+        found = filter_lines(store, found, asked)
     return add_origins(store, Catalog.load(), found) if wanted.origins else found
 
 
 def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:
-    """The lines of nodes with such a name, and those that have one as `fields.named` finds it.
+    """The lines of nodes with such a name, and those that have one as `fields.make_name_pattern` finds it.
 
     What stands before a name is looked at last: an expression that begins with letters is found ten times as fast.
     """
@@ -52,8 +52,8 @@ def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:
             yield line
 
 
-def cleaned(lines: Iterable[RawLine], clean: Callable[[Sequence[str]], list[str]]) -> Iterator[RawLine]:
-    """The lines without what `clean` takes out of texts, some hundred at a time."""
+def redact_lines(lines: Iterable[RawLine], clean: Callable[[Sequence[str]], list[str]]) -> Iterator[RawLine]:
+    """Yield log lines with `clean` applied to their text, node and file name."""
     rest, name = iter(lines), cache(lambda text: clean([text])[0])
     while some := list(islice(rest, SOME)):
         for line, text in zip(some, clean([line.text for line in some]), strict=True):
@@ -63,7 +63,7 @@ def cleaned(lines: Iterable[RawLine], clean: Callable[[Sequence[str]], list[str]
 
 
 def render(lines: Iterable[RawLine]) -> Iterator[str]:
-    """The lines for a terminal or a pager, some hundred at a time."""
+    """Yield log lines as text for a terminal or pager, a few hundred at a time."""
     rest = iter(lines)
     while some := list(islice(rest, SOME)):
         yield "".join(

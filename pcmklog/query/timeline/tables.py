@@ -8,7 +8,7 @@ import json
 from typing import Any
 
 from pcmklog.model import Finding
-from pcmklog.query.timeline.entries import Entry, Timeline
+from pcmklog.query.timeline.entries import Timeline, TimelineEntry
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, flatten_text
 from pcmklog.words import Zone, format_iso, local
 
@@ -18,8 +18,8 @@ HEADS = (
 )  # fmt: skip
 
 
-def as_csv(timeline: Timeline) -> str:
-    """A row for each entry; what a spreadsheet would take for a formula is quoted by an apostrophe."""
+def render_csv(timeline: Timeline) -> str:
+    """Render a timeline as CSV, with an apostrophe before anything that a spreadsheet would take for a formula."""
     out = io.StringIO()
     rows = csv.writer(out, lineterminator="\n")
     rows.writerow(HEADS)
@@ -29,8 +29,8 @@ def as_csv(timeline: Timeline) -> str:
     return out.getvalue()
 
 
-def as_json(timeline: Timeline) -> str:
-    """One object: the stretch, clocks, entries, findings, and what each node was from when on."""
+def render_json(timeline: Timeline) -> str:
+    """Render a timeline as one JSON object: time range, clocks, entries, findings and node states."""
     whole = {
         "schema": "pcmklog.timeline/1",
         "bundle": timeline.bundle,
@@ -49,11 +49,11 @@ def as_json(timeline: Timeline) -> str:
     return escape_json_controls(json.dumps(whole, indent=1, ensure_ascii=False)) + "\n"
 
 
-def as_markdown(timeline: Timeline) -> str:
-    """A table with a column for each node."""
+def render_markdown(timeline: Timeline) -> str:
+    """Render a timeline as a Markdown table with a column for each node."""
     head = [f"time ({timeline.zone.name})", *(_md(node) for node in timeline.nodes)]
     lines = [f"# {_md(timeline.bundle)}", "", _md_row(head), _md_row(["---"] * len(head))]
-    every: list[Entry | Finding] = [*timeline.findings, *timeline.entries]
+    every: list[TimelineEntry | Finding] = [*timeline.findings, *timeline.entries]
     for row in sorted(every, key=_at):
         said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row, timeline.zone)
         column = timeline.nodes.index(row.node) if row.node in timeline.nodes else 0
@@ -62,11 +62,11 @@ def as_markdown(timeline: Timeline) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _at(row: Entry | Finding) -> float:
-    return row.ts if isinstance(row, Entry) else row.at or 0.0
+def _at(row: TimelineEntry | Finding) -> float:
+    return row.ts if isinstance(row, TimelineEntry) else row.at or 0.0
 
 
-def _row(entry: Entry) -> dict[str, Any]:
+def _row(entry: TimelineEntry) -> dict[str, Any]:
     return {
         "at": format_iso(entry.ts),
         "until": format_iso(entry.until) if entry.times > 1 else None,
@@ -102,7 +102,7 @@ def _stamp(ts: float | None, zone: Zone) -> str:
     return local(round(ts, 3), zone).isoformat(" ", "milliseconds")[:23] if ts is not None else ""
 
 
-def _md_entry(entry: Entry, zone: Zone) -> str:
+def _md_entry(entry: TimelineEntry, zone: Zone) -> str:
     own = "" if abs(entry.logged - entry.ts) < 0.0015 else f"[logged {_stamp(entry.logged, zone)}] "
     several = f"{entry.times}× " if entry.times > 1 else ""  # noqa: RUF001 - the sign is meant
     told = f" ({', '.join(entry.findings)})" if entry.findings else ""

@@ -9,7 +9,7 @@ from pcmklog import packaged
 
 
 @cache
-def topics() -> Mapping[str, str]:
-    """Kind of an event -> its topic; kinds of routine events are not in it."""
+def load_topics() -> Mapping[str, str]:
+    """Map each kind of event to its topic, such as quorum or fencing; routine events have none."""
     told = packaged.table(__package__, "topics.toml")
     return {kind: topic for topic, kinds in told.items() for kind in kinds}

@@ -9,8 +9,8 @@ from itertools import product
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.query.transitions.scores import scores
-from pcmklog.query.transitions.select import Plan, Step, named, plans
+from pcmklog.query.transitions.scores import simulate_scores
+from pcmklog.query.transitions.select import Plan, Step, find_transitions, match_transitions
 from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -29,29 +29,31 @@ OPERATION = re.compile(r"\S+_\d+ ")
 OF_THE_CLUSTER = ("members", "quorum", "dc")
 
 
-def asked(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
-    """The transitions that are meant, by number, time or name; of two the later, with what changed since the other."""
+def select_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
+    """Select transitions by number, time or name; given two, return the later with what changed in between."""
     words = wanted.split()
     if wanted.startswith("around ") or not words:
-        return plans(store, findings, wanted)
-    every = plans(store, findings, "")
-    if is_name(wanted):
-        return about(store, every, words)
+        return find_transitions(store, findings, wanted)
+    every = find_transitions(store, findings, "")
+    if is_resource_or_node(wanted):
+        return filter_by_names(store, every, words)
     if len(words) < 2:
-        return plans(store, findings, wanted)
-    pairs = product(*(named(every, word) for word in words))  # a new scheduler counts from 0 again: one's own go first
+        return find_transitions(store, findings, wanted)
+    pairs = product(
+        *(match_transitions(every, word) for word in words)
+    )  # a new scheduler counts from 0 again: one's own go first
     first, *_, last = sorted(min(pairs, key=lambda pair: pair[0].node != pair[1].node), key=lambda plan: plan.ts)
     since = tuple(_between(store, every, first, last))
-    return [replace(last, earlier=first.name, since=since, scores=scores(store, last.source))]
+    return [replace(last, earlier=first.name, since=since, scores=simulate_scores(store, last.source))]
 
 
-def is_name(wanted: str) -> bool:
-    """Whether a resource or a node is meant, and no transition."""
+def is_resource_or_node(wanted: str) -> bool:
+    """Return whether the user's selector names a resource or a node, and not a transition."""
     return not wanted.startswith("around ") and not all(NAMED.fullmatch(word) for word in wanted.split())
 
 
-def about(store: Store, every: Sequence[Plan], names: Sequence[str]) -> list[Plan]:
-    """The transitions that planned something for a resource, a group or a node, with that and its reasons only."""
+def filter_by_names(store: Store, every: Sequence[Plan], names: Sequence[str]) -> list[Plan]:
+    """Return the transitions that act on a resource, group or node, reduced to those actions and their reasons."""
     whole = {*names, *(row.resource for row in store.rows(PARTS, [*names]))}
     pattern = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, whole))})(?![\w.-])", re.IGNORECASE)
     found = []

@@ -20,10 +20,10 @@ ALL = 1 << 40  # lines
 SCORE = re.compile(r"^\S+: (\S+) (?:allocation|promotion) score on (\S+): (\S+)$", re.MULTILINE)
 
 
-def scores(store: Store, source: int | None) -> tuple[Score, ...]:
-    """The scores for an input whose text is kept; nothing where the program is not installed or does not know it."""
+def simulate_scores(store: Store, source: int | None) -> tuple[Score, ...]:
+    """Compute placement scores by running `crm_simulate` on a scheduler input; return none if that fails."""
     program = shutil.which(PROGRAM)
-    text = content(store, source) if program else ""
+    text = read_input_xml(store, source) if program else ""
     if not program or not text:
         return ()
     with tempfile.TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
@@ -36,15 +36,15 @@ def scores(store: Store, source: int | None) -> tuple[Score, ...]:
             )  # fmt: skip
         except (OSError, subprocess.TimeoutExpired):
             return ()
-    return read(done.stdout.decode("utf-8", "replace"))
+    return parse_scores(done.stdout.decode("utf-8", "replace"))
 
 
-def content(store: Store, source: int | None) -> str:
-    """The XML of an input; empty where its text was not kept."""
+def read_input_xml(store: Store, source: int | None) -> str:
+    """Return the XML of a scheduler input, or "" if it was not stored."""
     return "\n".join(store.raw_lines(source, 1, ALL)).lstrip("\0").strip() if source is not None else ""
 
 
-def read(text: str) -> tuple[Score, ...]:
-    """The scores in its output."""
+def parse_scores(text: str) -> tuple[Score, ...]:
+    """Parse the placement scores in the output of `crm_simulate`."""
     found = {(resource, node): score for resource, node, score in SCORE.findall(text)}
     return tuple(Score(resource, node, score) for (resource, node), score in found.items())

@@ -10,16 +10,16 @@ from dataclasses import replace
 from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline import moments
-from pcmklog.query.transitions.scores import scores
+from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
-__all__ = ["NOTHING", "Plan", "Step", "named", "plans"]
+__all__ = ["NOTHING", "Plan", "Step", "find_transitions", "match_transitions"]
 
 SPAN = "select min(ts) as first, max(ts) as last from event"
 
 
-def plans(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
-    """All transitions in order of time, those with a number, or those `around` a moment with their scores.
+def find_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
+    """Return all transitions in chronological order, or those with a number or `around` a time, with scores.
 
     Raises PcmklogError where there is none.
     """
@@ -31,15 +31,15 @@ def plans(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
     if wanted.startswith("around "):
         span = store.one(SPAN)
         assert span is not None
-        known = moments.Known(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
-        chosen = _around(found, moments.moment(wanted.removeprefix("around ").strip(), known))
+        known = moments.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
+        chosen = _around(found, moments.parse_time(wanted.removeprefix("around ").strip(), known))
     else:
-        chosen = named(found, wanted)
-    return [replace(add_placement_reasons(store, plan), scores=scores(store, plan.source)) for plan in chosen]
+        chosen = match_transitions(found, wanted)
+    return [replace(add_placement_reasons(store, plan), scores=simulate_scores(store, plan.source)) for plan in chosen]
 
 
-def named(found: Sequence[Plan], wanted: str) -> list[Plan]:
-    """Those with a number, or else an input of that path, name or number; the `last` one.  PcmklogError for none."""
+def match_transitions(found: Sequence[Plan], wanted: str) -> list[Plan]:
+    """Return the transitions that match a number, an input file or `last`; raise PcmklogError if none does."""
     name = re.sub(r"\.(?:bz2|gz|xml|raw)\b.*", "", wanted.rpartition("/")[2])
     chosen = (
         [*found[-1:]]

@@ -8,7 +8,7 @@ from math import ceil, floor
 from textwrap import wrap
 from typing import Any
 
-from pcmklog.query.transitions.differences import is_name
+from pcmklog.query.transitions.differences import is_resource_or_node
 from pcmklog.query.transitions.select import NOTHING, Plan, Step
 from pcmklog.report.text.cells import shorten_to_width
 from pcmklog.report.text.commands import wrap_shell_command
@@ -18,8 +18,8 @@ from pcmklog.words import Zone, format_iso, local
 MOST = 60  # steps of a list on a terminal
 
 
-def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
-    """A line for each."""
+def render_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
+    """Render transitions as a list, one line each."""
     room = max(len(plan.node) for plan in plans)
     lines = [
         shorten_to_width(
@@ -34,11 +34,11 @@ def as_list(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
     return "\n".join([*lines, "", f"{told}  {more}"]) + "\n"
 
 
-def as_asked(plans: Sequence[Plan], wanted: str, width: int, bundle: str) -> str:
-    """All as a list, those for a name with their reasons, others in full."""
-    if wanted and is_name(wanted):
+def render_selection(plans: Sequence[Plan], wanted: str, width: int, bundle: str) -> str:
+    """Render transitions to suit the selector: a list without one, the reasons for a name, or else in full."""
+    if wanted and is_resource_or_node(wanted):
         return _as_reasons(plans, width, bundle)
-    return (as_text if wanted else as_list)(plans, width, bundle)
+    return (render_details if wanted else render_list)(plans, width, bundle)
 
 
 def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
@@ -55,13 +55,13 @@ def _as_reasons(plans: Sequence[Plan], width: int, bundle: str) -> str:
     )
 
 
-def as_text(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
-    """All about some; `bundle` is what commands call the logs."""
+def render_details(plans: Sequence[Plan], width: int, bundle: str = "BUNDLE") -> str:
+    """Render transitions in full; `bundle` is the path to use in suggested commands."""
     return "\n".join(_text(plan, width, bundle) for plan in plans) + f"\nTimes are in {plans[0].zone.name}.\n"
 
 
-def as_json(plans: Sequence[Plan]) -> str:
-    """All of it, uncut."""
+def render_json(plans: Sequence[Plan]) -> str:
+    """Render transitions as JSON, in full."""
     return escape_json_controls(json.dumps([_document(plan) for plan in plans], indent=1, ensure_ascii=False)) + "\n"
 
 

@@ -78,10 +78,12 @@ def _parse_time(store: Store, findings: Sequence[Finding], text: str) -> float:
     times += [ts for row in store.rows(SPAN) for ts in (row.first, row.last) if ts]
     if not times:
         raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
-    known = moments.Known(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
-    ts = moments.moment(text, known)
+    known = moments.TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
+    ts = moments.parse_time(text, known)
     if ts < int(known.first):
-        raise PcmklogError(f"The bundle begins later, at {moments.shown(known.first, store.zone)} {store.zone.name}.")
+        raise PcmklogError(
+            f"The bundle begins later, at {moments.format_time(known.first, store.zone)} {store.zone.name}."
+        )
     return ts
 
 
@@ -122,7 +124,7 @@ def _describe_services(store: Store, units: Sequence[str] | None) -> list[Json]:
     for row in store.table("service"):
         if row.nodes is None or (row.nodes if units is None else row.resource not in units):
             continue
-        since = f" since {moments.shown(row.since, store.zone)}" if row.since else ""
+        since = f" since {moments.format_time(row.since, store.zone)}" if row.since else ""
         if row.nodes:
             state, summary = "running", f"At the end of the logs {row.resource} runs on {listing(row.nodes)}{since}."
         elif find_places(store)[row.resource].may_run:

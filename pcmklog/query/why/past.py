@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.query.transitions.select import Plan, plans
+from pcmklog.query.transitions.select import Plan, find_transitions
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
@@ -65,7 +65,7 @@ def _get_start(fencing: Row) -> float:
 
 
 def _list_plans(store: Store) -> list[Plan]:
-    return plans(store, (), "") if any(each.number is not None for each in list_transitions(store)) else []
+    return find_transitions(store, (), "") if any(each.number is not None for each in list_transitions(store)) else []
 
 
 def _list_departures(

@@ -74,7 +74,7 @@ def _explain(store: Store, name: str, facts: Sequence[Stated]) -> Json:
     first = facts[0]
     nodes = [fact for fact in facts if fact.subject == "node"]
     state, words = (nodes[0].state, NODE_STATES.get(nodes[0].state, nodes[0].state)) if nodes else _judge(facts)
-    when = f" at {moments.shown(first.taken, store.zone)}" if first.taken else ""
+    when = f" at {moments.format_time(first.taken, store.zone)}" if first.taken else ""
     (place,) = store.evidence(first.proof)
     sentences = [f"{name} was {words}{when}, according to {first.tool} ({place.file}:{place.line})."]
     for fact in [fact for fact in facts if fact.subject == "operation"][-MAX_FAILURES:]:

@@ -13,7 +13,7 @@ from pcmklog.analyze import analyze, answers, examine, lines, timeline, told, tr
 from pcmklog.model import Given
 from pcmklog.query import profiles
 from pcmklog.query import timeline as timelines
-from pcmklog.query.sql import write
+from pcmklog.query.sql import format_result
 from pcmklog.query.timeline import Wanted, rawlines
 from pcmklog.query.transitions import text as transitions_text
 from pcmklog.report import render
@@ -89,9 +89,9 @@ VIEWS = {
     "report": (examine, (), lambda done: render(told(done), "text")),
     "timeline": (timeline, (Wanted(),), lambda found: timelines.render(found, "text")),
     "lines": (lines, (Wanted(),), lambda found: "".join(rawlines.render(found))),
-    "whois": (whois, ("f1",), lambda found: profiles.as_text(found, 100)),
-    "transitions": (transitions, ("4",), lambda found: transitions_text.as_text(found, 100)),
-    "sql": (answers, (), lambda found: "".join(write(next(found.ask("from events")), "table"))),
+    "whois": (whois, ("f1",), lambda found: profiles.render_text(found, 100)),
+    "transitions": (transitions, ("4",), lambda found: transitions_text.render_details(found, 100)),
+    "sql": (answers, (), lambda found: "".join(format_result(next(found.ask("from events")), "table"))),
 }
 
 

@@ -14,16 +14,16 @@ import pytest
 from pcmklog import analyze
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline import Wanted, filters, render, timeline
-from pcmklog.query.timeline.moments import Known, moment, seconds
-from pcmklog.query.timeline.topics import topics
+from pcmklog.query.timeline import Wanted, build_timeline, filters, render
+from pcmklog.query.timeline.moments import TimeContext, parse_duration, parse_time
+from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.text.cells import measure_width
 from pcmklog.words import Zone, shown_in
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 
 FENCED = "corosync3-killed-and-fenced"
 NOON = 1_795_348_800.0  # 2026-11-22 12:00 UTC
-KNOWN = Known(NOON - 90_000, NOON + 3600, {"f10": NOON, "f1": None, "f2": NOON - 60})
+KNOWN = TimeContext(NOON - 90_000, NOON + 3600, {"f10": NOON, "f1": None, "f2": NOON - 60})
 ANSI = re.compile(r"\x1b\[[\d;]*m")
 
 
@@ -35,7 +35,7 @@ def fenced(root):
 @pytest.fixture(scope="module")
 def shown(fenced):
     """`shown(since=..., where=...)` is the timeline of the sample in which a node is fenced."""
-    return lambda **wanted: timeline(fenced.store, "sample", fenced.findings, Wanted(**wanted))
+    return lambda **wanted: build_timeline(fenced.store, "sample", fenced.findings, Wanted(**wanted))
 
 
 def named(fenced, code):
@@ -78,7 +78,7 @@ def named(fenced, code):
     ],
 )
 def test_a_moment_is_written_in_many_ways(written, offset):
-    assert moment(written, KNOWN) == pytest.approx(NOON + offset)
+    assert parse_time(written, KNOWN) == pytest.approx(NOON + offset)
 
 
 @pytest.mark.parametrize(
@@ -87,7 +87,7 @@ def test_a_moment_is_written_in_many_ways(written, offset):
 )
 def test_a_time_without_zone_is_in_the_zone_that_is_shown(written, offset):
     with shown_in(Zone(ZoneInfo("Europe/Berlin"), "Europe/Berlin")):
-        assert moment(written, KNOWN) == NOON + offset
+        assert parse_time(written, KNOWN) == NOON + offset
 
 
 @pytest.mark.parametrize(
@@ -99,17 +99,17 @@ def test_a_time_without_zone_is_in_the_zone_that_is_shown(written, offset):
 )  # fmt: skip
 def test_what_is_no_moment_is_told_in_a_sentence(written, word):
     with pytest.raises(PcmklogError, match=re.escape(word)):
-        moment(written, KNOWN)
+        parse_time(written, KNOWN)
 
 
 @pytest.mark.parametrize(("written", "length"), [("30s", 30), ("10 min", 600), ("1h30min", 5400), ("0.5 days", 43200)])
 def test_a_length_of_time_has_a_unit(written, length):
-    assert seconds(written) == length
+    assert parse_duration(written) == length
 
 
 def test_a_length_without_unit_is_none():
     with pytest.raises(PcmklogError, match="not a length"):
-        seconds("30")
+        parse_duration("30")
 
 
 # ---------------------------------------------------------------------- filters
@@ -150,7 +150,7 @@ def test_a_filter_shows_what_fits_and_nothing_else(shown, where, holds):
 )  # fmt: skip
 def test_a_filter_that_is_not_understood_is_told_with_its_place(where, word):
     with pytest.raises(PcmklogError, match=re.escape(word)) as caught:
-        filters.condition(where)
+        filters.parse_filter(where)
     assert "\n" not in str(caught.value)
 
 
@@ -240,7 +240,9 @@ def test_repeats_are_one_entry_with_a_count(tmp_path):
         corosync(0, [*COROSYNC_START, *again, (10, "[TOTEM ] A processor failed, forming new configuration."), *other])
     )
     done = analyze.examine([bundle(tmp_path, {"node1/corosync.log": log})])
-    found = timeline(done.store, "b", done.findings, Wanted(where="kind ~ retransmit or text ~ 'processor failed'"))
+    found = build_timeline(
+        done.store, "b", done.findings, Wanted(where="kind ~ retransmit or text ~ 'processor failed'")
+    )
     assert [entry.times for entry in found.entries] == [7, 1, 1]
     assert found.entries[0].until - found.entries[0].ts == pytest.approx(6)
 
@@ -283,7 +285,7 @@ def test_the_own_stamp_of_a_node_stands_beside_the_cluster_clock(tmp_path):
         "node2/corosync.log": text(corosync(30, [*COROSYNC_START, *[(t + 5, m) for t, m in rings]], "node2")),
     }
     done = analyze.examine([bundle(tmp_path, logs)])
-    found = timeline(done.store, "b", done.findings, Wanted(where="kind = totem.membership_formed"))
+    found = build_timeline(done.store, "b", done.findings, Wanted(where="kind = totem.membership_formed"))
     page = render(found, "text")
     assert "clock of node2: 30.000 s ahead" in page
     assert "10:01:05.000" in page
@@ -315,7 +317,7 @@ def test_hostile_text_steers_no_terminal(tmp_path):
     evil = (30, "[TOTEM ] A processor failed, forming new configuration.\x1b[2J\x07 =cmd|x")
     log = text(corosync(0, [*COROSYNC_START, evil]))
     done = analyze.examine([bundle(tmp_path, {"node1/corosync.log": log})])
-    found = timeline(done.store, "b\x1b[2J", done.findings, Wanted())
+    found = build_timeline(done.store, "b\x1b[2J", done.findings, Wanted())
     for fmt in ("text", "csv", "json", "md"):
         assert "\x1b" not in render(found, fmt)
 
@@ -360,7 +362,7 @@ def test_a_brief_timeline_begins_with_the_gravest_and_counts_what_is_routine(sho
 
 def test_what_stands_out_is_in_the_catalogue():
     kinds = {message.kind for message in Catalog.load().templates}
-    assert {*topics()} <= kinds
+    assert {*load_topics()} <= kinds
 
 
 # ---------------------------------------------------------------------- many nodes
@@ -369,7 +371,7 @@ def test_what_stands_out_is_in_the_catalogue():
 def many(tmp_path, names):
     logs = {f"{name}/corosync.log": text(corosync(0, COROSYNC_START, name)) for name in names}
     done = analyze.examine([bundle(tmp_path, logs)])
-    return timeline(done.store, "many", done.findings, Wanted(min_severity="debug"))
+    return build_timeline(done.store, "many", done.findings, Wanted(min_severity="debug"))
 
 
 def test_where_columns_would_be_too_narrow_the_bars_stand_side_by_side(tmp_path):
