@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pcmklog.cli.watch.analysis import DetectedIncident
-    from pcmklog.cli.watch.history import Event
+    from pcmklog.cli.watch.history import IncidentEvent
 
 
 class Form(StrEnum):
@@ -70,9 +70,9 @@ def watch(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
     """
     with sentences(debug=debug):
-        from pcmklog.cli.watch.history import History
-        from pcmklog.cli.watch.loop import Watch
-        from pcmklog.cli.watch.sources import default_state_file, detect_local_zone, open_sources
+        from pcmklog.cli.watch.history import IncidentHistory
+        from pcmklog.cli.watch.loop import Watcher
+        from pcmklog.cli.watch.sources import choose_state_file, detect_local_zone, open_sources
         from pcmklog.incidents.baseline import load_baseline
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import parse_clock_options
@@ -87,7 +87,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
             load_baseline(baseline)  # a mistake in it is an error now, and a complaint later
         reporter = _ConsoleReporter(fmt, command, color, quiet=quiet)
         now = time()
-        history = History(state or default_state_file(logs))
+        history = IncidentHistory(state or choose_state_file(logs))
         config = open_sources(logs, reporter.warn)
         config.settle = settle
         config.since = parse_time(since, TimeContext(0.0, now, {}, shown)) if since else None
@@ -98,7 +98,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         }  # fmt: skip
         with shown_in(shown):
             try:
-                Watch(config, history, reporter).run()
+                Watcher(config, history, reporter).run()
             except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
                 return FINE if stopped() == 128 + signal.SIGTERM else stopped()
             finally:
@@ -110,12 +110,12 @@ class _ConsoleReporter:
     """Writes incidents to standard output, gives them to the user's command, and all else to standard error."""
 
     def __init__(self, fmt: Form, command: str | None, color: When, *, quiet: bool) -> None:
-        from pcmklog.cli.watch.notify import Command
+        from pcmklog.cli.watch.notify import NotifyCommand
 
         self._fmt = fmt
         self._colour = colour(color)
         self._quiet = quiet
-        self._command = Command(command, self.warn) if command else None
+        self._command = NotifyCommand(command, self.warn) if command else None
 
     def announce_start(self, names: Sequence[str], before: Sequence[DetectedIncident]) -> None:
         """Says what is watched, and what was there before."""
@@ -124,7 +124,7 @@ class _ConsoleReporter:
         if not self._quiet:
             self.warn(describe_start(names, before))
 
-    def report(self, event: Event) -> bool:
+    def report(self, event: IncidentEvent) -> bool:
         """Writes an event at once; False where nobody reads."""
         from pcmklog.cli.watch.notify import format_json, format_text
 

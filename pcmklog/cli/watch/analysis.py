@@ -40,8 +40,8 @@ TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\
 GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 
 
-class Mark(NamedTuple):
-    """A finding by which an incident is known again: its code, nodes, time, and its place in SEVERITIES."""
+class FindingSignature(NamedTuple):
+    """What identifies a finding across analyses: its code, nodes, time, and index in SEVERITIES."""
 
     code: str
     nodes: tuple[str, ...]
@@ -57,7 +57,7 @@ class DetectedIncident(NamedTuple):
     """
 
     details: Details
-    marks: tuple[Mark, ...]
+    marks: tuple[FindingSignature, ...]
     lasts: bool
     due: float
     kind: str = ""
@@ -192,9 +192,11 @@ def _identify_kind(report: IncidentReport) -> str:
     return " ".join(filter(None, (report.incident.severity, *subject, TIME_OR_COUNT.sub("", finding.quote))))
 
 
-def _mark_finding(finding: Finding) -> Mark:
+def _mark_finding(finding: Finding) -> FindingSignature:
     nodes = tuple(dict.fromkeys(name for name in (finding.node, *finding.nodes) if name))
-    return Mark(finding.code, nodes, finding.at, SEVERITIES.index(finding.severity or "info"), finding.title)
+    return FindingSignature(
+        finding.code, nodes, finding.at, SEVERITIES.index(finding.severity or "info"), finding.title
+    )
 
 
 def _find_absent_nodes(incident: Incident) -> set[str]:

@@ -17,8 +17,8 @@ SYSLOG = r"(?!(?:messages|syslog|daemon\.log|kern\.log)$)"  # where there is a j
 ROOT = Path("/")
 
 
-class Folder:
-    """A folder, the names of logs in it, and whether folders below it count."""
+class LogFolder:
+    """A watched folder, the file names that count as logs in it, and whether to include subfolders."""
 
     def __init__(self, path: Path, wanted: str = ".+", *, deep: bool = True) -> None:
         self.path = path
@@ -60,10 +60,10 @@ def _state(path: str | Path) -> int:
     return 0
 
 
-def list_machine_folders(root: Path = ROOT, *, journal: bool) -> list[Folder]:
-    """Where the logs of a cluster node are; those of syslog only where no `journal` is followed."""
+def list_machine_folders(root: Path = ROOT, *, journal: bool) -> list[LogFolder]:
+    """Return the log folders of a cluster node; syslog files are skipped if the `journal` is followed."""
     return [
-        Folder(root / place, SYSLOG * (journal and place == "var/log") + wanted, deep=place != "var/log")
+        LogFolder(root / place, SYSLOG * (journal and place == "var/log") + wanted, deep=place != "var/log")
         for place, wanted in PLACES
         if place.startswith("var/log") and "journal" not in place
     ]

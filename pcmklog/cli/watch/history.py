@@ -18,7 +18,7 @@ from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
 
-from pcmklog.cli.watch.analysis import Details, DetectedIncident, Mark
+from pcmklog.cli.watch.analysis import Details, DetectedIncident, FindingSignature
 from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
 
@@ -35,8 +35,8 @@ QUIET_S = 3600.0  # seconds after which a failure that returns is news
 NEW, REPEATED, UPDATE, RESOLVED = "new", "repeated", "update", "resolved"
 
 
-class Event(NamedTuple):
-    """What there is to report: `what` is new, repeated, update or resolved.
+class IncidentEvent(NamedTuple):
+    """A change of an incident that has to be reported: `what` is new, repeated, update or resolved.
 
     `key` is the same for all events of an incident, `times` how often one of its kind has happened since `first`.
     """
@@ -49,24 +49,24 @@ class Event(NamedTuple):
 
 
 @dataclass
-class KnownIncident:
-    """An incident that was reported, or that was there before."""
+class TrackedIncident:
+    """An incident that was already reported, or that happened before the watch began."""
 
     key: str
     grave: int
     lasts: bool
-    marks: list[Mark] = field(default_factory=list)
+    marks: list[FindingSignature] = field(default_factory=list)
     kinds: list[str] = field(default_factory=list)  # of the detected incidents so far
     times: int = 1  # how often an incident of its kind was seen
     said: int = 0  # how often when one was reported last
     first: str | None = None  # when the first of them began
     silent: bool = False  # one of those that are only counted
 
-    def event(self, what: str, details: Details) -> Event:
+    def event(self, what: str, details: Details) -> IncidentEvent:
         """What there is to report of it."""
-        return Event(what, self.key, details, self.times, self.first)
+        return IncidentEvent(what, self.key, details, self.times, self.first)
 
-    def has(self, mark: Mark) -> bool:
+    def has(self, mark: FindingSignature) -> bool:
         """Whether the finding belongs to this incident."""
         return any(_is_near(mark, known) for known in self.marks)
 
@@ -79,22 +79,22 @@ class KnownIncident:
         self.kinds += [seen.kind] * (seen.kind not in self.kinds)
 
 
-class History:
-    """The known incidents, the latest last; `since` is up to when an earlier watch has seen the logs."""
+class IncidentHistory:
+    """The incidents seen so far, the latest last; `since` is how far an earlier watch has read the logs."""
 
     def __init__(self, path: Path | None = None) -> None:
         self._path = path
         self.since: float | None = None
-        self._known: list[KnownIncident] = []
+        self._known: list[TrackedIncident] = []
         if path is not None and path.is_file():
             self._load(path)
 
-    def enter(self, found: Iterable[DetectedIncident], *, report_after: float | None = None) -> list[Event]:
+    def enter(self, found: Iterable[DetectedIncident], *, report_after: float | None = None) -> list[IncidentEvent]:
         """Record the incidents of an analysis, and return the events to report.
 
         With `report_after` only later incidents are reported; earlier ones are just recorded.
         """
-        events: list[Event] = []
+        events: list[IncidentEvent] = []
         lasting: dict[str, bool] = {}
         for seen in sorted(found, key=lambda seen: seen.details["began"] or ""):
             known = self._find_known(seen)
@@ -134,7 +134,7 @@ class History:
         silent = [one.marks[-1].at or 0.0 for one in self._known if one.silent and one.lasts and one.marks]
         return min((at + UPDATE_AFTER_S for at in silent if at + UPDATE_AFTER_S > time()), default=inf)
 
-    def forget(self, events: Iterable[Event]) -> None:
+    def forget(self, events: Iterable[IncidentEvent]) -> None:
         """Undo `enter` for events that could not be reported."""
         keys = {event.key for event in events}
         self._known = [known for known in self._known if known.key not in keys]
@@ -159,8 +159,8 @@ class History:
                 raise PcmklogError(f"{path} is of another release of pcmklog: remove it, or name another with --state.")
             self.since = float(data["until"])
             for key, grave, lasts, marks in data["incidents"]:
-                found = [Mark(code, tuple(nodes), at, was, title) for code, nodes, at, was, title in marks]
-                self._known.append(KnownIncident(str(key), int(grave), bool(lasts), found))
+                found = [FindingSignature(code, tuple(nodes), at, was, title) for code, nodes, at, was, title in marks]
+                self._known.append(TrackedIncident(str(key), int(grave), bool(lasts), found))
             for one in self._known:
                 if more := data.get("repeats", {}).get(one.key):  # earlier releases did not count
                     one.kinds, one.times, one.said, one.first, one.silent = more
@@ -171,20 +171,20 @@ class History:
                 f"{path} does not hold what a watch has seen: name another file with --state."
             ) from error
 
-    def _find_known(self, seen: DetectedIncident) -> KnownIncident | None:
+    def _find_known(self, seen: DetectedIncident) -> TrackedIncident | None:
         """Return the latest known incident that shares a finding with this one."""
         return next((one for one in reversed(self._known) if any(map(one.has, seen.marks))), None)
 
-    def _create_known(self, seen: DetectedIncident) -> KnownIncident:
+    def _create_known(self, seen: DetectedIncident) -> TrackedIncident:
         """Create the record of a new incident, counting it as a repetition if a similar one was recent."""
         kind, marks = seen.kind, [mark.at for mark in seen.marks if mark.at is not None]
         began = min(marks, default=0.0)
         for one in reversed(self._known):
             if kind in one.kinds and began - max((mark.at or 0.0 for mark in one.marks), default=0.0) < QUIET_S:
-                known = KnownIncident(_make_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
+                known = TrackedIncident(_make_key(seen), -1, lasts=False, kinds=[*one.kinds], first=one.first)
                 known.times, known.said = one.times + 1, one.said
                 return known
-        return KnownIncident(_make_key(seen), -1, lasts=False, first=seen.details["began"])
+        return TrackedIncident(_make_key(seen), -1, lasts=False, first=seen.details["began"])
 
 
 def _is_ongoing(seen: DetectedIncident) -> bool:
@@ -193,7 +193,7 @@ def _is_ongoing(seen: DetectedIncident) -> bool:
     return seen.lasts and time() >= latest + UPDATE_AFTER_S
 
 
-def _is_near(one: Mark, other: Mark) -> bool:
+def _is_near(one: FindingSignature, other: FindingSignature) -> bool:
     if one.at is None or other.at is None:
         return one.at is other.at and (one.code, one.nodes) == (other.code, other.nodes)
     apart = abs(one.at - other.at)
@@ -201,7 +201,7 @@ def _is_near(one: Mark, other: Mark) -> bool:
     return (apart <= SAME_TIME_S and one.code == other.code) or (apart <= NEAR_S and alike)
 
 
-def _detect_update(known: KnownIncident, seen: DetectedIncident) -> Event | None:
+def _detect_update(known: TrackedIncident, seen: DetectedIncident) -> IncidentEvent | None:
     """Return an update if a known incident has become more severe, or has a new error much later."""
     if SEVERITIES.index(seen.details["severity"]) > known.grave:
         return known.event(UPDATE, seen.details)
@@ -215,5 +215,5 @@ def _detect_update(known: KnownIncident, seen: DetectedIncident) -> Event | None
 
 def _make_key(seen: DetectedIncident) -> str:
     """Derive a stable key from the incident's first finding."""
-    first: Sequence[Mark] = sorted(seen.marks, key=lambda mark: (mark.at or 0.0, mark.code))[:1]
+    first: Sequence[FindingSignature] = sorted(seen.marks, key=lambda mark: (mark.at or 0.0, mark.code))[:1]
     return sha256(repr(first).encode("utf-8", "replace")).hexdigest()[:12]

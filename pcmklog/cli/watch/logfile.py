@@ -65,8 +65,8 @@ class _OpenFile:
         self._file.close()
 
 
-class Log:
-    """A log file, which may not be there yet; of one that is there the end is read first, if `history` is wanted."""
+class FollowedFile:
+    """A log file that is followed across rotation and may not exist yet; `history` also reads its existing tail."""
 
     live = False
     caught_up = True  # what was written before now comes with the first look

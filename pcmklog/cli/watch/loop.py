@@ -10,8 +10,8 @@ from typing import Protocol
 
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
-from pcmklog.cli.watch.history import Event, History
-from pcmklog.cli.watch.logfile import Log
+from pcmklog.cli.watch.history import IncidentEvent, IncidentHistory
+from pcmklog.cli.watch.logfile import FollowedFile
 from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.cli.watch.sources import WatchConfig
 from pcmklog.ingest.scanner.lines import LineReader
@@ -30,12 +30,12 @@ OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it ma
 
 
 class Reporter(Protocol):
-    """Receives what a watch has to report."""
+    """Receives the incidents and warnings of `pcmklog watch`."""
 
     def announce_start(self, names: Sequence[str], before: Sequence[DetectedIncident]) -> None:
         """The logs that are followed, and the incidents that were there before."""
 
-    def report(self, event: Event) -> bool:
+    def report(self, event: IncidentEvent) -> bool:
         """Reports an event; False where nobody listens any more."""
 
     def warn(self, sentence: str) -> None:
@@ -45,10 +45,10 @@ class Reporter(Protocol):
         """Called once in each round of the loop."""
 
 
-class Watch:
-    """Follows logs until they end or an exception comes."""
+class Watcher:
+    """Follows logs and reports new incidents, until the logs end or an exception is raised."""
 
-    def __init__(self, config: WatchConfig, history: History, reporter: Reporter) -> None:
+    def __init__(self, config: WatchConfig, history: IncidentHistory, reporter: Reporter) -> None:
         self._config = config
         self._sources = [*config.sources]
         self._history = history
@@ -111,8 +111,8 @@ class Watch:
         """Follows logs that are new in the folders."""
         for folder in self._config.folders:
             if found := folder.news():
-                known = {source.path for source in self._sources if isinstance(source, Log)}
-                self._sources += [Log(path, str(path), history=history) for path in found if path not in known]
+                known = {source.path for source in self._sources if isinstance(source, FollowedFile)}
+                self._sources += [FollowedFile(path, str(path), history=history) for path in found if path not in known]
 
     def _read(self) -> bool:
         """Takes over what was written; whether there is more at once."""
@@ -178,7 +178,7 @@ class Watch:
     def _largest(self) -> RecentLines:
         return max(self._recent.values(), key=lambda recent: recent.size)
 
-    def _report(self, events: Sequence[Event]) -> None:
+    def _report(self, events: Sequence[IncidentEvent]) -> None:
         for number, event in enumerate(events):
             try:
                 self._has_listener = self._reporter.report(event) and self._has_listener

@@ -13,7 +13,7 @@ from time import monotonic
 from typing import IO, Any
 
 from pcmklog.cli.watch.analysis import Details, DetectedIncident
-from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, Event
+from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
 from pcmklog.model import PcmklogError
 from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.wording import escape_json_controls, flatten_text, parse_display_time, parse_utc_time
@@ -28,7 +28,7 @@ MAX_NAMED_LOGS = 3  # logs that are named at the beginning
 COLOURS = {"critical": "1;31", "error": "31", "warning": "33", RESOLVED: "32"}
 
 
-def format_text(event: Event, *, colour: bool = False) -> str:
+def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
     """Format an event as a paragraph: what happened, what was down, its cause, a log line, and what to do."""
     details = event.details
     word = RESOLVED if event.what == RESOLVED else details["severity"]
@@ -48,13 +48,13 @@ def format_text(event: Event, *, colour: bool = False) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def format_json(event: Event) -> str:
+def format_json(event: IncidentEvent) -> str:
     """Format an event as one line of JSON."""
     text = json.dumps(_to_dict(event), ensure_ascii=False)
     return escape_json_controls(text.encode("utf-8", "replace").decode()) + "\n"
 
 
-def _to_dict(event: Event) -> Details:
+def _to_dict(event: IncidentEvent) -> Details:
     return {"event": event.what, "key": event.key, "times": event.times, "first": event.first, **event.details}
 
 
@@ -63,7 +63,7 @@ def _format_day(details: Details) -> str:
     return f"{at:%Y-%m-%d} " if at else ""
 
 
-class Command:
+class NotifyCommand:
     """A command that is run for each event, with the event as JSON on its standard input and in variables.
 
     No shell sees the text of a log: the words of the command are those that the user wrote.
@@ -77,10 +77,10 @@ class Command:
         if not self._words or not shutil.which(self._words[0]):
             raise PcmklogError(f"--exec: {self._words[0] if self._words else 'it'} is no command that can be run.")
         self._warn = warn
-        self._waiting: list[Event] = []
+        self._waiting: list[IncidentEvent] = []
         self._running: list[tuple[subprocess.Popen[bytes], float]] = []
 
-    def __call__(self, event: Event) -> None:
+    def __call__(self, event: IncidentEvent) -> None:
         """Runs the command, or keeps the event until one that runs has ended."""
         self._waiting.append(event)
         self.poll()
@@ -113,7 +113,7 @@ class Command:
                     continue
             self.poll()
 
-    def _run(self, event: Event) -> None:
+    def _run(self, event: IncidentEvent) -> None:
         with tempfile.TemporaryFile() as file:
             _write_event(file, event)
             try:
@@ -124,13 +124,13 @@ class Command:
         self._running.append((process, monotonic() + COMMAND_TIMEOUT_S))
 
 
-def _write_event(file: IO[bytes], event: Event) -> None:
+def _write_event(file: IO[bytes], event: IncidentEvent) -> None:
     file.write(format_json(event).encode())
     file.flush()
     file.seek(0)
 
 
-def _build_environment(event: Event) -> dict[str, str]:
+def _build_environment(event: IncidentEvent) -> dict[str, str]:
     details = event.details
     began = parse_utc_time(details["began"])
     values: dict[str, Any] = {
@@ -152,7 +152,7 @@ def _sanitize(text: str) -> str:
 
 
 def describe_start(names: Sequence[str], before: Sequence[DetectedIncident]) -> str:
-    """Say which logs are watched, and which incidents happened before the watch began."""
+    """Return a message on which logs are watched, and which incidents happened before the watch began."""
     more = [f"{len(names) - MAX_NAMED_LOGS} more"] if len(names) > MAX_NAMED_LOGS + 1 else []
     watched = f"Watching {listing([*names[:MAX_NAMED_LOGS], *more] if more else names) or 'for logs'}"
     if not before:

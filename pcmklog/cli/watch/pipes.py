@@ -30,8 +30,8 @@ OWN = b"pcmklog"  # how we are called in the journal
 PLACES = (Path("/var/log/journal"), Path("/run/log/journal"))
 
 
-class Pipe:
-    """The whole lines that came through a pipe since the last look; `over` says that there will be no more."""
+class PipeReader:
+    """Reads the complete lines that have arrived on a pipe; `over` is set at the end of the input."""
 
     live = True
     caught_up = True
@@ -64,8 +64,8 @@ class Pipe:
         """Leaves the pipe to whom it belongs."""
 
 
-class Journal:
-    """The journal, as lines of RFC 5424; journalctl sees to its rotation, and is started again where it ended."""
+class JournalReader:
+    """Follows the systemd journal through journalctl as RFC 5424 lines, restarting it where it ended."""
 
     name = "journal"
     live = False
@@ -116,7 +116,7 @@ class Journal:
             [*command, *self._fields, *begin, *self._where], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
             stderr=self._errors, env={**os.environ, "LC_ALL": "C"},
         )  # fmt: skip
-        self._pipe = Pipe(cast("IO[bytes]", self._process.stdout).fileno(), self.name)
+        self._pipe = PipeReader(cast("IO[bytes]", self._process.stdout).fileno(), self.name)
 
     def _end(self) -> None:
         """Takes leave of a journalctl that ended by itself, and raises OSError with its last words."""
@@ -150,8 +150,8 @@ def _own(fields: Fields) -> bool:
     return fields.get(b"SYSLOG_IDENTIFIER") == OWN or fields.get(b"_PID") == b"%d" % os.getpid()
 
 
-def journals() -> list[Path]:
-    """The journals of this machine that may be read; raises PermissionError where there are others only."""
+def list_readable_journals() -> list[Path]:
+    """Return this machine's readable journal files; raise PermissionError if there are only unreadable ones."""
     found: list[Path] = []
     denied = False
     for place in PLACES:

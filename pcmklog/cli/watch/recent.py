@@ -27,7 +27,7 @@ OWN = re.compile(rb"^[^\[\n]{0,99} (?:pcmklog(?:\[\d+\])?|[\w.-]+\[%d\]): .*\n" 
 
 
 class Urgency(IntEnum):
-    """What new lines are worth: nothing, a look some time, or a look soon."""
+    """How soon new lines need an analysis: never, eventually, or soon."""
 
     NOTHING = 0
     ROUTINE = 1
@@ -35,7 +35,7 @@ class Urgency(IntEnum):
 
 
 class RecentLines:
-    """The recent lines of one log; `kinds` are the events that tell of faults."""
+    """A buffer of the recent relevant lines of one log; `kinds` are the events that indicate faults."""
 
     def __init__(self, reader: LineReader, kinds: frozenset[str]) -> None:
         self._reader = reader

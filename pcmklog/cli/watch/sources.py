@@ -14,9 +14,9 @@ from typing import Protocol
 
 from pcmklog.analyze import Options
 from pcmklog.bundle import pipes
-from pcmklog.cli.watch.folders import Folder, list_machine_folders
-from pcmklog.cli.watch.logfile import Log
-from pcmklog.cli.watch.pipes import Journal, Pipe, journals
+from pcmklog.cli.watch.folders import LogFolder, list_machine_folders
+from pcmklog.cli.watch.logfile import FollowedFile
+from pcmklog.cli.watch.pipes import JournalReader, PipeReader, list_readable_journals
 from pcmklog.model import PcmklogError
 
 LOGS = Path("/var/log")
@@ -24,8 +24,8 @@ ZONES = "zoneinfo/"
 NOTHING = "This machine has no journal and no cluster logs that can be read: name the logs, or - for standard input."
 
 
-class Source(Protocol):
-    """A log that is followed; `live` says that nothing in it is of before now."""
+class LogSource(Protocol):
+    """A log that is followed; `live` is set if it has no lines from before the watch began."""
 
     name: str
     live: bool
@@ -57,8 +57,8 @@ class WatchConfig:
     reported although they were before the watch.
     """
 
-    sources: list[Source]
-    folders: list[Folder] = field(default_factory=list)
+    sources: list[LogSource]
+    folders: list[LogFolder] = field(default_factory=list)
     machine: bool = False
     settle: float = 5.0
     since: float | None = None
@@ -71,10 +71,10 @@ def open_sources(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchCon
 
 
 def _open_machine(warn: Callable[[str], None]) -> WatchConfig:
-    sources: list[Source] = []
+    sources: list[LogSource] = []
     try:
-        if journals() and shutil.which("journalctl"):
-            sources.append(Journal())
+        if list_readable_journals() and shutil.which("journalctl"):
+            sources.append(JournalReader())
     except PermissionError:
         warn("The journal cannot be read: it needs root or a member of the group systemd-journal.")
     folders = list_machine_folders(journal=bool(sources))
@@ -84,27 +84,27 @@ def _open_machine(warn: Callable[[str], None]) -> WatchConfig:
 
 
 def _open_paths(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConfig:
-    sources: list[Source] = []
-    folders: list[Folder] = []
+    sources: list[LogSource] = []
+    folders: list[LogFolder] = []
     count = Counter(path.name for path in paths)
     for path in dict.fromkeys(paths):
         if pipes.is_terminal(path):
             raise PcmklogError("Nothing is piped into standard input: try `journalctl --follow | pcmklog watch -`.")
         try:
             if str(path) in pipes.STANDARD:
-                sources.append(Pipe(0, "stdin"))
+                sources.append(PipeReader(0, "stdin"))
             elif not path.exists() and path.parent.is_dir():
                 warn(f"{path} does not exist yet: it is followed as soon as it does.")
-                sources.append(Log(path, path.name, history=False))
+                sources.append(FollowedFile(path, path.name, history=False))
             elif not path.is_dir():
                 path.open("rb").close()
                 folder = "" if count[path.name] == 1 else f"{path.absolute().parent.name}/"
-                sources.append(Log(path, folder + path.name))
+                sources.append(FollowedFile(path, folder + path.name))
             elif any(path.glob("*.journal")) or any(path.glob("*/*.journal")):
-                sources.append(Journal(path))
+                sources.append(JournalReader(path))
             else:
                 os.scandir(path).close()
-                folders.append(Folder(path))
+                folders.append(LogFolder(path))
         except FileNotFoundError as error:
             raise PcmklogError(f"{path} does not exist.") from error
         except OSError as error:
@@ -112,7 +112,7 @@ def _open_paths(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConf
     return WatchConfig(sources, folders, machine=all(path.absolute().is_relative_to(LOGS) for path in paths))
 
 
-def default_state_file(paths: Sequence[Path]) -> Path | None:
+def choose_state_file(paths: Sequence[Path]) -> Path | None:
     """Return the state file for these logs; standard input has none, because it differs from run to run."""
     if any(str(path) in pipes.STANDARD for path in paths):
         return None

@@ -17,9 +17,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pcmklog.analyze import load_messages, load_rules
-from pcmklog.cli.watch.analysis import DetectedIncident, Mark
+from pcmklog.cli.watch.analysis import DetectedIncident, FindingSignature
 from pcmklog.cli.watch.folders import list_machine_folders
-from pcmklog.cli.watch.history import History
+from pcmklog.cli.watch.history import IncidentHistory
 from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.ingest.scanner.lines import LineReader
 from tests.support.paths import ROOT
@@ -171,9 +171,9 @@ def test_what_lasts_is_reported_though_it_was_only_counted():
     def seen(minutes, *, lasts):
         at = time.time() - 60 * minutes
         details = {"severity": "critical", "title": "node2 was fenced at 10:15:01.", "began": str(at)}
-        return DetectedIncident(details, (Mark("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
+        return DetectedIncident(details, (FindingSignature("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
 
-    history = History()
+    history = IncidentHistory()
     times = [[event.what for event in history.enter([seen(minutes, lasts=False)])] for minutes in (50, 40, 30, 20)]
     assert times == [["new"], ["repeated"], [], ["repeated"]]
     assert [event.what for event in history.enter([seen(6, lasts=True)])] == ["repeated"]
