@@ -25,8 +25,8 @@ from statistics import median
 from distributed import Client
 
 from benchmarks.measure import PYTHON, run
-from pcmklog.cli.fleet.archive import Archive, rows
-from pcmklog.cli.fleet.page import figures
+from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.cli.fleet.page import query_statistics
 from tests.support.restamp import Clock, rewritten
 
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
@@ -136,21 +136,23 @@ def main() -> None:
             big = grown(archive, folder / f"grown{bundles}", max(1, bundles // count))
             for what, question in ASKED.items():
                 print(f"{f'{bundles} bundles: {what}':48} {_seconds(lambda q=question, a=big: _ask(a, q)):8.3f} s")
-            print(f"{f'{bundles} bundles: the page':48} {_seconds(lambda a=big: figures(a)):8.3f} s")
+            print(f"{f'{bundles} bundles: the page':48} {_seconds(lambda a=big: query_statistics(a)):8.3f} s")
             print(f"{f'{bundles} bundles: like':48} {_seconds(lambda a=big: _like(a)):8.3f} s", flush=True)
 
 
 def _like(archive: Archive) -> None:
     with archive.connect() as database:
-        bundle = rows(database, "select bundle from incidents where id = 'i1' order by bundle limit 1")[0]["bundle"]
+        bundle = fetch_rows(database, "select bundle from incidents where id = 'i1' order by bundle limit 1")[0][
+            "bundle"
+        ]
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     with archive.connect() as database:
-        rows(database, question, {"bundle": bundle, "incident": "i1", "most": 10})
+        fetch_rows(database, question, {"bundle": bundle, "incident": "i1", "most": 10})
 
 
 def _ask(archive: Archive, question: str) -> None:
     with archive.connect() as database:
-        rows(database, question)
+        fetch_rows(database, question)
 
 
 def _seconds(what: Callable[[], object]) -> float:

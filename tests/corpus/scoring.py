@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.analyze import build_report, examine
-from pcmklog.cli.fleet.rows import Tables, rows
+from pcmklog.cli.fleet.rows import Tables, extract_rows
 from pcmklog.report.text import summary as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions
@@ -273,7 +273,7 @@ def result(case: Path) -> Result:
         report = build_report(examined)
         done = Result(
             judge(report, truth),
-            rows(report),
+            extract_rows(report),
             tuple(source["path"] for source in report["sources"] if source["parsed"] and not _whole(source)),
             report["bundle"]["parsed"],
             frozenset(node["name"] for node in report["nodes"]),

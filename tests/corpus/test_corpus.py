@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from pcmklog.cli.fleet.archive import Archive
-from pcmklog.cli.fleet.like import alike
-from pcmklog.cli.fleet.rows import owned
+from pcmklog.cli.fleet.like import find_similar_incidents
+from pcmklog.cli.fleet.rows import add_bundle_id
 from tests.corpus import scoring
 from tests.support.paths import corpus_folder
 
@@ -78,7 +78,7 @@ def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, m
     whole: dict[str, list] = {}
     for case, tables in found.items():
         tables["bundles"][0] |= {"name": case, "path": case, "added": "2026-12-01"}
-        found[case] = owned(case, tables)
+        found[case] = add_bundle_id(case, tables)
         for table, rows in found[case].items():
             whole.setdefault(table, []).extend(rows)
     archive.add(whole, "2026-12")
@@ -87,7 +87,7 @@ def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, m
         here = [case for case in scenario if case in found]
         for case in here if len(here) > 1 else ():
             asked += 1
-            first = [one.bundle for one in alike(archive, found[case], case, most=3)]
+            first = [one.bundle for one in find_similar_incidents(archive, found[case], case, most=3)]
             missed += [(case, first)] if not set(first) & set(here) else []
     assert asked >= 10, "the scenarios name too few cases of this corpus"
     assert len(missed) / asked <= most_missed, missed

@@ -76,11 +76,11 @@ def add(
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
         from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.sources import sources
+        from pcmklog.cli.fleet.sources import list_bundles
         from pcmklog.cli.fleet.work import AddOptions
-        from pcmklog.cli.fleet.work import add as added
+        from pcmklog.cli.fleet.work import add_bundles as added
 
-        found, others = sources(bundles, by_folder=adding.by_folder)
+        found, others = list_bundles(bundles, by_folder=adding.by_folder)
         options = AddOptions(
             adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
         )
@@ -122,14 +122,18 @@ def like(
     with sentences(debug=debug):
         from pcmklog.analyze import analyze
         from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.digest import digest
-        from pcmklog.cli.fleet.like import alike, text
-        from pcmklog.cli.fleet.rows import owned, rows
+        from pcmklog.cli.fleet.digest import hash_bundle
+        from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
+        from pcmklog.cli.fleet.rows import add_bundle_id, extract_rows
 
         known = Archive(archive)
-        number = digest(bundles)
-        given = owned(number, rows(analyze(bundles, page=False)))
-        out(text(given, incident, alike(known, given, number, incident, most), columns(100)))
+        number = hash_bundle(bundles)
+        given = add_bundle_id(number, extract_rows(analyze(bundles, page=False)))
+        out(
+            format_similar_incidents(
+                given, incident, find_similar_incidents(known, given, number, incident, most), columns(100)
+            )
+        )
         return FINE
 
 
@@ -150,10 +154,10 @@ def report(
     """
     with sentences(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.page import page
+        from pcmklog.cli.fleet.page import render_page
         from pcmklog.database import atomic_write
 
-        found = page(Archive(archive))
+        found = render_page(Archive(archive))
         target = output or archive.resolve().with_name(f"{archive.resolve().name}.html")
         protect_inputs(target, [archive])
         atomic_write.write_file(target, found.encode("utf-8", "replace"))

@@ -31,8 +31,8 @@ QUERY_MISTAKES = (duckdb.ParserException, duckdb.BinderException, duckdb.Catalog
 MANY = 16  # parts of like size that become one
 
 
-class Part(NamedTuple):
-    """What one run added: a name, which begins with the month, and how many bundles."""
+class ArchivePart(NamedTuple):
+    """One set of Parquet files in an archive: its name, which begins with the month, and its number of bundles."""
 
     name: str
     bundles: int
@@ -50,23 +50,23 @@ class Part(NamedTuple):
         return self.month, size
 
 
-def _new_part(month: str, bundles: int) -> Part:
-    return Part(f"{month}/{uuid4().hex[:12]}", bundles)
+def _new_part(month: str, bundles: int) -> ArchivePart:
+    return ArchivePart(f"{month}/{uuid4().hex[:12]}", bundles)
 
 
 @cache
-def shape() -> str:
-    """The statements that make the tables."""
+def load_schema() -> str:
+    """Return the SQL statements that create the tables of an archive."""
     return files("pcmklog.cli.fleet").joinpath("tables.sql").read_text("utf-8")
 
 
 def is_archive(path: Path) -> bool:
-    """Whether a folder is an archive."""
+    """Return whether a folder is a fleet archive."""
     return (path / LIST).is_file()
 
 
 class Archive:
-    """An archive that exists; `made` begins one where there is none."""
+    """A folder of Parquet files with the results of many bundles; `made` creates one if there is none."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -82,10 +82,10 @@ class Archive:
             cls._list(folder, ())
         return cls(folder)
 
-    def _listed(self) -> tuple[Part, ...]:
+    def _listed(self) -> tuple[ArchivePart, ...]:
         try:
             said = json.loads((self.folder / LIST).read_text("utf-8"))
-            form, parts = said["format"], tuple(Part(name, count) for name, count in said["parts"])
+            form, parts = said["format"], tuple(ArchivePart(name, count) for name, count in said["parts"])
         except FileNotFoundError:
             raise PcmklogError(f"{self.folder} is no archive; `pcmklog fleet add` makes one.") from None
         except (ValueError, KeyError, TypeError):
@@ -95,7 +95,7 @@ class Archive:
         return parts
 
     @staticmethod
-    def _list(folder: Path, parts: Sequence[Part]) -> None:
+    def _list(folder: Path, parts: Sequence[ArchivePart]) -> None:
         atomic_write.write_file(
             folder / LIST, json.dumps({"format": FORMAT, "parts": parts}, indent=1).encode() + b"\n"
         )
@@ -114,7 +114,7 @@ class Archive:
 
     def _tidy(self) -> None:
         known = {part.name for part in self.parts}
-        for table in tables(_new({})):
+        for table in list_column_types(_new({})):
             for path in self.folder.glob(f"{table}/*/*.parquet*"):
                 if f"{path.parent.name}/{path.name.split('.')[0]}" not in known:
                     path.unlink()
@@ -122,7 +122,7 @@ class Archive:
     def connect(self, more: Tables | None = None) -> duckdb.DuckDBPyConnection:
         """A database in memory whose views read the archive; `more` are rows of bundles that take part for once."""
         database = _new(more or {})
-        for table in tables(database):
+        for table in list_column_types(database):
             read = f"select * from memory.main.{table}"
             if self.parts:
                 named = ", ".join(_quoted(self.file(table, part)) for part in self.parts)
@@ -145,7 +145,7 @@ class Archive:
             raise
 
     def _check_files(self) -> None:
-        names = tables(_new({}))
+        names = list_column_types(_new({}))
         for part in self.parts:
             for file in (self.file(table, part) for table in names):
                 try:
@@ -178,14 +178,14 @@ class Archive:
                     database.execute("create or replace view archive.bundles as from archive.rest")
                     self._publish(database, _new_part(part.month, part.bundles - len(found)), [part])
 
-    def _connect_parts(self, parts: Sequence[Part]) -> duckdb.DuckDBPyConnection:
+    def _connect_parts(self, parts: Sequence[ArchivePart]) -> duckdb.DuckDBPyConnection:
         some = Archive(self.folder)
         some.parts = tuple(parts)
         return some.connect()
 
-    def _publish(self, database: duckdb.DuckDBPyConnection, part: Part, gone: Sequence[Part]) -> None:
+    def _publish(self, database: duckdb.DuckDBPyConnection, part: ArchivePart, gone: Sequence[ArchivePart]) -> None:
         """Writes the tables of a database as a part, which takes the place of others."""
-        for table in tables(database):
+        for table in list_column_types(database):
             file = self.file(table, part)
             file.parent.mkdir(parents=True, exist_ok=True)
             try:
@@ -198,7 +198,7 @@ class Archive:
 
     def _merge(self) -> None:
         while True:
-            tiers: dict[tuple[str, int], list[Part]] = defaultdict(list)
+            tiers: dict[tuple[str, int], list[ArchivePart]] = defaultdict(list)
             for part in self.parts:
                 tiers[part.tier].append(part)
             full = next((parts for parts in tiers.values() if len(parts) >= MANY), None)
@@ -207,13 +207,13 @@ class Archive:
             merged = _new_part(full[0].month, sum(part.bundles for part in full))
             self._publish(self._connect_parts(full), merged, full)
 
-    def file(self, table: str, part: Part) -> Path:
+    def file(self, table: str, part: ArchivePart) -> Path:
         """Where a table of a part is."""
         return self.folder / table / f"{part.name}.parquet"
 
 
-def tables(database: duckdb.DuckDBPyConnection) -> Mapping[str, dict[str, str]]:
-    """The tables of an archive with the types of their columns."""
+def list_column_types(database: duckdb.DuckDBPyConnection) -> Mapping[str, dict[str, str]]:
+    """Map each table of an archive to the types of its columns."""
     found: dict[str, dict[str, str]] = defaultdict(dict)
     for table, column, kind in database.execute(
         "select table_name, column_name, data_type from duckdb_columns() where schema_name = 'main' and not internal "
@@ -226,9 +226,9 @@ def tables(database: duckdb.DuckDBPyConnection) -> Mapping[str, dict[str, str]]:
 def _new(found: Tables) -> duckdb.DuckDBPyConnection:
     """The tables of an archive in memory, with some rows."""
     database = duckdb.connect()
-    database.execute(shape())
+    database.execute(load_schema())
     with TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
-        for table, columns in tables(database).items():
+        for table, columns in list_column_types(database).items():
             if rows_of := found.get(table):
                 given = Path(folder) / f"{table}.json"
                 given.write_text("\n".join(map(json.dumps, rows_of)), "utf-8")
@@ -245,10 +245,10 @@ def _quoted(path: Path) -> str:
     return "'" + str(path).replace("'", "''") + "'"
 
 
-def rows(
+def fetch_rows(
     database: duckdb.DuckDBPyConnection, question: str, values: Mapping[str, Any] | None = None
 ) -> list[dict[str, Any]]:
-    """The answer to a question, each row by the names of its columns."""
+    """Run a query and return its rows as dictionaries."""
     answer = database.execute(question, values)
     names = [column[0] for column in answer.description or ()]
     return [dict(zip(names, row, strict=True)) for row in answer.fetchall()]

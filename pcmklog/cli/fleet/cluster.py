@@ -27,7 +27,7 @@ RESUME = "the results so far are saved, and the same command continues from ther
 
 @contextmanager
 def connect(scheduler: str | None, jobs: int | None, timeout: float) -> Iterator[Client]:
-    """Connect to the scheduler at an address, or start a cluster on this machine that only this machine can reach."""
+    """Connect to a Dask scheduler, or start a local Dask cluster that only this machine can reach."""
     with ExitStack() as stack:
         # They log tracebacks for what we report in a sentence; Dask gives the client's logger a level of its own.
         for logger in map(logging.getLogger, ("distributed", "distributed.client")):

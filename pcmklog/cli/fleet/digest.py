@@ -10,7 +10,7 @@ EMPTY = hashlib.sha256().hexdigest()
 """The digest of paths at which there is no file."""
 
 
-def digest(paths: Sequence[Path]) -> str:
+def hash_bundle(paths: Sequence[Path]) -> str:
     """Return the SHA-256 of a file, or of the names and contents of several files and folders."""
     if len(paths) == 1 and paths[0].is_file():
         return _digest(paths[0])

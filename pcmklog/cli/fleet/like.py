@@ -7,15 +7,15 @@ from importlib.resources import files
 from textwrap import wrap
 from typing import Any, NamedTuple
 
-from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.rows import Tables
 from pcmklog.model import PcmklogError
 
 SAID = 6  # traits that are told of each kind
 
 
-class Alike(NamedTuple):
-    """An incident of another bundle: how alike it is, from 0 to 1, and what only one of both has."""
+class SimilarIncident(NamedTuple):
+    """An incident of another bundle: its similarity from 0 to 1, and what both or only one of the two have."""
 
     likeness: float
     bundle: str
@@ -29,20 +29,22 @@ class Alike(NamedTuple):
     only_here: tuple[str, ...]
 
 
-def alike(archive: Archive, given: Tables, bundle: str, incident: str = "i1", most: int = 10) -> list[Alike]:
-    """The incidents of other bundles that are most like one of the given bundle, the most alike first."""
+def find_similar_incidents(
+    archive: Archive, given: Tables, bundle: str, incident: str = "i1", most: int = 10
+) -> list[SimilarIncident]:
+    """Return the incidents of other bundles that resemble one of the given bundle, the most similar first."""
     known = {row["id"] for row in given["incidents"]}
     if incident not in known:
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     with archive.reporting_damage(), archive.connect(given) as database:
-        found = rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
+        found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
     return [_alike(row) for row in found]
 
 
-def _alike(row: Mapping[str, Any]) -> Alike:
-    return Alike(
+def _alike(row: Mapping[str, Any]) -> SimilarIncident:
+    return SimilarIncident(
         likeness=row["likeness"],
         bundle=row["name"],
         path=row["path"],
@@ -56,8 +58,8 @@ def _alike(row: Mapping[str, Any]) -> Alike:
     )
 
 
-def text(given: Tables, incident: str, found: Sequence[Alike], width: int) -> str:
-    """The answer for a terminal."""
+def format_similar_incidents(given: Tables, incident: str, found: Sequence[SimilarIncident], width: int) -> str:
+    """Format a list of similar incidents for the terminal."""
     title = next(row["title"] for row in given["incidents"] if row["id"] == incident)
     lines = [*wrap(f"{incident}: {title}", width), ""]
     if not found:

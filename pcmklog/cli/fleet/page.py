@@ -9,7 +9,7 @@ from typing import Any, TypedDict
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
-from pcmklog.cli.fleet.archive import Archive, rows
+from pcmklog.cli.fleet.archive import Archive, fetch_rows
 
 OVERVIEW = """
 select count(*) filter (failure is null) as bundles, count(*) filter (failure is not null) as failed,
@@ -20,8 +20,8 @@ from bundles
 """
 
 
-class Section(TypedDict):
-    """A part of the page: a question and how it is introduced."""
+class PageSection(TypedDict):
+    """A section of the fleet page: its title, introduction and SQL query."""
 
     id: str
     title: str
@@ -30,27 +30,32 @@ class Section(TypedDict):
 
 
 @cache
-def sections() -> tuple[Section, ...]:
-    """The parts of the page in their order."""
-    found: list[Section] = tomllib.loads(files("pcmklog.cli.fleet").joinpath("sections.toml").read_text("utf-8"))[
+def load_sections() -> tuple[PageSection, ...]:
+    """Load the sections of the fleet page from `sections.toml`."""
+    found: list[PageSection] = tomllib.loads(files("pcmklog.cli.fleet").joinpath("sections.toml").read_text("utf-8"))[
         "section"
     ]
     return tuple(found)
 
 
-def figures(archive: Archive) -> dict[str, Any]:
-    """What the page tells: an overview, and the rows of each section."""
+def query_statistics(archive: Archive) -> dict[str, Any]:
+    """Query an archive for the overview and the rows of each section of the fleet page."""
     with archive.reporting_damage(), archive.connect() as database:
-        overview = rows(database, OVERVIEW)[0]
-        return {"overview": overview, "sections": {part["id"]: rows(database, part["question"]) for part in sections()}}
+        overview = fetch_rows(database, OVERVIEW)[0]
+        return {
+            "overview": overview,
+            "sections": {part["id"]: fetch_rows(database, part["question"]) for part in load_sections()},
+        }
 
 
-def page(archive: Archive) -> str:
-    """The page as HTML, in one file that needs no network."""
+def render_page(archive: Archive) -> str:
+    """Render the statistics of an archive as one self-contained HTML page."""
     environment = Environment(
         loader=PackageLoader("pcmklog.cli.fleet", "."), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )
     assets = files("pcmklog.report.html").joinpath("assets")
     style = "\n".join(assets.joinpath(name).read_text("utf-8") for name in ("report.css", "sections.css"))
     template = environment.get_template("page.html.j2")
-    return template.render(name=archive.folder.name, style=style, sections=sections(), found=figures(archive))
+    return template.render(
+        name=archive.folder.name, style=style, sections=load_sections(), found=query_statistics(archive)
+    )

@@ -12,8 +12,8 @@ Row = dict[str, Any]
 Tables = dict[str, list[Row]]
 
 
-def rows(report: Report) -> Tables:
-    """All but the columns that say whose bundle it is and where it was."""
+def extract_rows(report: Report) -> Tables:
+    """Convert a report to rows of the archive's tables, without the bundle's customer and location."""
     incident_of = {name: incident["id"] for incident in report["incidents"] for name in incident["findings"]}
     codes = {finding["id"]: finding["code"] for finding in report["findings"]}
     return {
@@ -34,8 +34,8 @@ def rows(report: Report) -> Tables:
     }
 
 
-def owned(bundle: str, tables: Tables) -> Tables:
-    """The rows with the number of their bundle."""
+def add_bundle_id(bundle: str, tables: Tables) -> Tables:
+    """Return the rows of each table with the bundle's id added."""
     return {table: [{"bundle": bundle, **row} for row in found] for table, found in tables.items()}
 
 

@@ -18,8 +18,8 @@ PACKED = (".tar", ".gz", ".tgz", ".bz2", ".tbz", ".tbz2", ".xz", ".txz", ".zst",
 
 
 @dataclass(frozen=True)
-class Source:
-    """A bundle and where it is: one or several paths or addresses."""
+class BundleSource:
+    """A bundle and its location: one or several paths or URLs."""
 
     name: str
     places: tuple[str, ...]
@@ -31,13 +31,13 @@ class Source:
         return self.places[0] if len(self.places) == 1 else str(PurePosixPath(self.places[0]).parent)
 
 
-def sources(named: Sequence[str], *, by_folder: bool = False) -> tuple[list[Source], list[str]]:
-    """The bundles of what was named, and the files beside them that are none.
+def list_bundles(named: Sequence[str], *, by_folder: bool = False) -> tuple[list[BundleSource], list[str]]:
+    """Return the bundles at the given paths or URLs, and the other files next to them.
 
     Each archive in a folder is a bundle; a folder without archives is one itself.  With `by_folder` the archives of
     each folder are one bundle, as where each node of a cluster sent its own.
     """
-    found: list[Source] = []
+    found: list[BundleSource] = []
     others: list[str] = []
     for name in named:
         files, place = url_to_fs(name)
@@ -59,12 +59,12 @@ def sources(named: Sequence[str], *, by_folder: bool = False) -> tuple[list[Sour
     return found, others
 
 
-def _source(files: fsspec.AbstractFileSystem, places: Sequence[str]) -> Source:
+def _source(files: fsspec.AbstractFileSystem, places: Sequence[str]) -> BundleSource:
     infos = [info for place in places for info in files.find(place, detail=True).values()]
     stamps = [info.get("mtime") or info.get("LastModified") or 0.0 for info in infos]
     modified = max((stamp if isinstance(stamp, int | float) else stamp.timestamp() for stamp in stamps), default=0.0)
     first = PurePosixPath(places[0])
-    return Source(
+    return BundleSource(
         name=first.name if len(places) == 1 else first.parent.name,
         places=tuple(files.unstrip_protocol(place).removeprefix("file://") for place in places),
         size=sum(info["size"] for info in infos),
@@ -73,8 +73,8 @@ def _source(files: fsspec.AbstractFileSystem, places: Sequence[str]) -> Source:
 
 
 @contextmanager
-def here(source: Source) -> Iterator[list[Path]]:
-    """The bundle as local paths: what is at a remote address is copied for as long as it is needed."""
+def fetch_bundle(source: BundleSource) -> Iterator[list[Path]]:
+    """Provide a bundle as local paths, copying remote files to a temporary folder for as long as needed."""
     if not any("://" in place for place in source.places):
         yield [Path(place) for place in source.places]
         return
@@ -90,7 +90,7 @@ def _copy(place: str, folder: Path) -> Path:
     return target
 
 
-def check_visible(source: Source) -> None:
+def check_visible(source: BundleSource) -> None:
     """Raise PcmklogError unless this process sees the same files as the one that listed them."""
     size = 0
     for place in source.places:

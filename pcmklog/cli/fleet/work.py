@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import Any, Self
 
 from pcmklog.cli.fleet import cluster
-from pcmklog.cli.fleet.archive import Archive, rows
-from pcmklog.cli.fleet.digest import EMPTY, digest
-from pcmklog.cli.fleet.rows import Row, Tables, owned
-from pcmklog.cli.fleet.rows import rows as rows_of
-from pcmklog.cli.fleet.sources import Source, check_visible, here
+from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.cli.fleet.digest import EMPTY, hash_bundle
+from pcmklog.cli.fleet.rows import Row, Tables, add_bundle_id
+from pcmklog.cli.fleet.rows import extract_rows as rows_of
+from pcmklog.cli.fleet.sources import BundleSource, check_visible, fetch_bundle
 from pcmklog.model import PcmklogError, interrupted
 
 BATCH_SIZE, BATCH_AGE_S = 200, 60.0  # bundles, and seconds, after which what was found is written
@@ -28,7 +28,7 @@ ENVIRONMENT = ("libarchive", "no journalctl", "could be read: ", "cannot be read
 
 @dataclass(frozen=True)
 class AddOptions:
-    """Options for all bundles of a run; `scheduler` is the address of one, `jobs` how many processes.
+    """The options of `fleet add`; `scheduler` is the address of a Dask scheduler, `jobs` a number of processes.
 
     `timeout` is how many seconds the scheduler may be silent, or without workers.
     """
@@ -42,7 +42,7 @@ class AddOptions:
 
 
 @dataclass(frozen=True)
-class Result:
+class BundleResult:
     """The digest of one bundle with its rows or its failure; it has neither if the archive has it already."""
 
     bundle: str
@@ -51,50 +51,52 @@ class Result:
 
 
 @dataclass
-class Added:
-    """What a run did: bundles that are new, that were known, and those without a result, with the reason."""
+class AddSummary:
+    """The outcome of `fleet add`: the numbers of new and already archived bundles, and the failures."""
 
     new: int = 0
     known: int = 0
     failures: list[tuple[str, str]] = field(default_factory=list)
 
 
-def analyze_source(source: Source, known: Collection[str], options: AddOptions) -> Result:
-    """Analyse one bundle unless its content is that of a known one; runs in a process of Dask."""
+def analyze_source(source: BundleSource, known: Collection[str], options: AddOptions) -> BundleResult:
+    """Analyse one bundle on a Dask worker, unless the archive already has the same content."""
     from pcmklog.analyze import analyze
 
     number = ""
     try:
         check_visible(source)
-        with here(source) as paths:
-            number = digest(paths)
+        with fetch_bundle(source) as paths:
+            number = hash_bundle(paths)
             if number in known:
-                return Result(number)
-            return Result(
+                return BundleResult(number)
+            return BundleResult(
                 number, rows_of(analyze(paths, jobs=1, rules=options.rules, messages=options.messages, page=False))
             )
     except PcmklogError as error:
-        record = {"bundles": [{"failure": str(error)}]} if is_final(str(error), number, source.size) else None
-        return Result(number, record, str(error))
+        record = (
+            {"bundles": [{"failure": str(error)}]} if is_permanent_failure(str(error), number, source.size) else None
+        )
+        return BundleResult(number, record, str(error))
     except Exception as error:
         if interrupted(error):
             raise
-        return Result(number, None, f"{type(error).__name__}: {error}")
+        return BundleResult(number, None, f"{type(error).__name__}: {error}")
 
 
-def is_final(failure: str, bundle: str, size: int) -> bool:
+def is_permanent_failure(failure: str, bundle: str, size: int) -> bool:
     """Return whether a failure lies in the bundle's content, and not in what the worker could see or had installed."""
     was_seen = bundle != EMPTY or size == 0
     return was_seen and failure.startswith(NO_CONTENT) and not any(sign in failure for sign in ENVIRONMENT)
 
 
-def add(
+def add_bundles(
     archive: Archive,
-    found: Sequence[Source],
+    found: Sequence[BundleSource],
     options: AddOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
-) -> Added:
-    """Analyse the bundles that the archive does not have, and add what was found.
+) -> AddSummary:
+    """Analyse the bundles that the archive does not have yet, and add their results to it.
 
     A bundle without cluster logs is recorded with the reason and not tried again; the next run retries any other
     failure.  Raises PcmklogError if the scheduler is lost or has no workers; the results until then are saved.
@@ -103,7 +105,7 @@ def add(
     with archive.writing():
         known, places, unsettled = _read_bundles(archive)
         todo = [source for source in found if (_printable(source.path), source.size, source.modified) not in places]
-        done = Added(known=len(found) - len(todo))
+        done = AddSummary(known=len(found) - len(todo))
         if not todo:
             return done
         with (
@@ -112,7 +114,7 @@ def add(
         ):
             calls = ((source, tuple(known[source.size]), options) for source in todo)
             for count, (call, result) in enumerate(cluster.run_all(client, analyze_source, calls, options.timeout), 1):
-                _record_result(call[0], result or Result("", None, ENDED), known, batch, done, options)
+                _record_result(call[0], result or BundleResult("", None, ENDED), known, batch, done, options)
                 if progress:
                     progress(count, len(todo))
     return done
@@ -123,8 +125,8 @@ def _read_bundles(archive: Archive) -> tuple[Known, set[tuple[str, int, float]],
     known: Known = defaultdict(set)
     places, unsettled = set(), []
     with archive.reporting_damage(), archive.connect() as database:
-        for row in rows(database, "select bundle, name, path, size, modified, failure from bundles"):
-            if row["failure"] is None or is_final(row["failure"], row["bundle"], row["size"]):
+        for row in fetch_rows(database, "select bundle, name, path, size, modified, failure from bundles"):
+            if row["failure"] is None or is_permanent_failure(row["failure"], row["bundle"], row["size"]):
                 known[row["size"]].add(row["bundle"])
                 places.add((row["path"], row["size"], row["modified"]))
             else:
@@ -138,7 +140,7 @@ def _identities(bundle: Mapping[str, Any]) -> set[object]:
 
 
 def _record_result(
-    source: Source, result: Result, known: Known, batch: _Batch, done: Added, options: AddOptions
+    source: BundleSource, result: BundleResult, known: Known, batch: _Batch, done: AddSummary, options: AddOptions
 ) -> None:
     if result.failure:
         done.failures.append((_printable(source.path), result.failure))
@@ -171,7 +173,7 @@ class _Batch:
     def add(self, bundle: str, tables: Tables) -> None:
         added = datetime.now(UTC).replace(tzinfo=None).isoformat(timespec="seconds")
         tables["bundles"][0]["added"] = added
-        for table, found in owned(bundle, tables).items():
+        for table, found in add_bundle_id(bundle, tables).items():
             self.rows.setdefault(table, []).extend(found)
         if len(self.rows["bundles"]) >= BATCH_SIZE or time.monotonic() - self.began > BATCH_AGE_S:
             self.write()

@@ -11,9 +11,9 @@ import time
 import psutil
 import pytest
 
-from pcmklog.cli.fleet.archive import MANY, Archive, rows
-from pcmklog.cli.fleet.sources import sources
-from pcmklog.cli.fleet.work import add
+from pcmklog.cli.fleet.archive import MANY, Archive, fetch_rows
+from pcmklog.cli.fleet.sources import list_bundles
+from pcmklog.cli.fleet.work import add_bundles
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
 
@@ -41,7 +41,7 @@ def archive(tmp_path_factory, run):
 
 def told(archive, question, **values):
     with Archive(archive).connect() as database:
-        return rows(database, question, values)
+        return fetch_rows(database, question, values)
 
 
 def test_a_bundle_is_added_once_wherever_it_is(archive, run, tmp_path):
@@ -109,8 +109,8 @@ def test_a_process_that_is_killed_costs_no_bundle(archive, tmp_path):
             killed.extend(one for one in psutil.Process().children() if "spawn_main" in " ".join(one.cmdline()))
             killed[0].kill()
 
-    found, _ = sources([str(archive.parent / "cases")])
-    done = add(Archive.made(tmp_path / "archive"), found, progress=kill)
+    found, _ = list_bundles([str(archive.parent / "cases")])
+    done = add_bundles(Archive.made(tmp_path / "archive"), found, progress=kill)
     assert killed
     assert (done.new, len(done.failures)) == (3, 1)
 

@@ -9,9 +9,9 @@ import psutil
 import pytest
 from distributed import LocalCluster
 
-from pcmklog.cli.fleet.archive import Archive, rows
-from pcmklog.cli.fleet.sources import sources
-from pcmklog.cli.fleet.work import AddOptions, add
+from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.cli.fleet.sources import list_bundles
+from pcmklog.cli.fleet.work import AddOptions, add_bundles
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
 
@@ -42,7 +42,7 @@ def scheduler():
 
 def ask(folder, question):
     with Archive(folder).connect() as database:
-        return [tuple(row.values()) for row in rows(database, question)]
+        return [tuple(row.values()) for row in fetch_rows(database, question)]
 
 
 def test_an_archive_of_the_first_release_opens_whole(released, run, tmp_path):
@@ -57,7 +57,7 @@ def test_an_archive_of_the_first_release_opens_whole(released, run, tmp_path):
 
 def test_what_a_worker_of_the_first_release_could_not_see_is_added_now(released, scheduler):
     had = {table: ask(released, f"from {table}") for table in ("nodes", "incidents", "findings", "startups")}
-    done = add(Archive(released), sources([str(STORED / "cases")])[0], AddOptions(scheduler=scheduler))
+    done = add_bundles(Archive(released), list_bundles([str(STORED / "cases")])[0], AddOptions(scheduler=scheduler))
     assert (done.new, done.known, done.failures) == (1, 3, [])
     assert ask(released, FAILURES) == [("notes.tar.gz",)]
     assert ask(released, "select count(*), count(distinct name) from bundles") == [(4, 4)]
@@ -68,17 +68,17 @@ def test_what_a_worker_of_the_first_release_could_not_see_is_added_now(released,
 def test_what_a_worker_cannot_read_is_tried_again(scheduler, tmp_path, fault):
     case, rules = shutil.copytree(ROOT / "sample_logs/rules/FEN601/bad", tmp_path / "case"), tmp_path / "rules"
     rules.mkdir()
-    archive, found = Archive.made(tmp_path / "fleet"), sources([str(case)])[0]
+    archive, found = Archive.made(tmp_path / "fleet"), list_bundles([str(case)])[0]
     options = AddOptions(scheduler=scheduler, rules=(rules,))
     hidden = {"part of the folder": case / "node1", "no rules": rules}.get(fault, case)
     hidden.rename(tmp_path / "away")
     if fault == "empty folder":  # as a mount point without its storage
         case.mkdir()
     for _ in range(2):
-        done = add(archive, found, options)
+        done = add_bundles(archive, found, options)
         assert (done.new, done.known, len(done.failures)) == (0, 0, 1)
     (tmp_path / "away").rename(hidden)
-    done = add(archive, found, options)
+    done = add_bundles(archive, found, options)
     assert (done.new, done.known, done.failures) == (1, 0, [])
     assert ask(archive.folder, "select name, failure from bundles") == [("case", None)]
 
@@ -92,9 +92,11 @@ def test_a_scheduler_without_workers_is_one_sentence(run, tmp_path):
 
 
 def test_a_lost_scheduler_is_one_sentence_and_costs_no_result(tmp_path, caplog):
-    archive, found = Archive.made(tmp_path / "fleet"), sources([str(STORED / "cases")])[0]
+    archive, found = Archive.made(tmp_path / "fleet"), list_bundles([str(STORED / "cases")])[0]
     with local_cluster(1) as cluster, pytest.raises(PcmklogError, match=r"connection to the Dask scheduler .* lost"):
-        add(archive, found, AddOptions(scheduler=cluster.scheduler_address, timeout=1), lambda *_: cluster.close())
+        add_bundles(
+            archive, found, AddOptions(scheduler=cluster.scheduler_address, timeout=1), lambda *_: cluster.close()
+        )
     assert ("FEN601.tar.gz",) in ask(archive.folder, "select name from bundles")
     assert [record.message for record in caplog.records if record.name == "distributed.client"] == []
 
@@ -105,8 +107,8 @@ def test_our_own_cluster_listens_on_loopback_only(tmp_path):
         return {one.laddr for process in processes for one in process.net_connections() if one.status == "LISTEN"}
 
     before, during = listening(), set()
-    found = sources([str(STORED / "cases/notes.tar.gz")])[0]
-    add(Archive.made(tmp_path / "fleet"), found, AddOptions(jobs=1), lambda *_: during.update(listening()))
+    found = list_bundles([str(STORED / "cases/notes.tar.gz")])[0]
+    add_bundles(Archive.made(tmp_path / "fleet"), found, AddOptions(jobs=1), lambda *_: during.update(listening()))
     assert {ipaddress.ip_address(address.ip).is_loopback for address in during - before} == {True}
 
 
