@@ -18,8 +18,8 @@ import typer
 
 from pcmklog.cli import brief, commands, settings
 from pcmklog.cli import words as other_words
-from pcmklog.cli.app import FAILED, app, fail, stop, stopped
-from pcmklog.cli.terminal import open_streams
+from pcmklog.cli.app import FAILED, app, get_signal_exit_status, handle_stop_signal, print_error
+from pcmklog.cli.terminal import reopen_closed_streams
 from pcmklog.model import PcmklogError
 
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # else numpy starts threads, which nothing here uses
@@ -27,8 +27,8 @@ OWN = frozenset({"-h", "--help", brief.ALL, "--version", "--install-completion",
 """Options that belong to no command."""
 
 
-def meant(words: list[str], names: Iterable[str]) -> list[str]:
-    """The arguments as typer takes them: without any the help is shown, and a bundle without a command is analysed."""
+def normalize_arguments(words: list[str], names: Iterable[str]) -> list[str]:
+    """Complete the arguments for typer: none at all show the help, and a bundle without a command is analysed."""
     first = words[0] if words else "--help"
     bundle = first.startswith("-") or "." in first or "/" in first or Path(first).exists()
     if bundle and first not in {*OWN, *names}:
@@ -40,34 +40,34 @@ def meant(words: list[str], names: Iterable[str]) -> list[str]:
     return words or [first]
 
 
-def complete_bundle(names: Iterable[str]) -> None:
-    """Let the tab key complete options of a bundle without a command; the shell passes its words in variables."""
+def prepare_completion(names: Iterable[str]) -> None:
+    """Insert the implied `analyze` into the shell's completion variables, so that its options are completed."""
     for variable in ("COMP_WORDS", "_TYPER_COMPLETE_ARGS"):
         words = re.match(r"(\S+\s+)((\S+)\s.*)", os.environ.get(variable, ""), re.DOTALL)
-        if words and meant([words[3]], names) != [words[3]]:
+        if words and normalize_arguments([words[3]], names) != [words[3]]:
             os.environ[variable] = f"{words[1]}analyze {words[2]}"
             os.environ["COMP_CWORD"] = str(int(os.environ.get("COMP_CWORD") or 0) + 1)
 
 
-def usage(error: typer.TyperException) -> str:
-    """What is wrong with the arguments, and which help lists the right ones."""
+def format_usage_error(error: typer.TyperException) -> str:
+    """Describe what is wrong with the arguments, and which `--help` lists the valid ones."""
     text = error.format_message().replace(": Value error, ", ": ").rstrip(".")
     text = re.sub(r"Input should be a valid integer.*", "it is no whole number", text)
     text = text.replace("Input should be greater than or equal to", "it must be at least")
-    if (unknown := re.search(r"No such command '(.*)'", text)) and (ours := other_words.meant(unknown[1])):
+    if (unknown := re.search(r"No such command '(.*)'", text)) and (ours := other_words.suggest_command(unknown[1])):
         return f"There is no command {unknown[1]}; `{ours}` does that."
-    if place := settings.origin(error):
+    if place := settings.find_value_origin(error):
         return f"{text} (from {place})."
     command = getattr(getattr(error, "ctx", None), "command_path", "") or "pcmklog"
     return f"{text} (`{command} --help` lists {'the options' if ' ' in command else 'commands and options'})."
 
 
-def command_names() -> list[str]:
-    """The commands, each a module."""
+def list_command_names() -> list[str]:
+    """Return the names of the commands, which are the modules in `commands/`."""
     return [module.name for module in pkgutil.iter_modules(commands.__path__)]
 
 
-def load(names: Iterable[str]) -> None:
+def load_commands(names: Iterable[str]) -> None:
     """Import the modules of commands, which adds them to the application."""
     for name in names:
         importlib.import_module(f"{commands.__name__}.{name}")
@@ -75,25 +75,27 @@ def load(names: Iterable[str]) -> None:
 
 def main() -> None:
     """Run the command that the arguments name; the exit status is 0, 1 (faults were found) or 2 (not done)."""
-    open_streams()
+    reopen_closed_streams()
     for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, stop)
-    names = command_names()
+        signal.signal(number, handle_stop_signal)
+    names = list_command_names()
     words = sys.argv[1:]
-    arguments = meant(words, names)
+    arguments = normalize_arguments(words, names)
     if "_PCMKLOG_COMPLETE" in os.environ:
-        complete_bundle(names)
+        prepare_completion(names)
     try:
-        said = "" if not words or OWN & {*words} else settings.text()
-        load(arguments[:1] if arguments[0] in names and not said else names)
+        said = "" if not words or OWN & {*words} else settings.read_config_file()
+        load_commands(arguments[:1] if arguments[0] in names and not said else names)
         known = typer.main.get_command(app)
-        settings.name_variables(known)
-        status = known.main(arguments, "pcmklog", standalone_mode=False, default_map=settings.defaults(known, said))
+        settings.bind_environment_variables(known)
+        status = known.main(
+            arguments, "pcmklog", standalone_mode=False, default_map=settings.parse_defaults(known, said)
+        )
         status = status if words else FAILED
     except PcmklogError as error:
-        status = fail(str(error))
+        status = print_error(str(error))
     except typer.TyperException as error:
-        status = fail(usage(error))
+        status = print_error(format_usage_error(error))
     except (typer.Abort, KeyboardInterrupt):
-        status = stopped()
+        status = get_signal_exit_status()
     sys.exit(status)

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Annotated, Any, NoReturn
 import typer
 
 from pcmklog import __version__
-from pcmklog.cli.arguments import Commands, Group
-from pcmklog.cli.options import Chosen, Reading, TimeRange
-from pcmklog.cli.terminal import out, progress_bar
+from pcmklog.cli.arguments import BriefGroup, BriefTyper
+from pcmklog.cli.options import FilterOptions, ReadOptions, TimeRangeOptions
+from pcmklog.cli.terminal import show_progress, write_stdout
 from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
@@ -35,29 +35,29 @@ COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}
 
-app = Commands(name="pcmklog", cls=Group, context_settings=HELP, **COMPLETED)
+app = BriefTyper(name="pcmklog", cls=BriefGroup, context_settings=HELP, **COMPLETED)
 
 
-def stop(number: int, _frame: object) -> None:
-    """Ends the run by an exception, so that what is half written is removed on the way."""
+def handle_stop_signal(number: int, _frame: object) -> None:
+    """Handle a signal by raising KeyboardInterrupt, so that half-written files are cleaned up."""
     global _stopped  # noqa: PLW0603 - signals come to the process
     _stopped = 128 + number
     raise KeyboardInterrupt
 
 
-def stopped() -> int:
-    """The exit status of a run that was ended by a signal."""
+def get_signal_exit_status() -> int:
+    """Return the exit status for a run that was ended by a signal."""
     return _stopped
 
 
 _stopped = INTERRUPTED
 _until_command_ends = ExitStack()
-"""What `sentences` closes when the command ends."""
+"""What `report_errors` closes when the command ends."""
 
 
 def _version(wanted: bool) -> None:  # noqa: FBT001 - typer passes the value of the option so
     if wanted:
-        out(f"pcmklog {__version__}\n")
+        write_stdout(f"pcmklog {__version__}\n")
         raise typer.Exit
 
 
@@ -72,8 +72,8 @@ def pcmklog(
 
 
 @contextmanager
-def reader(reading: Reading) -> Iterator[Options]:
-    """The options of an analysis, with a progress bar for as long as it takes."""
+def prepare_analysis(reading: ReadOptions) -> Iterator[Options]:
+    """Provide the analysis options for the command line's, and show a progress bar while the block runs."""
     limit = resource.getrlimit(resource.RLIMIT_AS)[0]
     if limit != resource.RLIM_INFINITY and limit < LEAST_MEMORY:  # the C library would end the process without a word
         raise PcmklogError(NO_MEMORY)
@@ -87,7 +87,7 @@ def reader(reading: Reading) -> Iterator[Options]:
 
         # Lines and answers get their stand-ins while they are printed, after the analysis.
         known = _until_command_ends.enter_context(open_map(reading.names, say))
-    with progress_bar(quiet=reading.quiet) as bars:
+    with show_progress(quiet=reading.quiet) as bars:
         progress, steps = bars or (None, None)
         yield {
             "rules": reading.rules,
@@ -101,10 +101,10 @@ def reader(reading: Reading) -> Iterator[Options]:
             "say": say,
             "redact": known,
         }
-    keep_names(reading, known)
+    save_name_map(reading, known)
 
 
-def _given(reading: Reading) -> Given:
+def _given(reading: ReadOptions) -> Given:
     """What the user says of the clocks."""
     if reading.year is None and not reading.tz and not reading.offset:
         return Given()
@@ -113,14 +113,14 @@ def _given(reading: Reading) -> Given:
     return parse_clock_options(reading.year, reading.tz, reading.offset)
 
 
-def keep_names(reading: Reading, known: StandIns | None) -> None:
-    """Write the map of names where the user wants it."""
+def save_name_map(reading: ReadOptions, known: StandIns | None) -> None:
+    """Save the map of redacted names to the file given with `--map`, if any."""
     if known and reading.names:
         known.save(reading.names)
 
 
-def chosen_lines(chosen: Chosen, names: Sequence[str] = (), *, origins: bool = False) -> Wanted:
-    """The time range, the nodes and the filters that the options name; `names` are what it is to be about."""
+def build_line_selection(chosen: FilterOptions, names: Sequence[str] = (), *, origins: bool = False) -> Wanted:
+    """Convert the options for time range, nodes and filters to a selection; `names` limits it to their lines."""
     from pcmklog.query.timeline import Wanted
 
     return Wanted(
@@ -129,9 +129,9 @@ def chosen_lines(chosen: Chosen, names: Sequence[str] = (), *, origins: bool = F
     )  # fmt: skip
 
 
-def chosen_range(window: TimeRange) -> Wanted | None:
-    """The time range that the options name; None for the whole of the logs."""
-    if window == TimeRange():
+def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
+    """Convert the options for the time range to a selection; return None for the whole of the logs."""
+    if window == TimeRangeOptions():
         return None
     from pcmklog.query.timeline import Wanted
 
@@ -141,8 +141,8 @@ def chosen_range(window: TimeRange) -> Wanted | None:
     return Wanted(window.since, window.until, window.around, window.within)
 
 
-def fail(sentence: str) -> int:
-    """Print an error as one line; gives the exit status."""
+def print_error(sentence: str) -> int:
+    """Print an error as one line, and return the exit status for a failure."""
     from pcmklog.report.wording import flatten_text
 
     line = flatten_text(sentence).encode("utf-8", "backslashreplace").decode()
@@ -151,13 +151,13 @@ def fail(sentence: str) -> int:
 
 
 @contextmanager
-def sentences(*, debug: bool) -> Iterator[None]:
-    """Turn what goes wrong inside into one sentence on standard error and an exit status."""
+def report_errors(*, debug: bool) -> Iterator[None]:
+    """Turn an exception in the block into one sentence on standard error and an exit status."""
     try:
         with _until_command_ends:
             yield
     except PcmklogError as error:
-        _exit(fail(str(error)))
+        _exit(print_error(str(error)))
     except KeyboardInterrupt:
         _exit(_stopped)
     except Exception as error:
@@ -166,13 +166,13 @@ def sentences(*, debug: bool) -> Iterator[None]:
         if debug:
             raise
         if any(sign in f"{type(error).__name__} {error}" for sign in OUT_OF_MEMORY):
-            _exit(fail(NO_MEMORY))
+            _exit(print_error(NO_MEMORY))
         if "No space left" in str(error) and not isinstance(error, OSError):
-            _exit(fail(f"The temporary folder {tempfile.gettempdir()} is full; set TMPDIR to another folder."))
+            _exit(print_error(f"The temporary folder {tempfile.gettempdir()} is full; set TMPDIR to another folder."))
         if isinstance(error, OSError) and error.strerror:
-            _exit(fail(f"{error.filename or 'standard output'}: {error.strerror}."))
+            _exit(print_error(f"{error.filename or 'standard output'}: {error.strerror}."))
         what = f"{type(error).__name__}: {error}"
-        _exit(fail(f"This is a bug in pcmklog ({what}); please report it with the output of --debug."))
+        _exit(print_error(f"This is a bug in pcmklog ({what}); please report it with the output of --debug."))
 
 
 def _exit(status: int) -> NoReturn:

@@ -23,8 +23,8 @@ USUAL = {
 }
 
 
-class Brief:
-    """Makes the help of a command short; stands before its class."""
+class BriefHelpMixin:
+    """Shortens the help of a command by moving rare options to `--help-all`; list it before the command class."""
 
     name: str | None
     _all: Any = None

@@ -28,8 +28,8 @@ The program that shows long output, and whether there are colours.
 """
 
 
-def page(app: Any) -> str:
-    """The page as man reads it."""
+def render_man_page(app: Any) -> str:
+    """Render the manual page as roff, from the help of the commands."""
     context = typer.Context(app, info_name=app.name)
     title, _, more = app.help.partition("\n\n")
     return "".join(

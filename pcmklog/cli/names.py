@@ -10,8 +10,8 @@ from pathlib import Path
 KNOWN = "select name from node union all select resource from service union all select id from finding order by all"
 
 
-def completed(incomplete: str) -> list[str]:
-    """What the word may become; nothing for a bundle that would have to be read first, then files are offered."""
+def complete_name(incomplete: str) -> list[str]:
+    """Return shell completions from the names in a saved database; none for a bundle, so that files are offered."""
     line = os.environ.get("_TYPER_COMPLETE_ARGS") or os.environ.get("COMP_WORDS", "")
     with suppress(ValueError):  # an open quotation mark
         for word in shlex.split(line)[2:]:

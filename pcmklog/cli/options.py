@@ -1,6 +1,6 @@
 """The options that several commands have: groups of them, each a small frozen value that is declared once.
 
-A command takes a group as one parameter; `grouped` shows its fields to typer as options of the command.
+A command takes a group as one parameter; `expand_option_groups` shows its fields to typer as options of the command.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from typing import Annotated, Any, get_type_hints
 
 import typer
 
-from pcmklog.cli.names import completed
+from pcmklog.cli.names import complete_name
 from pcmklog.model import PcmklogError
 
 Command = Callable[..., Any]
@@ -24,7 +24,7 @@ Command = Callable[..., Any]
 BundleArgument = Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)]
 """Its help is a sentence of the command's own."""
 NamedArgument = Annotated[
-    list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True, autocompletion=completed)
+    list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True, autocompletion=complete_name)
 ]
 """The same where names may stand behind the bundle."""
 RulesOption = Annotated[
@@ -43,8 +43,8 @@ FileOption = Annotated[
 DebugOption = Annotated[bool, typer.Option("--debug", help="Show the traceback of an unexpected error.")]
 
 
-class When(StrEnum):
-    """When there are colours."""
+class ColourMode(StrEnum):
+    """The values of `--color`."""
 
     AUTO = "auto"
     ALWAYS = "always"
@@ -52,13 +52,13 @@ class When(StrEnum):
 
 
 ColorOption = Annotated[
-    When, typer.Option("--color", "--colour", metavar="WHEN", help="auto, always or never.", show_default=False)
+    ColourMode, typer.Option("--color", "--colour", metavar="WHEN", help="auto, always or never.", show_default=False)
 ]
 
 
 @dataclass(frozen=True)
-class Reading:
-    """How bundles are read."""
+class ReadOptions:
+    """The command-line options that control how bundles are read."""
 
     rules: RulesOption = field(default_factory=list)
     messages: Annotated[
@@ -90,13 +90,13 @@ class Reading:
     debug: DebugOption = False
 
 
-SHARED = frozenset({*(each.name for each in fields(Reading)), "color"})
+SHARED = frozenset({*(each.name for each in fields(ReadOptions)), "color"})
 """Parameters that mean the same for every command."""
 
 
 @dataclass(frozen=True)
-class TimeRange:
-    """Which part of the time."""
+class TimeRangeOptions:
+    """The command-line options that select a time range."""
 
     since: Annotated[str | None, typer.Option("--since", metavar="TIME", help="Start of the time range.")] = None
     until: Annotated[str | None, typer.Option("--until", metavar="TIME", help="End of the time range.")] = None
@@ -109,8 +109,8 @@ class TimeRange:
 
 
 @dataclass(frozen=True)
-class Stretch(TimeRange):
-    """Which part of the time, and whose."""
+class NodeRangeOptions(TimeRangeOptions):
+    """The command-line options that select a time range and nodes."""
 
     node: Annotated[list[str], typer.Option("--node", metavar="NAME", help="Only this node; may be repeated.")] = field(
         default_factory=list
@@ -118,8 +118,8 @@ class Stretch(TimeRange):
 
 
 @dataclass(frozen=True)
-class Chosen(Stretch):
-    """Which part of the time, whose, and what of it."""
+class FilterOptions(NodeRangeOptions):
+    """The command-line options that select log lines by time range, node, daemon, severity and text."""
 
     daemon: Annotated[
         list[str], typer.Option("--daemon", metavar="NAME", help="Only this daemon or role; may be repeated.")
@@ -141,8 +141,8 @@ class Chosen(Stretch):
     ] = field(default_factory=list)
 
 
-def grouped(command: Command) -> Command:
-    """The command as typer takes it: each parameter that is a group stands for the options of the group."""
+def expand_option_groups(command: Command) -> Command:
+    """Decorate a command so that typer sees the fields of each dataclass parameter as separate options."""
     hints = get_type_hints(command, include_extras=True)
     groups = {name: hint for name, hint in hints.items() if isinstance(hint, type) and is_dataclass(hint)}
 
@@ -175,7 +175,7 @@ def _default(option: Field[Any]) -> Any:
 
 
 def check_output(formats: Sequence[str], *, to_stdout: bool, show: bool = False) -> None:
-    """Refuse what would only fail after the work was done; raises PcmklogError."""
+    """Raise PcmklogError for output options that would only fail after the analysis."""
     message = ""
     if to_stdout and show:
         message = "--open needs a folder for --output, not standard output."

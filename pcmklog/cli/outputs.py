@@ -8,12 +8,12 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from pcmklog.cli.options import Reading
+from pcmklog.cli.options import ReadOptions
 from pcmklog.database.atomic_write import PRIVATE
 from pcmklog.model import PcmklogError
 
 
-def input_paths(paths: Iterable[Path | None], reading: Reading) -> list[Path]:
+def list_input_paths(paths: Iterable[Path | None], reading: ReadOptions) -> list[Path]:
     """Return the given paths and the files that the options make a command read: rules, messages and the name map."""
     folders = (*reading.rules, *reading.messages)
     own = [file for folder in folders for pattern in ("*.py", "*.toml") for file in folder.glob(pattern)]
@@ -38,7 +38,7 @@ def is_input(output: Path, inputs: Sequence[Path]) -> bool:
     return False
 
 
-def output_mode(reading: Reading) -> int | None:
+def choose_file_mode(reading: ReadOptions) -> int | None:
     """Return the mode for output files: private if they show passwords, otherwise None for the default."""
     return PRIVATE if reading.show_secrets else None
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from textwrap import fill
 
-from pcmklog.cli.terminal import columns, out
+from pcmklog.cli.terminal import get_terminal_width, write_stdout
 from pcmklog.model import PcmklogError
 from pcmklog.query.sql import SqlSession, format_result
 
@@ -24,22 +24,26 @@ WORDS = (
 )  # fmt: skip
 
 
-def talk(known: SqlSession, fmt: str) -> None:
-    """Answers questions until the user has none left."""
+def run_sql_prompt(known: SqlSession, fmt: str) -> None:
+    """Read SQL queries at a prompt and print their results until the input ends."""
     _complete(known)
-    out(HELLO)
+    write_stdout(HELLO)
     for question in _questions():
         word, _, rest = question.rstrip(";").partition(" ")
         if word.lower() in HELP:
-            out(_help(known, rest.strip()))
+            write_stdout(_help(known, rest.strip()))
             continue
         try:
             # A reader who has seen enough ends the answer, not the talk.
-            all(out(text) for answer in known.ask(question) for text in format_result(answer, fmt, columns(100)))
+            all(
+                write_stdout(text)
+                for answer in known.ask(question)
+                for text in format_result(answer, fmt, get_terminal_width(100))
+            )
         except PcmklogError as error:
-            out(f"{error}\n")
+            write_stdout(f"{error}\n")
         except KeyboardInterrupt:
-            out("Interrupted.\n")
+            write_stdout("Interrupted.\n")
 
 
 def _questions() -> Iterator[str]:
@@ -49,10 +53,10 @@ def _questions() -> Iterator[str]:
         try:
             line = input(MORE if lines else PROMPT)
         except EOFError:
-            out("\n")
+            write_stdout("\n")
             return
         except KeyboardInterrupt:  # it takes back what was typed
-            out("\n")
+            write_stdout("\n")
             lines = []
             continue
         first = line.strip().rstrip(";").lower()
@@ -71,7 +75,7 @@ def _help(known: SqlSession, name: str) -> str:
     told = known.columns().get(name.lower()) if name else known.about()
     if told is None:
         return f"There is no view {name}; `help` lists them.\n"
-    room, width = max(map(len, told)) + 2, columns(100)
+    room, width = max(map(len, told)) + 2, get_terminal_width(100)
     return "".join(
         fill(f"{each:{room}}{text}", max(width, room + 20), subsequent_indent=" " * room) + "\n"
         for each, text in told.items()

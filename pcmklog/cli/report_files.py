@@ -24,8 +24,8 @@ IN_JSON = re.compile(r'"bundle": (?={)')
 MAX_NAMED_LOGS, MAX_NAMED_PROGRAMS = 5, 3
 
 
-def problem(folder: Path) -> str:
-    """Why nothing can be written into a folder that may not exist yet; empty where nothing speaks against it."""
+def check_writable(folder: Path) -> str:
+    """Return why a folder, which may not exist yet, cannot be written to, or ""."""
     there = next(path for path in (folder, *folder.absolute().parents) if path.exists() or path.is_symlink())
     if not there.is_dir():
         return f"{there} is not a folder."
@@ -34,14 +34,14 @@ def problem(folder: Path) -> str:
     return ""
 
 
-def check_folder(folder: Path) -> None:
-    """Refuse a folder that cannot be written to before the work is done; raises PcmklogError."""
-    if why := problem(folder):
+def require_writable_folder(folder: Path) -> None:
+    """Raise PcmklogError if no report can be written to a folder."""
+    if why := check_writable(folder):
         message = f"No report can be written to {folder}: {why} Name another folder with --output."
         raise PcmklogError(message)
 
 
-def free_name(
+def choose_file_stem(
     report: Report,
     folder: Path,
     stem: str,
@@ -49,7 +49,7 @@ def free_name(
     is_input: Callable[[Path], bool] = lambda _: False,
 ) -> str:
     """Return the name for the files of a report; it gets a number if an input or another bundle's report has it."""
-    mine, suffixes = identity(report), [*suffixes]
+    mine, suffixes = identify_bundle(report), [*suffixes]
     names = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
     return next(
         name
@@ -59,13 +59,13 @@ def free_name(
     )
 
 
-def identity(report: Report) -> list[Any]:
-    """What tells the bundle of a report from others."""
+def identify_bundle(report: Report) -> list[Any]:
+    """Return the values that distinguish a report's bundle from other bundles."""
     return [report["bundle"].get(key) for key in SAME]
 
 
 def describe_application_logs(report: Report) -> str:
-    """Say in one line of which logs the page has lines of applications, and how to leave them out."""
+    """Return a notice on which application logs the HTML page quotes, and how to leave them out."""
     from pcmklog.report.wording import flatten_text
 
     applications = report["applications"]
@@ -89,6 +89,6 @@ def _bundle_of(path: Path) -> list[Any] | None:
             known = json.loads(html.unescape(found[1])) if found else None
             return known if isinstance(known, list) else None
         place = IN_JSON.search(begin) if path.suffix == ".json" else None
-        return identity({"bundle": json.JSONDecoder().raw_decode(begin, place.end())[0]}) if place else None
+        return identify_bundle({"bundle": json.JSONDecoder().raw_decode(begin, place.end())[0]}) if place else None
     except (OSError, ValueError):
         return None

@@ -20,16 +20,16 @@ FILE = f"{PREFIX}_CONFIG"
 """The variable that names another file."""
 
 
-def config_file() -> Path:
-    """Where the configuration is; it need not be there."""
+def locate_config_file() -> Path:
+    """Return the path of the user's configuration file, which need not exist."""
     # Not by platformdirs, which ignores a variable that is relative or begins with `~`.
     folder = os.environ.get("XDG_CONFIG_HOME") or "~/.config"
     return Path(os.environ.get(FILE) or _at_home(f"{folder}/pcmklog/config.toml"))
 
 
-def text() -> str:
-    """The configuration file, if there is one; raises PcmklogError if the user named one that cannot be read."""
-    path = config_file()
+def read_config_file() -> str:
+    """Return the text of the configuration file, or ""; raise PcmklogError if a named one cannot be read."""
+    path = locate_config_file()
     try:
         return path.read_bytes().decode("utf-8-sig", "replace")
     except OSError as error:
@@ -38,8 +38,8 @@ def text() -> str:
         return ""
 
 
-def defaults(app: Any, said: str) -> dict[str, Any]:
-    """What the configuration says, by command and parameter; raises PcmklogError for what means nothing."""
+def parse_defaults(app: Any, said: str) -> dict[str, Any]:
+    """Parse the configuration into default values by command and option; raise PcmklogError if it is invalid."""
     if not said:
         return {}
     import tomllib
@@ -50,30 +50,32 @@ def defaults(app: Any, said: str) -> dict[str, Any]:
         _check_common(common, app)
         return _by_command(app, {name: found[name] for name in found.keys() - common}, common)
     except ValueError as error:  # that of TOML too
-        raise PcmklogError(f"The configuration file {config_file()} is wrong: {str(error).rstrip('.')}.") from error
+        raise PcmklogError(
+            f"The configuration file {locate_config_file()} is wrong: {str(error).rstrip('.')}."
+        ) from error
 
 
-def name_variables(command: Any, prefix: str = PREFIX) -> None:
-    """Lets options have their values from `PCMKLOG_COMMAND_OPTION`, and shared ones from `PCMKLOG_OPTION` too."""
-    for name, option in options(command).items():
+def bind_environment_variables(command: Any, prefix: str = PREFIX) -> None:
+    """Let options take their values from `PCMKLOG_COMMAND_OPTION`, and shared ones also from `PCMKLOG_OPTION`."""
+    for name, option in map_long_options(command).items():
         words = [f"{prefix}_{name}", *([f"{PREFIX}_{name}"] if option.name in SHARED else [])]
         option.envvar = [*(option.envvar or ()), *(word.upper().replace("-", "_") for word in words)]
         option.show_envvar = False  # the manual has the rule
     for name, each in getattr(command, "commands", {}).items():
-        name_variables(each, f"{prefix}_{name}")
+        bind_environment_variables(each, f"{prefix}_{name}")
 
 
-def origin(error: Any) -> str:
-    """Where the wrong value of an error comes from, if it is not from the command line."""
+def find_value_origin(error: Any) -> str:
+    """Return the environment variable or configuration file that an invalid option value came from, or ""."""
     option = getattr(error, "param", None)
     source = error.ctx.get_parameter_source(option.name) if option and error.ctx else None
     if option and source and source.name == "ENVIRONMENT":
         return next((name for name in option.envvar if os.environ.get(name)), "")
-    return str(config_file()) if source and source.name == "DEFAULT_MAP" else ""
+    return str(locate_config_file()) if source and source.name == "DEFAULT_MAP" else ""
 
 
-def options(command: Any) -> dict[str, Any]:
-    """The options of a command by their long names."""
+def map_long_options(command: Any) -> dict[str, Any]:
+    """Map the long names of a command's options to the options."""
     return {name[2:]: option for option in command.params for name in option.opts if name.startswith("--")}
 
 
@@ -85,7 +87,7 @@ def _by_command(group: Any, tables: Mapping[str, Any], common: Mapping[str, Any]
         if hasattr(command, "commands"):
             found[name] = _by_command(command, own, common, f"{place}{name}.")
             continue
-        known = options(command)
+        known = map_long_options(command)
         _check(own, known, f"{place}{name}.")
         values = {key: value for key, value in {**common, **own}.items() if key in known}
         found[name] = {known[key].name: _typed(known[key], value) for key, value in values.items()}
@@ -94,7 +96,7 @@ def _by_command(group: Any, tables: Mapping[str, Any], common: Mapping[str, Any]
 
 def _check_common(names: Collection[str], app: Any) -> None:
     """Raises ValueError for what cannot be said of all commands at once."""
-    every = [(name, option, each) for each, of in app.commands.items() for name, option in options(of).items()]
+    every = [(name, option, each) for each, of in app.commands.items() for name, option in map_long_options(of).items()]
     owners = {name: command for name, option, command in reversed(every) if option.name not in SHARED}
     for name in names:
         if name in owners:

@@ -22,8 +22,8 @@ CLOSED = sys.stdout is None
 """Whether the caller has closed standard output (`>&-`)."""
 
 
-def open_streams() -> None:
-    """Puts the null device where a standard stream is closed, or else the next file that is opened takes its place."""
+def reopen_closed_streams() -> None:
+    """Open the null device on any closed standard stream, so that no other file gets its descriptor."""
     while (number := os.open(os.devnull, os.O_RDWR)) <= 2:
         pass
     os.close(number)
@@ -31,8 +31,8 @@ def open_streams() -> None:
     sys.stderr = sys.stderr or open(2, "w", encoding="utf-8", closefd=False)  # noqa: SIM115
 
 
-def colour(wish: str = "auto") -> bool:
-    """Whether to write colours: as the user wishes, and else to a terminal that shows them."""
+def should_use_colour(wish: str = "auto") -> bool:
+    """Return whether to print colours, going by `--color`, the environment and the terminal."""
     if wish != "auto":
         return wish == "always"
     if os.environ.get("NO_COLOR"):
@@ -40,13 +40,13 @@ def colour(wish: str = "auto") -> bool:
     return bool(os.environ.get("FORCE_COLOR")) or (sys.stdout.isatty() and os.environ.get("TERM") != "dumb")
 
 
-def columns(otherwise: int) -> int:
-    """How wide the terminal is, or what the variable COLUMNS says; `otherwise` where output goes to no terminal."""
+def get_terminal_width(otherwise: int) -> int:
+    """Return the width of the terminal or the value of COLUMNS; `otherwise` if output is not a terminal."""
     return shutil.get_terminal_size((otherwise, 24)).columns if sys.stdout.isatty() else otherwise
 
 
-def out(text: str | bytes) -> bool:
-    """Write to standard output, text in UTF-8; False, and no error, where the reader has seen enough."""
+def write_stdout(text: str | bytes) -> bool:
+    """Write text or bytes to standard output; return False, and raise nothing, if the pipe was closed."""
     if CLOSED:
         raise PcmklogError("Standard output is closed: nothing can be written to it.")
     try:
@@ -64,8 +64,8 @@ def _err(text: str) -> None:
 
 
 @contextmanager
-def paged() -> Iterator[None]:
-    """What is written meanwhile goes through the user's pager (PAGER, or else less), as it does with git.
+def use_pager() -> Iterator[None]:
+    """Send standard output through the user's pager (PAGER, or else less) while the block runs, as git does.
 
     A pager that is missing, and output that goes to no terminal, change nothing.
     """
@@ -93,8 +93,8 @@ def paged() -> Iterator[None]:
 
 
 @contextmanager
-def progress_bar(*, quiet: bool) -> Iterator[tuple[Progress, Progress] | None]:
-    """Two bars on standard error, for reading and for the analysis after it; none where nobody looks.
+def show_progress(*, quiet: bool) -> Iterator[tuple[Progress, Progress] | None]:
+    """Provide callbacks that draw the progress of reading and analysis; None if quiet or without a terminal.
 
     They are shown for what takes longer than a second.
     """

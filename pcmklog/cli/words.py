@@ -8,10 +8,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NoReturn, TypeVar
 
-from pcmklog.cli.options import TimeRange
+from pcmklog.cli.options import TimeRangeOptions
 from pcmklog.model import PcmklogError
 
-Range = TypeVar("Range", bound=TimeRange)
+Range = TypeVar("Range", bound=TimeRangeOptions)
 TIMES = {"around": "around", "at": "around", "since": "since", "from": "since", "until": "until", "to": "until"}
 TIMES |= {"within": "within"}
 """Words with a time behind them, and the options that they stand for."""
@@ -33,12 +33,12 @@ OTHERS = {
 """What other tools call commands that are here too."""
 
 
-def parted(words: Sequence[str | Path], names: re.Pattern[str] | None = None) -> tuple[list[Path], list[str]]:
-    """The bundles, and what was written behind them; who names the files last means the same.
+def split_arguments(words: Sequence[str | Path], names: re.Pattern[str] | None = None) -> tuple[list[Path], list[str]]:
+    """Split positional arguments into bundle paths and other words; the paths may come first or last.
 
     What looks like a file is one, and missing, unless it is one of `names`.
 
-    >>> parted(["/dev/null", "vip", "around", "f1"])
+    >>> split_arguments(["/dev/null", "vip", "around", "f1"])
     ([PosixPath('/dev/null')], ['vip', 'around', 'f1'])
     """
     said = [str(word) for word in words]
@@ -61,9 +61,9 @@ def _is_there(word: str) -> bool:
         return False
 
 
-def wanted(words: Sequence[str | Path], chosen: Range) -> tuple[list[Path], Range, list[str]]:
-    """The bundles, the options with the times that were written as words, and the names."""
-    bundles, rest = parted(words)
+def parse_arguments(words: Sequence[str | Path], chosen: Range) -> tuple[list[Path], Range, list[str]]:
+    """Parse positional arguments into bundle paths, options with times such as `around f1`, and names."""
+    bundles, rest = split_arguments(words)
     names: list[str] = []
     times: dict[str, list[str]] = {}
     into = names
@@ -80,11 +80,11 @@ def wanted(words: Sequence[str | Path], chosen: Range) -> tuple[list[Path], Rang
     return bundles, replace(chosen, **{option: " ".join(said) for option, said in times.items()}), names
 
 
-def nothing(names: Sequence[str]) -> NoReturn:
-    """What is said where nothing that was chosen has one of the names."""
+def raise_no_match(names: Sequence[str]) -> NoReturn:
+    """Raise the PcmklogError that says that nothing in the selection mentions the names."""
     raise PcmklogError(f"Nothing there is about {' or '.join(names)}; `pcmklog whois` finds similar names.")
 
 
-def meant(word: str) -> str:
-    """The command that does what one of another tool does; empty for other words."""
+def suggest_command(word: str) -> str:
+    """Return the pcmklog command that corresponds to a command of another tool, or ""."""
     return next((f"pcmklog {ours}" for ours, theirs in OTHERS.items() if word.lower() in theirs.split()), "")

@@ -19,7 +19,7 @@ import pcmklog
 from pcmklog import cli
 from pcmklog.analyze import analyze
 from pcmklog.bundle.limits import Limits
-from pcmklog.cli import command_names, load
+from pcmklog.cli import list_command_names, load_commands
 from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs"
@@ -69,9 +69,9 @@ def test_the_manual_and_the_help_name_the_limits(run):
     assert f"up to {files} files and {unpacked} unpacked" in " ".join(run("analyze", "--help").stdout.split())
 
 
-@pytest.mark.parametrize("name", command_names())
+@pytest.mark.parametrize("name", list_command_names())
 def test_help_all_lists_every_option_of_a_command(run, name):
-    load([name])
+    load_commands([name])
     command = typer.main.get_command(cli.app).commands[name]
     listed = run(name, "--help-all").stdout
     assert "Exit status" in listed or name in ("fleet", "man", "rules")
@@ -232,7 +232,7 @@ def test_a_bundle_without_a_command_is_analysed(run, tmp_path):
 
 
 @pytest.mark.parametrize(
-    "command", ["", *command_names(), "fleet add", "fleet like", "fleet report", "rules list", "rules show"]
+    "command", ["", *list_command_names(), "fleet add", "fleet like", "fleet report", "rules list", "rules show"]
 )
 def test_the_help_of_a_command_fits_on_a_screen(run, command):
     lines = run(*command.split(), "--help", env=os.environ | {"COLUMNS": "80"}).stdout.splitlines()

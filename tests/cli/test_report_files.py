@@ -61,7 +61,7 @@ def test_the_summary_is_printed_before_the_data_of_the_page_are_collected(tmp_pa
         return collect(*arguments, **options)
 
     monkeypatch.setattr(assemble, "collect_page_data", spy)
-    cli.load(["analyze"])
+    cli.load_commands(["analyze"])
     get_command(cli.app).main(["analyze", str(STOPPED), "--output", str(tmp_path)], standalone_mode=False)
     assert "Corosync on node2 was stopped at 06:55:26" in printed[0]
     assert "Report: " in capsys.readouterr().out

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.cli import meant
+from pcmklog.cli import normalize_arguments
 from pcmklog.packaged import table
 from pcmklog.query.explain import describe_kind, explain_lines, format_explanation
 from tests.support.catalog import CATALOG
@@ -88,4 +88,4 @@ def test_a_code_gets_the_page_of_its_rule(run):
     ],
 )
 def test_help_and_rules_need_no_further_word(typed, taken):
-    assert meant(typed.split(), ["rules"]) == taken.split()
+    assert normalize_arguments(typed.split(), ["rules"]) == taken.split()

@@ -11,11 +11,28 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, chosen_range, keep_names, reader, sentences
-from pcmklog.cli.options import BundleArgument, ColorOption, Reading, TimeRange, When, check_output, grouped
-from pcmklog.cli.outputs import input_paths, is_input, output_mode
-from pcmklog.cli.terminal import CLOSED, colour, columns, out
-from pcmklog.cli.words import wanted
+from pcmklog.cli.app import (
+    FAULTS,
+    FINE,
+    GRAVE,
+    app,
+    build_time_selection,
+    prepare_analysis,
+    report_errors,
+    save_name_map,
+)
+from pcmklog.cli.options import (
+    BundleArgument,
+    ColorOption,
+    ColourMode,
+    ReadOptions,
+    TimeRangeOptions,
+    check_output,
+    expand_option_groups,
+)
+from pcmklog.cli.outputs import choose_file_mode, is_input, list_input_paths
+from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
+from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 from pcmklog.report.data.types import Report
 
@@ -31,8 +48,8 @@ NOTHING = (
 )
 
 
-class Format(StrEnum):
-    """What a report can be written as."""
+class ReportFormat(StrEnum):
+    """The output formats of `pcmklog analyze`."""
 
     HTML = "html"
     JSON = "json"
@@ -44,13 +61,13 @@ class Format(StrEnum):
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def analyze(  # noqa: PLR0913 - one parameter an option
     bundles: BundleArgument = [],  # noqa: B006 - typer copies it
     *,
     local: Annotated[bool, typer.Option("--local", help="Analyse this machine's own logs and configuration.")] = False,
     formats: Annotated[
-        list[Format],
+        list[ReportFormat],
         typer.Option("--format", "-f", metavar="FORMAT", help="html, json (defaults), postmortem, md, text, svg, png."),
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[
@@ -61,7 +78,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     no_application_lines: Annotated[
         bool, typer.Option("--no-application-lines", help="Of applications' log lines, report only the evidence.")
     ] = False,
-    window: TimeRange,
+    window: TimeRangeOptions,
     database: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
     ] = None,
@@ -70,8 +87,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     baseline: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Leave out the findings that it accepts.")
     ] = None,
-    color: ColorOption = When.AUTO,
-    reading: Reading,
+    color: ColorOption = ColourMode.AUTO,
+    reading: ReadOptions,
 ) -> int:
     """Analyse a bundle: a summary on the terminal, and reports.
 
@@ -80,8 +97,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
 
     Exit status: 0 no errors found, 1 errors found, 2 not analysed or written.
     """
-    with sentences(debug=reading.debug):
-        bundles, window, names = wanted(bundles, window) if bundles else (bundles, window, [])
+    with report_errors(debug=reading.debug):
+        bundles, window, names = parse_arguments(bundles, window) if bundles else (bundles, window, [])
         if names:
             command = join(["pcmklog", "whois", str(bundles[0]), names[0]])
             raise PcmklogError(f"{names[0]} does not exist; if it is a name in the logs, ask `{command}`.")
@@ -89,18 +106,25 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if not bundles:
             raise PcmklogError(NOTHING)
         to_stdout = str(output) == "-"
-        chosen = [*dict.fromkeys(formats)] or ([Format.TEXT] if to_stdout else [Format.HTML, Format.JSON])
-        chosen += [Format.HTML] if show and Format.HTML not in chosen else []
+        chosen = [*dict.fromkeys(formats)] or (
+            [ReportFormat.TEXT] if to_stdout else [ReportFormat.HTML, ReportFormat.JSON]
+        )
+        chosen += [ReportFormat.HTML] if show and ReportFormat.HTML not in chosen else []
         check_output(chosen, to_stdout=to_stdout, show=show)
         from pcmklog.analyze import make_redactor
-        from pcmklog.cli.report_files import check_folder
+        from pcmklog.cli.report_files import require_writable_folder
         from pcmklog.pipeline import assemble_in_steps, examine
 
         if output and not to_stdout:
-            check_folder(output)
+            require_writable_folder(output)
 
-        with reader(reading) as options:
-            options |= {"select": select, "ignore": ignore, "database": database, "window": chosen_range(window)}
+        with prepare_analysis(reading) as options:
+            options |= {
+                "select": select,
+                "ignore": ignore,
+                "database": database,
+                "window": build_time_selection(window),
+            }
             options |= {"baseline": baseline}
             done = examine(bundles, **options)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
@@ -108,19 +132,19 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if local:
             _say_what_was_not_readable(report)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
-            out(f"{_summary(report, color).rstrip()}\n\n")
-        if Format.HTML in chosen:
+            write_stdout(f"{_summary(report, color).rstrip()}\n\n")
+        if ReportFormat.HTML in chosen:
             report = add_page_data()
-            keep_names(reading, options["redact"])
+            save_name_map(reading, options["redact"])
         del done, clean, add_page_data  # frees the tables before the reports are rendered
         if to_stdout:
             _to_stdout(report, chosen[0], color)
         else:
             stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
-            inputs = input_paths([*bundles, baseline, database], reading)
+            inputs = list_input_paths([*bundles, baseline, database], reading)
             written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
-                _open(written[chosen.index(Format.HTML)])
+                _open(written[chosen.index(ReportFormat.HTML)])
         return _status(report)
 
 
@@ -139,39 +163,41 @@ def _say_what_was_not_readable(report: Report) -> None:
             print(f"pcmklog: {note['text']}", file=sys.stderr)
 
 
-def _to_stdout(report: Report, fmt: Format, color: When) -> None:
+def _to_stdout(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
     from pcmklog.report import render_bytes
 
-    out(f"{_summary(report, color).rstrip()}\n" if fmt is Format.TEXT else render_bytes(report, fmt))
+    write_stdout(f"{_summary(report, color).rstrip()}\n" if fmt is ReportFormat.TEXT else render_bytes(report, fmt))
 
 
-def _to_folder(report: Report, formats: list[Format], wanted: Path, inputs: list[Path], reading: Reading) -> list[Path]:
+def _to_folder(
+    report: Report, formats: list[ReportFormat], wanted: Path, inputs: list[Path], reading: ReadOptions
+) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
-    from pcmklog.cli.report_files import check_folder, describe_application_logs, free_name
+    from pcmklog.cli.report_files import choose_file_stem, describe_application_logs, require_writable_folder
     from pcmklog.report import SUFFIXES, write_reports
 
     folder, stem = wanted.parent, wanted.name
-    check_folder(folder)
+    require_writable_folder(folder)
     suffixes = [SUFFIXES.get(fmt, fmt) for fmt in formats]
-    name = free_name(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
-    written = write_reports(report, formats, folder, name, output_mode(reading))
+    name = choose_file_stem(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
+    written = write_reports(report, formats, folder, name, choose_file_mode(reading))
     if not reading.quiet and not CLOSED:
-        if Format.HTML in formats and report["applications"]["logs"]:
-            out(f"{describe_application_logs(report)}\n")
+        if ReportFormat.HTML in formats and report["applications"]["logs"]:
+            write_stdout(f"{describe_application_logs(report)}\n")
         is_read = any(is_input(folder / f"{stem}.{suffix}", inputs) for suffix in suffixes)
         owner = "an input of this command" if is_read else "the report of another bundle"
         other = f"{stem}.* there is {owner}" if name != stem else ""
-        out("".join(f"Report: {path}\n" for path in written) + (f"({other})\n" if other else ""))
+        write_stdout("".join(f"Report: {path}\n" for path in written) + (f"({other})\n" if other else ""))
     return written
 
 
-def _summary(report: Report, color: When) -> str:
+def _summary(report: Report, color: ColourMode) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
     from pcmklog.report import use_report_zone
     from pcmklog.report.text import summary
 
     with use_report_zone(report):
-        told = summary.render(report, colour=colour(color), width=columns(summary.WIDTH))
+        told = summary.render(report, colour=should_use_colour(color), width=get_terminal_width(summary.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"
         told = f"{told.rstrip()}\n\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"

@@ -8,25 +8,25 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, app, reader, sentences
-from pcmklog.cli.options import Reading, grouped
-from pcmklog.cli.terminal import columns, out, paged
+from pcmklog.cli.app import FAULTS, FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 
 
-class Form(StrEnum):
-    """The formats of the answer."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog check`."""
 
     TEXT = "text"
     JSON = "json"
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def check(
     bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
     *,
-    fmt: Annotated[Form, typer.Option("--format", "-f", help="What to write.")] = Form.TEXT,
-    reading: Reading,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    reading: ReadOptions,
 ) -> int:
     """Check whether the cluster will survive its next failure.
 
@@ -38,12 +38,16 @@ def check(
 
     Exit status: 0 no check failed, 1 a check failed, 2 the bundle cannot be analysed or has no configuration.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import check as check_bundle
         from pcmklog.query import checks
 
-        with reader(reading) as options:
+        with prepare_analysis(reading) as options:
             answer = check_bundle(bundles, **options)
-        with paged():
-            out(checks.render_json(answer) if fmt is Form.JSON else checks.render_text(answer, columns(100)))
+        with use_pager():
+            write_stdout(
+                checks.render_json(answer)
+                if fmt is OutputFormat.JSON
+                else checks.render_text(answer, get_terminal_width(100))
+            )
         return FAULTS if checks.count_status(answer, "failed") else FINE

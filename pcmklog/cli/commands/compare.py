@@ -7,14 +7,14 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, reader, sentences
-from pcmklog.cli.options import BundleArgument, Reading, grouped
-from pcmklog.cli.terminal import columns, out, paged
+from pcmklog.cli.app import FAULTS, FINE, GRAVE, app, prepare_analysis, report_errors
+from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
 
-class Side(StrEnum):
-    """What a comparison can be written as."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog compare`."""
 
     TEXT = "text"
     MD = "md"
@@ -22,16 +22,16 @@ class Side(StrEnum):
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def compare(
     bundles: BundleArgument,
     *,
     sequence: Annotated[str | None, typer.Option(metavar="ID", help="A startup or shutdown of one bundle: s1")] = None,
     other: Annotated[str | None, typer.Option("--with", metavar="ID", help="The one to compare it with: s3")] = None,
     fmt: Annotated[
-        Side, typer.Option("--format", "-f", metavar="FORMAT", help="text, md or json.", show_default=False)
-    ] = Side.TEXT,
-    reading: Reading,
+        OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, md or json.", show_default=False)
+    ] = OutputFormat.TEXT,
+    reading: ReadOptions,
 ) -> int:
     """Show what differs between two bundles, a bad and a good one.
 
@@ -41,15 +41,15 @@ def compare(
 
     Exit status: 0 no errors found, 1 errors found in one of them, 2 not done.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import compare as compared
         from pcmklog.compare import render
 
         if (sequence is None) != (other is None):
             message = "--sequence and --with go together: each names a startup or shutdown."
             raise PcmklogError(message)
-        with reader(reading) as options:
+        with prepare_analysis(reading) as options:
             found = compared(bundles, (sequence, other) if sequence and other else None, **options)
-        with paged():
-            out(render(found, fmt, width=columns(100)))
+        with use_pager():
+            write_stdout(render(found, fmt, width=get_terminal_width(100)))
         return FAULTS if GRAVE & {*found["a"]["findings"], *found["b"]["findings"]} else FINE

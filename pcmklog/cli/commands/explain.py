@@ -7,9 +7,9 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAILED, FINE, app, sentences
+from pcmklog.cli.app import FAILED, FINE, app, report_errors
 from pcmklog.cli.options import DebugOption, RulesOption
-from pcmklog.cli.terminal import out, paged
+from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
 
@@ -31,7 +31,7 @@ def explain(
 
     Exit status: 0 recognised, 2 not recognised.
     """
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.analyze import load_messages, load_rules
         from pcmklog.query.explain import RULE_CODE, describe_rule, format_explanation
         from pcmklog.query.explain import explain_lines as explained
@@ -43,10 +43,10 @@ def explain(
             raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
         if RULE_CODE.fullmatch(text.strip()):
             page = describe_rule(text.strip(), load_rules(rules))
-            with paged():
-                out(page)
+            with use_pager():
+                write_stdout(page)
             return FINE
         found = [*explained(text, load_messages(rules), load_rules(rules))]
-        with paged():
-            out("\n".join(map(format_explanation, found)))
+        with use_pager():
+            write_stdout("\n".join(map(format_explanation, found)))
         return FINE if any(each.template for each in found) else FAILED

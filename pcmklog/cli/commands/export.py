@@ -9,15 +9,15 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.options import BundleArgument, FileOption, Reading, grouped
-from pcmklog.cli.outputs import input_paths, output_mode, protect_inputs
-from pcmklog.cli.terminal import CLOSED, out
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.options import BundleArgument, FileOption, ReadOptions, expand_option_groups
+from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inputs
+from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
 
-class Target(StrEnum):
-    """What a bundle can be written for: modules of `pcmklog.query.export`."""
+class ExportFormat(StrEnum):
+    """The formats of `pcmklog export`, each a module of `pcmklog.query.export`."""
 
     PERFETTO = "perfetto"
     TIMESKETCH = "timesketch"
@@ -27,29 +27,29 @@ class Target(StrEnum):
     SQLITE = "sqlite"
 
 
-FOLDERS = frozenset({Target.LNAV, Target.PARQUET})
-BINARY = frozenset({Target.PERFETTO, Target.SQLITE})
+FOLDERS = frozenset({ExportFormat.LNAV, ExportFormat.PARQUET})
+BINARY = frozenset({ExportFormat.PERFETTO, ExportFormat.SQLITE})
 NEXT = {
-    Target.PERFETTO: "Open {} at https://ui.perfetto.dev.",
-    Target.TIMESKETCH: "Upload {} to a sketch; its name has to end with .jsonl.",
-    Target.LNAV: "Open it: lnav -I {0} {0}/merged.jsonl",
-    Target.SARIF: "Written: {}",
-    Target.PARQUET: "Written: {}, a file for each view.",
-    Target.SQLITE: "Open it in a browser: datasette {}",
+    ExportFormat.PERFETTO: "Open {} at https://ui.perfetto.dev.",
+    ExportFormat.TIMESKETCH: "Upload {} to a sketch; its name has to end with .jsonl.",
+    ExportFormat.LNAV: "Open it: lnav -I {0} {0}/merged.jsonl",
+    ExportFormat.SARIF: "Written: {}",
+    ExportFormat.PARQUET: "Written: {}, a file for each view.",
+    ExportFormat.SQLITE: "Open it in a browser: datasette {}",
 }
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def export(
     bundles: BundleArgument,
     *,
     target: Annotated[
-        Target,
+        ExportFormat,
         typer.Option("--to", "--format", "-f", metavar="FORMAT", help="One of these formats."),
     ],
     output: FileOption = None,
-    reading: Reading,
+    reading: ReadOptions,
 ) -> int:
     """Write a bundle for Perfetto, Timesketch, lnav and other tools.
 
@@ -61,29 +61,29 @@ def export(
 
     Exit status: 0 written, 2 the bundle cannot be analysed or the file cannot be written.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from shlex import quote
 
         from pcmklog.analyze import case
         from pcmklog.query.export import export_files, save_files
 
         _check(target, output)
-        inputs = input_paths(bundles, reading)
+        inputs = list_input_paths(bundles, reading)
         protect_inputs(output, inputs)
-        with reader(reading) as options:
+        with prepare_analysis(reading) as options:
             found = export_files(case(bundles, **options), target)
         if output is None:
-            all(out(piece) for _, pieces in found for piece in pieces)
+            all(write_stdout(piece) for _, pieces in found for piece in pieces)
             return FINE
-        save_files(found, output, output_mode(reading), lambda file: protect_inputs(file, inputs))
+        save_files(found, output, choose_file_mode(reading), lambda file: protect_inputs(file, inputs))
         if not reading.quiet and not CLOSED:
-            out(NEXT[target].format(quote(str(output))) + "\n")
+            write_stdout(NEXT[target].format(quote(str(output))) + "\n")
         return FINE
 
 
-def _check(target: Target, output: Path | None) -> None:
+def _check(target: ExportFormat, output: Path | None) -> None:
     """Refuse an output that would only fail after the work was done; raises PcmklogError."""
-    from pcmklog.cli.report_files import problem
+    from pcmklog.cli.report_files import check_writable
 
     message = ""
     if output is None and target in FOLDERS:
@@ -93,6 +93,6 @@ def _check(target: Target, output: Path | None) -> None:
     elif output and target not in FOLDERS and output.is_dir():
         message = f"{output} is a folder: name a file."
     elif output:
-        message = problem(output if target in FOLDERS else output.parent)
+        message = check_writable(output if target in FOLDERS else output.parent)
     if message:
         raise PcmklogError(message)

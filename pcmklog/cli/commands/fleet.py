@@ -9,14 +9,14 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, sentences
-from pcmklog.cli.arguments import Commands
-from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, grouped
+from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, report_errors
+from pcmklog.cli.arguments import BriefTyper
+from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, expand_option_groups
 from pcmklog.cli.outputs import protect_inputs
-from pcmklog.cli.terminal import columns, out, progress_bar
+from pcmklog.cli.terminal import get_terminal_width, show_progress, write_stdout
 from pcmklog.model import PcmklogError
 
-fleet = Commands(help="Collect the findings of many bundles; find similar incidents.", **PLAIN)
+fleet = BriefTyper(help="Collect the findings of many bundles; find similar incidents.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
 ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="The folder of the archive.")]
@@ -28,8 +28,8 @@ SHOWN = 20  # failures on the terminal; the page has all
 
 
 @dataclass(frozen=True)
-class Adding:
-    """How bundles are added."""
+class FleetAddOptions:
+    """The command-line options of `pcmklog fleet add`."""
 
     customer: Annotated[
         str | None, typer.Option("--customer", metavar="NAME", help="Whose bundles these are; a column of the archive.")
@@ -53,7 +53,7 @@ class Adding:
 
 
 @fleet.command()
-@grouped
+@expand_option_groups
 def add(
     bundles: Annotated[
         list[str],
@@ -61,7 +61,7 @@ def add(
     ],
     *,
     into: Annotated[Path, typer.Option("--into", metavar="ARCHIVE", help="Folder of the archive; created if missing.")],
-    adding: Adding,
+    adding: FleetAddOptions,
 ) -> int:
     """Analyse bundles and add their findings to an archive.
 
@@ -72,7 +72,7 @@ def add(
 
     Exit status: 0 done, 1 some bundles gave no result, 2 not done.
     """
-    with sentences(debug=adding.debug):
+    with report_errors(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
         from pcmklog.cli.fleet.archive import Archive
@@ -84,7 +84,7 @@ def add(
         options = AddOptions(
             adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
         )
-        with progress_bar(quiet=adding.quiet) as bars:
+        with show_progress(quiet=adding.quiet) as bars:
             done = added(Archive.made(into), found, options, bars and bars[0])
         if not adding.quiet:
             lines = [
@@ -95,7 +95,7 @@ def add(
                 lines.append(f"  and {len(done.failures) - SHOWN} more")
             if others:
                 lines.append(f"{len(others)} files are no archives and were left out, such as {others[0]}.")
-            out("\n".join(lines) + "\n")
+            write_stdout("\n".join(lines) + "\n")
         return FAULTS if done.failures else FINE
 
 
@@ -119,7 +119,7 @@ def like(
 
     Exit status: 0 done, 2 not done.
     """
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.analyze import analyze
         from pcmklog.cli.fleet.archive import Archive
         from pcmklog.cli.fleet.digest import hash_bundle
@@ -129,9 +129,9 @@ def like(
         known = Archive(archive)
         number = hash_bundle(bundles)
         given = add_bundle_id(number, extract_rows(analyze(bundles, page=False)))
-        out(
+        write_stdout(
             format_similar_incidents(
-                given, incident, find_similar_incidents(known, given, number, incident, most), columns(100)
+                given, incident, find_similar_incidents(known, given, number, incident, most), get_terminal_width(100)
             )
         )
         return FINE
@@ -152,7 +152,7 @@ def report(
 
     Exit status: 0 done, 2 not done.
     """
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
         from pcmklog.cli.fleet.page import render_page
         from pcmklog.database import atomic_write
@@ -161,5 +161,5 @@ def report(
         target = output or archive.resolve().with_name(f"{archive.resolve().name}.html")
         protect_inputs(target, [archive])
         atomic_write.write_file(target, found.encode("utf-8", "replace"))
-        out(f"Page: {target}\n")
+        write_stdout(f"Page: {target}\n")
         return FINE

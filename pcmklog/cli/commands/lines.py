@@ -9,22 +9,22 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli import words
-from pcmklog.cli.app import FINE, app, chosen_lines, keep_names, reader, sentences
-from pcmklog.cli.options import Chosen, NamedArgument, Reading, grouped
-from pcmklog.cli.terminal import out, paged
+from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors, save_name_map
+from pcmklog.cli.options import FilterOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import use_pager, write_stdout
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def lines(
     bundles: NamedArgument,
     *,
-    chosen: Chosen,
+    chosen: FilterOptions,
     source: Annotated[bool, typer.Option("--source", help="Add where in the source code each line is from.")] = False,
     count: Annotated[
         str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
     ] = None,
-    reading: Reading,
+    reading: ReadOptions,
 ) -> int:
     """Show every log line of all nodes in the order of time.
 
@@ -33,7 +33,7 @@ def lines(
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import lines as found
         from pcmklog.query.timeline.rawlines import render as shown
 
@@ -41,13 +41,13 @@ def lines(
             from pcmklog.query.timeline.counts import render_histogram
 
             shown = partial(render_histogram, span=count)
-        bundles, chosen, names = words.wanted(bundles, chosen)
-        with reader(reading) as options:
-            every = found(bundles, chosen_lines(chosen, names, origins=source), **options)
+        bundles, chosen, names = words.parse_arguments(bundles, chosen)
+        with prepare_analysis(reading) as options:
+            every = found(bundles, build_line_selection(chosen, names, origins=source), **options)
             if names:
                 first = next(every, None)
-                every = chain([first], every) if first else words.nothing(names)
-        with paged():
-            all(map(out, shown(every)))
-        keep_names(reading, options["redact"])
+                every = chain([first], every) if first else words.raise_no_match(names)
+        with use_pager():
+            all(map(write_stdout, shown(every)))
+        save_name_map(reading, options["redact"])
         return FINE

@@ -8,7 +8,7 @@ from contextlib import suppress
 import typer
 
 from pcmklog.cli.app import FINE, app
-from pcmklog.cli.terminal import out
+from pcmklog.cli.terminal import write_stdout
 
 
 @app.command()
@@ -17,15 +17,15 @@ def man() -> int:
 
     pcmklog man > /usr/local/share/man/man1/pcmklog.1
     """
-    from pcmklog.cli import command_names, load
-    from pcmklog.cli.manual import page
+    from pcmklog.cli import list_command_names, load_commands
+    from pcmklog.cli.manual import render_man_page
 
-    load(command_names())
-    source = page(typer.main.get_command(app))
+    load_commands(list_command_names())
+    source = render_man_page(typer.main.get_command(app))
     if sys.stdout.isatty():
         import subprocess
 
         with suppress(FileNotFoundError):
             return subprocess.run(["man", "-l", "-"], input=source.encode(), check=False).returncode  # noqa: S607
-    out(source)
+    write_stdout(source)
     return FINE

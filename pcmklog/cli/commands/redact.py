@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.options import BundleArgument, Reading, grouped
-from pcmklog.cli.outputs import input_paths, protect_inputs
-from pcmklog.cli.terminal import CLOSED, out
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.outputs import list_input_paths, protect_inputs
+from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ MAX_LISTED = 20
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def redact(
     bundles: BundleArgument,
     *,
@@ -34,7 +34,7 @@ def redact(
         Path,
         typer.Option("--output", "-o", metavar="FILE", help="The new archive: .tar.gz, .tar.bz2, .tar.xz or .tar."),
     ],
-    reading: Reading,
+    reading: ReadOptions,
 ) -> int:
     """Write a copy of a bundle without names and passwords.
 
@@ -47,7 +47,7 @@ def redact(
 
     Exit status: 0 done, 2 the bundle cannot be read or the copy cannot be written.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import load
         from pcmklog.database.saved import is_kept
         from pcmklog.report.privacy import archive, standins
@@ -60,23 +60,23 @@ def redact(
         _check_paths(bundles, output, reading)
         with standins.lock_map(reading.names, None if reading.quiet else _notify):
             known = standins.load(reading.names)
-            with reader(replace(reading, redact=False, names=None)) as options:
+            with prepare_analysis(replace(reading, redact=False, names=None)) as options:
                 store = Store()
                 arguments = options["progress"], options["messages"], options["given"], options["jobs"]
                 redaction = Redaction(store, known, load(bundles, store, *arguments).name)
                 result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
         if not reading.quiet and not CLOSED:
-            out(_format_summary(output, result, redaction))
+            write_stdout(_format_summary(output, result, redaction))
         return FINE
 
 
-def _check_paths(bundles: Sequence[Path], output: Path, reading: Reading) -> None:
+def _check_paths(bundles: Sequence[Path], output: Path, reading: ReadOptions) -> None:
     """Raise PcmklogError if the input cannot be read twice, or if the copy or the map would change it."""
     from pcmklog.bundle.machine import is_root
     from pcmklog.bundle.pipes import is_pipe
 
     map_path = reading.names
-    protect_inputs(output, input_paths(bundles, reading))
+    protect_inputs(output, list_input_paths(bundles, reading))
     protect_inputs(map_path, bundles)
     if map_path and os.path.realpath(map_path) == os.path.realpath(output):
         raise PcmklogError(f"{output} cannot be both the copy and the map: name two files.")

@@ -6,9 +6,9 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import HELP, PLAIN, app, sentences
+from pcmklog.cli.app import HELP, PLAIN, app, report_errors
 from pcmklog.cli.options import DebugOption, RulesOption
-from pcmklog.cli.terminal import out, paged
+from pcmklog.cli.terminal import use_pager, write_stdout
 
 rules_app = typer.Typer(help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
 app.add_typer(rules_app, name="rules")
@@ -17,12 +17,12 @@ app.add_typer(rules_app, name="rules")
 @rules_app.command("list")
 def rules_list(*, rules: RulesOption = [], debug: DebugOption = False) -> None:  # noqa: B006 - typer copies it
     """List all rules and the faults that they find."""
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.rule import rules as all_rules
 
         listed = "".join(f"{r.code}  {r.severity:8}  {r.name}: {r.summary}\n" for r in all_rules(rules))
-        with paged():
-            out(listed)
+        with use_pager():
+            write_stdout(listed)
 
 
 @rules_app.command("show")
@@ -33,10 +33,10 @@ def rules_show(
     debug: DebugOption = False,
 ) -> None:
     """Explain one rule: pcmklog rules show ORD101."""
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.query.explain import describe_rule
         from pcmklog.rule import rules as all_rules
 
         page = describe_rule(code, all_rules(rules))
-        with paged():
-            out(page)
+        with use_pager():
+            write_stdout(page)

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.options import FileOption, Reading, grouped
-from pcmklog.cli.outputs import input_paths, output_mode, protect_inputs
-from pcmklog.cli.terminal import columns, out, paged
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.options import FileOption, ReadOptions, expand_option_groups
+from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inputs
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from pcmklog.query.sql import SqlSession
 
 
-class Rows(StrEnum):
-    """What an answer can be written as."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog sql`."""
 
     TABLE = "table"
     CSV = "csv"
@@ -33,7 +33,7 @@ class Rows(StrEnum):
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def sql(
     words: Annotated[
         list[str],
@@ -41,10 +41,11 @@ def sql(
     ],
     *,
     fmt: Annotated[
-        Rows, typer.Option("--format", "-f", metavar="FORMAT", help="table, csv, json or parquet.", show_default=False)
-    ] = Rows.TABLE,
+        OutputFormat,
+        typer.Option("--format", "-f", metavar="FORMAT", help="table, csv, json or parquet.", show_default=False),
+    ] = OutputFormat.TABLE,
     output: FileOption = None,
-    reading: Reading,
+    reading: ReadOptions,
 ) -> int:
     """Query a bundle with SQL: pcmklog sql BUNDLE "from findings".
 
@@ -55,28 +56,28 @@ def sql(
 
     Exit status: 0 answered, 2 the bundle cannot be analysed or the query is wrong.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import answers
         from pcmklog.query.sql import SqlSession
 
         bundles, question = _parted(words)
-        if fmt is Rows.PARQUET and output is None:
+        if fmt is OutputFormat.PARQUET and output is None:
             raise PcmklogError("A terminal cannot show Parquet: write it to a file with --output.")
-        protect_inputs(output, input_paths(bundles, reading))
+        protect_inputs(output, list_input_paths(bundles, reading))
         if question is None and not sys.stdin.isatty():
             question = sys.stdin.read()
         if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
             known = SqlSession(archive.connect(), [archive.folder])
         else:
-            with reader(reading) as options:
+            with prepare_analysis(reading) as options:
                 known = answers(bundles, **options)
         if question is None:
-            from pcmklog.cli.prompt import talk
+            from pcmklog.cli.prompt import run_sql_prompt
 
-            talk(known, fmt)
+            run_sql_prompt(known, fmt)
             return FINE
         with archive.reporting_damage() if archive else nullcontext():
-            _write(known, question, fmt, output, output_mode(reading))
+            _write(known, question, fmt, output, choose_file_mode(reading))
         return FINE
 
 
@@ -112,12 +113,12 @@ def _write(known: SqlSession, question: str, fmt: str, output: Path | None, mode
     from pcmklog.query.sql import format_result
 
     if output is None:
-        width = columns(0) or None
-        with paged():
-            all(out(text) for answer in known.ask(question) for text in format_result(answer, fmt, width))
+        width = get_terminal_width(0) or None
+        with use_pager():
+            all(write_stdout(text) for answer in known.ask(question) for text in format_result(answer, fmt, width))
         return
     with atomic_write.open_file(output, mode) as stream:
-        if fmt == Rows.PARQUET:
+        if fmt == OutputFormat.PARQUET:
             stream.writelines(known.parquet(question))
             return
         for answer in known.ask(question):

@@ -9,17 +9,17 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.names import completed
-from pcmklog.cli.options import Reading, grouped
-from pcmklog.cli.terminal import columns, out, paged
-from pcmklog.cli.words import AT, NOUNS, parted
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.names import complete_name
+from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.words import AT, NOUNS, split_arguments
 
 INPUT = re.compile(r"(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 
 
-class Form(StrEnum):
-    """What transitions can be written as."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog transition`."""
 
     TEXT = "text"
     JSON = "json"
@@ -27,22 +27,22 @@ class Form(StrEnum):
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def transition(
     words: Annotated[
         list[str],
         typer.Argument(
-            metavar="BUNDLE [N [N] | NAME | around TIME]", show_default=False, hidden=True, autocompletion=completed
+            metavar="BUNDLE [N [N] | NAME | around TIME]", show_default=False, hidden=True, autocompletion=complete_name
         ),
     ],
     *,
     fmt: Annotated[
-        Form,
+        OutputFormat,
         typer.Option(
             "--format", "-f", metavar="FORMAT", help="text, json, or xml for crm_simulate.", show_default=False
         ),
-    ] = Form.TEXT,
-    reading: Reading,
+    ] = OutputFormat.TEXT,
+    reading: ReadOptions,
 ) -> int:
     """Explain what the scheduler planned, and why.
 
@@ -53,23 +53,23 @@ def transition(
 
     Exit status: 0 done, 2 the bundle cannot be analysed or has no such transition.
     """
-    with sentences(debug=reading.debug):
+    with report_errors(debug=reading.debug):
         from pcmklog.analyze import scheduler_input
         from pcmklog.analyze import transitions as found
         from pcmklog.query.transitions import text
 
-        bundles, rest = parted(words, INPUT)
+        bundles, rest = split_arguments(words, INPUT)
         rest = [word for word in rest if word not in NOUNS]
         rest = ["around", *rest] if rest and AT.fullmatch(rest[0]) else rest
         wanted = " ".join(rest[rest.index("around") :] if "around" in rest else rest)
-        with reader(reading) as options:
-            if fmt is Form.XML:
-                out(f"{scheduler_input(bundles, wanted, **options)}\n")
+        with prepare_analysis(reading) as options:
+            if fmt is OutputFormat.XML:
+                write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")
                 return FINE
             plans = found(bundles, wanted, **options)
-        with paged():
-            if fmt is Form.JSON:
-                out(text.render_json(plans))
+        with use_pager():
+            if fmt is OutputFormat.JSON:
+                write_stdout(text.render_json(plans))
             else:
-                out(text.render_selection(plans, wanted, columns(100), join(map(str, bundles))))
+                write_stdout(text.render_selection(plans, wanted, get_terminal_width(100), join(map(str, bundles))))
         return FINE

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, sentences, stopped
-from pcmklog.cli.options import ColorOption, DebugOption, RulesOption, When
+from pcmklog.cli.app import FINE, app, get_signal_exit_status, report_errors
+from pcmklog.cli.options import ColorOption, ColourMode, DebugOption, RulesOption
 from pcmklog.cli.outputs import protect_inputs
-from pcmklog.cli.terminal import colour, out
+from pcmklog.cli.terminal import should_use_colour, write_stdout
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from pcmklog.cli.watch.history import IncidentEvent
 
 
-class Form(StrEnum):
-    """How incidents are written."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog watch`."""
 
     TEXT = "text"
     JSON = "json"
@@ -38,9 +38,9 @@ def watch(  # noqa: PLR0913 - one parameter an option
     ] = [],  # noqa: B006 - typer copies it
     *,
     fmt: Annotated[
-        Form,
+        OutputFormat,
         typer.Option("--format", "-f", metavar="FORMAT", help="text, or json: an object a line.", show_default=False),
-    ] = Form.TEXT,
+    ] = OutputFormat.TEXT,
     command: Annotated[
         str | None, typer.Option("--exec", metavar="COMMAND", help="Run it for each report, which it gets as JSON.")
     ] = None,
@@ -57,7 +57,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
     display_tz: Annotated[
         str | None, typer.Option(metavar="ZONE", help="Show times in another zone than this machine's.")
     ] = None,
-    color: ColorOption = When.AUTO,
+    color: ColorOption = ColourMode.AUTO,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not say what is watched.")] = False,
     debug: DebugOption = False,
@@ -69,7 +69,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
 
     Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
     """
-    with sentences(debug=debug):
+    with report_errors(debug=debug):
         from pcmklog.cli.watch.history import IncidentHistory
         from pcmklog.cli.watch.loop import Watcher
         from pcmklog.cli.watch.sources import choose_state_file, detect_local_zone, open_sources
@@ -100,7 +100,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
             try:
                 Watcher(config, history, reporter).run()
             except KeyboardInterrupt:  # how it ends; a service manager expects 0 for the signal that it sent
-                return FINE if stopped() == 128 + signal.SIGTERM else stopped()
+                return FINE if get_signal_exit_status() == 128 + signal.SIGTERM else get_signal_exit_status()
             finally:
                 reporter.finish()
     return FINE
@@ -109,11 +109,11 @@ def watch(  # noqa: PLR0913 - one parameter an option
 class _ConsoleReporter:
     """Writes incidents to standard output, gives them to the user's command, and all else to standard error."""
 
-    def __init__(self, fmt: Form, command: str | None, color: When, *, quiet: bool) -> None:
+    def __init__(self, fmt: OutputFormat, command: str | None, color: ColourMode, *, quiet: bool) -> None:
         from pcmklog.cli.watch.notify import NotifyCommand
 
         self._fmt = fmt
-        self._colour = colour(color)
+        self._colour = should_use_colour(color)
         self._quiet = quiet
         self._command = NotifyCommand(command, self.warn) if command else None
 
@@ -128,7 +128,9 @@ class _ConsoleReporter:
         """Writes an event at once; False where nobody reads."""
         from pcmklog.cli.watch.notify import format_json, format_text
 
-        read = out(format_json(event) if self._fmt is Form.JSON else format_text(event, colour=self._colour))
+        read = write_stdout(
+            format_json(event) if self._fmt is OutputFormat.JSON else format_text(event, colour=self._colour)
+        )
         if self._command:
             self._command(event)
         return read or self._command is not None

@@ -7,31 +7,31 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.names import completed
-from pcmklog.cli.options import Reading, grouped
-from pcmklog.cli.terminal import columns, out, paged
-from pcmklog.cli.words import NOUNS, parted
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.names import complete_name
+from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
 
 
-class Form(StrEnum):
-    """What an account of a name can be written as."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog whois`."""
 
     TEXT = "text"
     JSON = "json"
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def whois(
     words: Annotated[
         list[str],
-        typer.Argument(metavar="BUNDLE NAME", show_default=False, hidden=True, autocompletion=completed),
+        typer.Argument(metavar="BUNDLE NAME", show_default=False, hidden=True, autocompletion=complete_name),
     ],
     *,
-    fmt: Annotated[Form, typer.Option("--format", "-f", help="What to write.")] = Form.TEXT,
-    reading: Reading,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    reading: ReadOptions,
 ) -> int:
     """Show everything about a node, resource, process or finding.
 
@@ -43,8 +43,8 @@ def whois(
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """
-    with sentences(debug=reading.debug):
-        bundles, rest = parted(words)
+    with report_errors(debug=reading.debug):
+        bundles, rest = split_arguments(words)
         if not rest and len(bundles) > 1:  # a file has this name too
             rest = [str(bundles.pop())]
         if not rest:
@@ -52,8 +52,12 @@ def whois(
         from pcmklog.analyze import whois as found
         from pcmklog.query import profiles
 
-        with reader(reading) as options:
+        with prepare_analysis(reading) as options:
             known = found(bundles, " ".join(word for word in rest if len(rest) == 1 or word not in NOUNS), **options)
-        with paged():
-            out(profiles.render_json(known) if fmt is Form.JSON else profiles.render_text(known, columns(100)))
+        with use_pager():
+            write_stdout(
+                profiles.render_json(known)
+                if fmt is OutputFormat.JSON
+                else profiles.render_text(known, get_terminal_width(100))
+            )
         return FINE

@@ -8,37 +8,37 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, reader, sentences
-from pcmklog.cli.names import completed
-from pcmklog.cli.options import Reading, grouped
-from pcmklog.cli.terminal import columns, out, paged
-from pcmklog.cli.words import AT, NOUNS, parted
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.names import complete_name
+from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.words import AT, NOUNS, split_arguments
 from pcmklog.model import PcmklogError
 
 BEFORE_TIME = ("at", "around")
 FILLERS = NOUNS | {"is", "was", "not", "stopped", "down", "running", "promoted", "moved", "restarted", "fenced"}
 
 
-class Form(StrEnum):
-    """What the answer can be written as."""
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog why`."""
 
     TEXT = "text"
     JSON = "json"
 
 
 @app.command()
-@grouped
+@expand_option_groups
 def why(
     words: Annotated[
         list[str],
-        typer.Argument(metavar="BUNDLE [RESOURCE|NODE]", show_default=False, hidden=True, autocompletion=completed),
+        typer.Argument(metavar="BUNDLE [RESOURCE|NODE]", show_default=False, hidden=True, autocompletion=complete_name),
     ],
     *,
     at: Annotated[
         str | None, typer.Option("--at", metavar="TIME", help="Explain the state at a time or a finding (f3).")
     ] = None,
-    fmt: Annotated[Form, typer.Option("--format", "-f", help="What to write.")] = Form.TEXT,
-    reading: Reading,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    reading: ReadOptions,
 ) -> int:
     """Explain why a resource is stopped or moved, or a node fenced.
 
@@ -50,18 +50,20 @@ def why(
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """
-    with sentences(debug=reading.debug):
-        bundles, rest = parted(words)
+    with report_errors(debug=reading.debug):
+        bundles, rest = split_arguments(words)
         if not rest and len(bundles) == 2 and re.fullmatch(r"[\w-]+", str(bundles[1])) and bundles[0].is_file():
             rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
         name, at = _split_words(rest, at)
         from pcmklog.analyze import why as ask
         from pcmklog.query.why.text import render_json, render_text
 
-        with reader(reading) as options:
+        with prepare_analysis(reading) as options:
             answer = ask(bundles, name, at, **options)
-        with paged():
-            out(render_json(answer) if fmt is Form.JSON else render_text(answer, columns(100)))
+        with use_pager():
+            write_stdout(
+                render_json(answer) if fmt is OutputFormat.JSON else render_text(answer, get_terminal_width(100))
+            )
         return FINE
 
 
