@@ -150,10 +150,8 @@ def _group(group: list[tuple[int, LinkedFinding]], *, whole: bool) -> str:
     _, entry = group[0]
     first, again = entry.finding, [later.finding for _, later in group[1:]]
     often = f" ({len(group)} of them)" if again else ""
-    parts = [
-        f"### {escape_markdown(first.get('id'))} {escape_markdown(first.get('code'))}{often}: "
-        f"{escape_and_shorten(first.get('title') or '', TITLE)}"
-    ]
+    title = escape_and_shorten(first.get("title") or "", TITLE)
+    parts = [f"### {escape_markdown(first.get('id'))} {escape_markdown(first.get('code'))}{often}: {title}"]
     parts.append(_meta(first, entry.causes))
     if again:
         lines = [f"- again: {_one(row)}" for row in again[:SEVERAL]]

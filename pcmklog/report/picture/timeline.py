@@ -290,10 +290,8 @@ def _fencing(report: Report, names: list[str], spot: dict[tuple[int, str, str], 
 
 def _ring(row: Row) -> list[str]:
     ring = f" {row['ring']}" if row.get("ring") else ""
-    told = [
-        f"membership{ring} formed at {wording.format_timestamp(row.get('at'))}"
-        f"{'' if ring else ', no ring id is logged'}"
-    ]
+    formed = wording.format_timestamp(row.get("at"))
+    told = [f"membership{ring} formed at {formed}{'' if ring else ', no ring id is logged'}"]
     named = {key: [str(node) for node in row.get(key) or ()] for key in ("members", "joined", "left")}
     told += [f"{key}: {facts.join_names(nodes) or 'none'}" for key, nodes in named.items() if nodes or key == "members"]
     return [wording.flatten_text(line) for line in told]
