@@ -249,6 +249,7 @@ class Finding:
     ids: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False, repr=False)
     quote: str = ""
     lead: str = ""
+    names_end: bool = False  # the time in the title is `until`
     steps: tuple[AdviceStep, ...] = ()
 
 

@@ -142,7 +142,7 @@ class _Parts:
             basis=basis,
             evidence=evidence,
             searched=None if evidence else LogSpan(finding.nodes, finding.at, finding.until),
-            at=get_time_of_effect(finding),
+            at=finding.until if finding.names_end else get_time_of_effect(finding),
             node=finding.node,
         )
 

@@ -47,6 +47,7 @@ def _of(row: Row) -> Finding:
         variant=getattr(row, "variant", ""),
         quote=getattr(row, "quote", ""),
         lead=getattr(row, "lead", ""),
+        names_end=getattr(row, "names_end", False),
         steps=tuple(
             AdviceStep(text, tuple(commands), *flags)
             for text, commands, *flags in json.loads(getattr(row, "steps", "[]"))

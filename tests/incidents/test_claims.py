@@ -12,6 +12,7 @@ from pcmklog.incidents.claims import CleanedUp, LogSpan
 from pcmklog.report.postmortem.types import LABELS
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = ROOT / "sample_logs"
 BUNDLES = [
@@ -119,3 +120,9 @@ def test_beside_another_cluster_an_incident_has_the_same_claims_and_lines():
 
     first, second = BUNDLES[0], SAMPLES / "rules/FEN603/bad"
     assert list_entries(first, second) == list_entries(first) | list_entries(second)
+
+
+@pytest.mark.parametrize("sample", ["QRM502/bad-ended-by-hand", "MEM406/bad-failed-to-receive", "FEN601/bad"])
+def test_the_time_of_a_headline_is_the_one_that_its_title_names(sample):
+    (title, *_) = (one["title"] for one in sample_report(SAMPLES / "rules" / sample)["postmortem"]["incidents"])
+    assert f"at {title['at'][11:19]}" in title["text"]

@@ -11,7 +11,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.incident import write_incident
+from pcmklog.report.postmortem.incident import MAX_STATES, select_known_states, write_incident
 from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.postmortem.scope import describe_assumed_year, list_checked, list_limitations
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, Note, Postmortem, make_entry
@@ -70,7 +70,7 @@ def _write_incidents(report: Report, reports: Sequence[IncidentReport]) -> Itera
             actions=tuple(step for step in whole.actions if step not in said),
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
-        said.update(new.state, new.actions, new.prevention)
+        said.update(select_known_states(new.state)[:MAX_STATES], new.actions, new.prevention)
         incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
         incident["picture"] = painter.draw(row, incident) if painter else None
         yield incident

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from pcmklog.incidents.claims import AnyClaim, Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims import AnyClaim, EndState, Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,
@@ -111,13 +111,16 @@ def _write_related(report: IncidentReport) -> list[Entry]:
 
 def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     """Return the last states; they share sentences only where no other incident may have named one of them."""
-    # Of a service whose state is unknown, the impact says all that there is.
-    known = [one for one in report.state if not (isinstance(one, ServiceEndState) and one.place.state == "unknown")]
-    if is_alone and len(known) == len(report.state):
-        texts = describe_end_states(known)
-    else:
-        texts = map(describe_claim, sorted(known, key=lambda claim: claim.is_well))
+    known = select_known_states(report.state)
+    is_whole = is_alone and len(known) == len(report.state)
+    texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
     return _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+
+
+def select_known_states(states: Sequence[EndState]) -> list[EndState]:
+    """Return the states to name, those that are not well first; of an unknown one, the impact says all there is."""
+    known = (one for one in states if not (isinstance(one, ServiceEndState) and one.place.state == "unknown"))
+    return sorted(known, key=lambda claim: claim.is_well)
 
 
 def _add_local_time(sentence: str, at: float | None, local_time: str | None) -> str:

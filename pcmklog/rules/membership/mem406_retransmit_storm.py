@@ -69,6 +69,7 @@ def retransmit_storm(store: Store) -> Iterator[Finding]:
                 f"{clock(first)}.",
                 at=first,
                 until=last,
+                names_end=bool(deaf),
                 evidence=tuple(
                     event.id for event in sorted(group, key=lambda e: e.kind != "totem.failed_to_receive")[:20]
                 ),

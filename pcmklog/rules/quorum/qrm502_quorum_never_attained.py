@@ -160,6 +160,7 @@ def _given(store: Store) -> Iterator[Finding]:
             f"wait_for_all was cancelled by hand after {duration(row.at - row.waiting)}.",
             at=row.waiting,
             until=row.at,
+            names_end=True,
             evidence=(*sorted(row.waits)[:10], row.gained, *sorted(row.members)[:4]),
             explanation=GIVEN_WHY,
             advice=BY_HAND,
