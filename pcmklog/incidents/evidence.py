@@ -8,10 +8,10 @@ from hashlib import sha256
 from pcmklog.incidents.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 
-MOST_EVIDENCE = 40  # lines of one finding; the strongest stand first
 CONTEXT = 5  # lines before and after a proof
 IN_CONTEXT = 12  # lines of proof that are shown in their surroundings
 LONGEST = 2000  # letters of a line
@@ -92,13 +92,13 @@ def _proofs(store: Store, findings: Sequence[Finding]) -> Iterator[list[Section]
     for finding in findings:
         by_proof = [known[proof] for proof in _strongest(finding)]
         ordered = [lines[0] for lines in by_proof if lines] + [line for lines in by_proof for line in lines[1:]]
-        lines = [build_evidence_row(line) for line in dict.fromkeys(ordered)][:MOST_EVIDENCE]
+        lines = [build_evidence_row(line) for line in dict.fromkeys(ordered)][:MAX_EVIDENCE]
         yield [line | {"node": line["node"] or finding.node} for line in lines]
 
 
 def _strongest(finding: Finding) -> list[int | Line]:
     """As many proofs as are shown, and some more, for two may stand on one line."""
-    return list(dict.fromkeys(finding.evidence))[: 2 * MOST_EVIDENCE]
+    return list(dict.fromkeys(finding.evidence))[: 2 * MAX_EVIDENCE]
 
 
 def _context(store: Store, sources: Mapping[str, Row], evidence: list[Section]) -> list[Section]:

@@ -26,13 +26,13 @@ from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import AdviceStep, Evidence, Finding, Line
 from pcmklog.rules.engine import causes
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.words import natural
 
 ReadLine = Callable[[int | Line], Evidence | None]
 """Gives the best log line of an event or an address."""
 
 MAX_PREVENTION = 3
-MAX_COMPARED_LINES = 40  # of a finding, among which that of a claim is looked for
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
 
 
@@ -133,7 +133,7 @@ class _Parts:
         """Return the claim of a finding; of a node that fell silent, only the lines of others are evidence."""
         evidence = finding.evidence
         if find_lesson(finding, "silent"):
-            lines = ((proof, self.read_line(proof)) for proof in evidence[:MAX_COMPARED_LINES])
+            lines = ((proof, self.read_line(proof)) for proof in evidence[:MAX_EVIDENCE])
             evidence = tuple(proof for proof, line in lines if line and line.node not in (None, finding.node))
         has_better_line = any(isinstance(claim, ProgramLogged) for claim in self.causes)
         return Found(
@@ -219,7 +219,7 @@ class _Parts:
     def _shares_line(self, claim: Claim, finding: Finding) -> bool:
         """Return whether a finding has the line of a claim; only its first counts, for others quote later ones too."""
         line = self.read_line(claim.evidence[0]) if claim.evidence else None
-        own = map(self.read_line, finding.evidence[: MAX_COMPARED_LINES if find_lesson(finding, "repair") else 1])
+        own = map(self.read_line, finding.evidence[: MAX_EVIDENCE if find_lesson(finding, "repair") else 1])
         return line is not None and any(one and (one.file, one.line) == (line.file, line.line) for one in own)
 
     def list_related(self, worse: Sequence[AnyClaim]) -> Iterator[Found]:

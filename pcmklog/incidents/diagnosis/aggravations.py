@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 
 from pcmklog.incidents.claims import AnyClaim, FencingDelayed, StopTimedOut, cite
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 MAX_CLAIMS = 3
 SLACK_S = 2.0
@@ -29,16 +31,16 @@ def _find_failed_fencing(store: Store, incident: Incident) -> Iterator[AnyClaim]
     if incident.began is None or incident.ended is None:
         return
     since, until = incident.began - SLACK_S, incident.ended + SLACK_S
-    attempts = [row for row in store.table("fencing") if row.target in incident.nodes and row.ended is not None]
-    failed: dict[str, list[Row]] = {}
-    for row in sorted((row for row in attempts if since <= row.ended <= until), key=lambda row: row.ended):
+    attempts = [(row.ended, row) for row in read_fencings(store) if row.target in incident.nodes and row.ended]
+    failed: dict[str, list[tuple[float, FencingRow]]] = {}
+    for ended, row in sorted((one for one in attempts if since <= one[0] <= until), key=itemgetter(0)):
         if row.outcome == "failed":
-            failed.setdefault(row.target, []).append(row)
-        elif row.outcome in ("succeeded", "confirmed") and (before := failed.pop(row.target, [])):
-            first = before[0]
-            began = first.tried or first.wanted or first.ended
+            failed.setdefault(row.target, []).append((ended, row))
+        elif row.is_done and (before := failed.pop(row.target, [])):
+            first_ended, first = before[0]
+            began = first.tried or first.wanted or first_ended
             # A confirmation by hand is no attempt: the wait lasted until it.
-            lost = (row.ended if row.outcome == "confirmed" else row.tried or before[-1].ended) - began
+            lost = (ended if row.outcome == "confirmed" else row.tried or before[-1][0]) - began
             if lost >= SHORTEST_S:
                 support = cite("logged", next(iter(first.events), None), began)
                 yield FencingDelayed(role="worse", target=row.target, attempts=len(before), seconds=lost, **support)

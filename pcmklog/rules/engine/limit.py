@@ -1,4 +1,4 @@
-"""Limit how many findings of one rule are listed one by one."""
+"""Limit how many findings of one rule are listed one by one, and how much evidence a finding has."""
 
 from __future__ import annotations
 
@@ -12,6 +12,11 @@ from pcmklog.words import clock, day, list_first
 MAX_LISTED = 50
 """Findings of one rule that are listed for each node and resource."""
 MAX_EVIDENCE = 40
+"""Lines of one finding that a report shows."""
+MAX_REPEATS = 12
+"""Lines that say the same, which a rule gives as evidence; further ones would push out those that say more."""
+MAX_COURSE_LINES = 30
+"""The same for lines that tell a course of events, such as that of a fencing."""
 MAX_NAMED = 3  # resources in the title of a summary
 SUMMARY = "summary"
 """The variant of the finding that stands for those beyond the limit."""

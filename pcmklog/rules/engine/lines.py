@@ -16,6 +16,7 @@ from typing import NamedTuple
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
 from pcmklog.rules.engine.suppress import find_excuse, usual_errors
 from pcmklog.rules.engine.tables import LineEntry
@@ -27,7 +28,6 @@ from pcmklog.words import NOBODY, clock, times
 EPISODE_GAP_S = 300.0  # between lines of one fault, and between a line and a finding that reports the same
 BURST_WINDOW_S = 60.0
 MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen
-MAX_EVIDENCE = 12
 MAX_QUOTED_CHARS = 160
 CONFIDENCE = 0.7
 FILES = "select lines from source where role in ('log', 'text') and same_as is null limit 2"
@@ -115,7 +115,7 @@ def _group_episodes(lines: Sequence[_Line]) -> Iterator[list[_Line]]:
 
 def _largest_burst(episode: Sequence[_Line]) -> int:
     """Return the most lines that came in quick succession."""
-    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(count_repeats(line.event), MAX_EVIDENCE))]
+    stamps = [line.event.ts or 0.0 for line in episode for _ in range(min(count_repeats(line.event), MAX_REPEATS))]
     return max(bisect_right(stamps, since + BURST_WINDOW_S) - number for number, since in enumerate(stamps))
 
 
@@ -157,7 +157,7 @@ def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | N
         f"{entry.title.format_map(words)}{f' ({times(count)})' if count > 1 else ''}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
-        evidence=tuple(line.event.id for line in episode[:MAX_EVIDENCE]),
+        evidence=tuple(line.event.id for line in episode[:MAX_REPEATS]),
         nodes=tuple(dict.fromkeys(name for name in (node, first.node) if name)),
         explanation=entry.why,
         advice=entry.advice,

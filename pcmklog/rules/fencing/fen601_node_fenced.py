@@ -28,6 +28,7 @@ from pcmklog.database.near import Near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
@@ -38,7 +39,6 @@ from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
-PROOFS = 30
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
 CONFIRMED = """
 1. Make sure that <node> was really off when its fencing was confirmed.
@@ -93,7 +93,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
             f"{episode.target} was {_how(episode)}{_by(episode)} {when} {clock(fenced)}{note.title}.",
             at=began if began is not None else fenced,
             until=fenced if began is not None and fenced is not None and fenced > began else None,
-            evidence=(*episode.events[:PROOFS], *note.events),
+            evidence=(*episode.events[:MAX_COURSE_LINES], *note.events),
             explanation=note.explanation or _why(episode, began),
             advice=note.advice,
             variant="requested" if note.advice == BY_HAND else "",
@@ -148,7 +148,7 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         episode.target,
         f"{episode.target} was being fenced{when}; the result is not in this log.",
         at=begun[0].ts,
-        evidence=tuple(episode.events[:PROOFS]),
+        evidence=tuple(episode.events[:MAX_COURSE_LINES]),
         confidence=0.7,
     )
 

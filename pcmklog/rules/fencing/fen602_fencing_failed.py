@@ -30,6 +30,7 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
@@ -39,7 +40,6 @@ from pcmklog.state.fencing.requests import FENCING_KINDS
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-PROOFS = 30
 ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
 NO_DEVICE = """
 1. See which devices can fence <node>:
@@ -80,7 +80,7 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
             lead=f"{lead}.",
             at=first,
             until=last if first is not None and last is not None and last > first else None,
-            evidence=tuple(_proofs(episode, said)[:PROOFS]),
+            evidence=tuple(_proofs(episode, said)[:MAX_COURSE_LINES]),
             nodes=tuple(dict.fromkeys((episode.target, *(row.node for row in failed if row.node)))),
             advice=NO_DEVICE if no_device else "",
             variant="no-device" if no_device else "",
@@ -116,7 +116,7 @@ def _agents(store: Store, episode: FencingEpisode) -> list[AgentError]:
 
 
 def _proofs(episode: FencingEpisode, said: list[AgentError]) -> list[int]:
-    first = [*(row.id for row in episode.failures[: PROOFS // 2]), *(one.event for one in said[:4])]
+    first = [*(row.id for row in episode.failures[: MAX_COURSE_LINES // 2]), *(one.event for one in said[:4])]
     return list(dict.fromkeys((*first, *episode.events)))
 
 

@@ -27,12 +27,12 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.invariants import list_breaches
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
 EPISODE = 60.0
-PROOFS = 12
 QUERY = Query(
     requires="fencing.of_us | fencing.own_required | fencing.self | sbd.* | qdisk.rebooting | ocfs.reset | "
     "ocfs.heartbeat_failed",
@@ -144,7 +144,7 @@ def fenced_self(store: Store) -> Iterator[Finding]:
                 f"{row.node} was reset by its watchdog after {clock(row.ts)}: sbd had reported no liveness.",
                 at=row.ts,
                 until=row.boot,
-                evidence=(*row.events[:PROOFS], row.event),
+                evidence=(*row.events[:MAX_REPEATS], row.event),
                 confidence=0.8,
             )
 
@@ -170,7 +170,7 @@ def _finding(store: Store, node: str, group: list[Row]) -> Finding:
         f"{node} {what}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
-        evidence=tuple(dict.fromkeys((*(row.id for row in group[:PROOFS]), *sorted(before)))),
+        evidence=tuple(dict.fromkeys((*(row.id for row in group[:MAX_REPEATS]), *sorted(before)))),
         advice=TOO_EARLY if start else STILL_ALIVE if alive else "",
         variant="back-too-early" if start else "",
     )

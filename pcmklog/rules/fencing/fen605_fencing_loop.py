@@ -27,6 +27,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS, SUCCESS_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
@@ -35,7 +36,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 RACE, LOOP = 60.0, 3600.0  # seconds
-PROOFS = 30
 ABSENT = (UNCLEAN, UNSEEN, "no longer part of the cluster", "un-expectedly down")
 """The scheduler's reasons that say no more than that the node is not there."""
 
@@ -85,7 +85,7 @@ def _finding(
     store: Store, one: FencingEpisode, other: FencingEpisode, words: str, first: float | None, second: float | None
 ) -> Finding:
     names = sorted((one.target, other.target))
-    half, device = PROOFS // 2, _find_own_device(store, *names)
+    half, device = MAX_COURSE_LINES // 2, _find_own_device(store, *names)
     return Finding(
         None,
         f"{names[0]} and {names[1]} {words} at {clock(first)} and {clock(second)}.",

@@ -22,12 +22,12 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock
 
 EPISODE = 60.0
-PROOFS = 12
 MILD = "Shutting down instead"
 
 
@@ -52,5 +52,5 @@ def self_reboot(store: Store) -> Iterator[Finding]:
             node,
             f"{who} on {node} rebooted the node at {clock(group[0].ts)}{because}.",
             at=group[0].ts,
-            evidence=tuple(event.id for event in group[:PROOFS]),
+            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
         )

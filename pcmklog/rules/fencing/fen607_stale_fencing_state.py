@@ -25,12 +25,12 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
 FRESH = 60.0  # seconds in which the clean-up belongs to the fencing itself
-PROOFS = 12
 TOLD = Query(
     requires="fencing.cleaned | fencing.recent | fencing.late",
     sql="""
@@ -72,5 +72,5 @@ def stale_fencing_state(store: Store) -> Iterator[Finding]:
             f"{row.target} was still treated as fenced at {clock(row.first)}{after}.",
             at=row.first,
             until=row.last if row.last > row.first else None,
-            evidence=(*row.events[:PROOFS], *proof),
+            evidence=(*row.events[:MAX_REPEATS], *proof),
         )

@@ -31,6 +31,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors, strip_log_prefix
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.store import Store
@@ -38,7 +39,6 @@ from pcmklog.words import clock, times
 
 EPISODE = 3600.0  # seconds without a further complaint after which a new one is a new finding
 NEEDED = 3600.0  # seconds in which a fencing that failed shows that the device was needed
-PROOFS = 16
 NEEDED_THEN = (
     "Fencing failed while this device could not be used; services of the node to be fenced stay down until it succeeds."
 )
@@ -180,7 +180,7 @@ def _finding(group: list[Trouble], failed: list[float]) -> Finding:
         f"{first.node} could not use {first.what}{when}{count}: {why.rstrip('.!')}.",
         at=at,
         until=last.ts if last.ts != at else None,
-        evidence=tuple(one.event for one in group[:PROOFS]),
+        evidence=tuple(one.event for one in group[:MAX_COURSE_LINES]),
         severity="error" if needed or first.what == OF_PROXMOX else None,
         explanation=NEEDED_THEN if needed else "",
         advice={DISK: DISK_ADVICE, WATCHDOG: WATCHDOG_ADVICE}.get(first.what, ""),

@@ -33,6 +33,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._endings import episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -44,7 +45,6 @@ REFUSED = re.compile(
 )
 REASON = re.compile(r"Resource temporarily unavailable|Cannot allocate memory")
 OURS = re.compile(r"pacemaker|corosync|cman|heartbeat|sbd", re.IGNORECASE)
-PROOFS = 15
 FACES = {
     "parent": "could not create a process and aborted",
     "agent": "could not create a process for a resource agent",
@@ -120,6 +120,6 @@ def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Fin
         f"{who} on {node} {FACES[face]} at {clock(first.ts)}{often}.",
         at=first.ts,
         until=last.ts if last is not first else None,
-        evidence=tuple(event.id for event in (*group[:PROOFS], *more[:3])),
+        evidence=tuple(event.id for event in (*group[:MAX_COURSE_LINES], *more[:3])),
         daemon=first.daemon,
     )

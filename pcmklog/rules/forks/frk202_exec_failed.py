@@ -29,13 +29,13 @@ from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, of_unit
 from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 EPISODE = 120.0
-PROOFS = 12
 SHELL = {126: "the file may not be executed", 127: "command not found"}
 SYSTEMD = {
     "200": "its working directory is missing (status 200/CHDIR of systemd)",
@@ -83,7 +83,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 f"{what} could not be executed on {node} at {clock(first.ts)}: {first.why}{often}.",
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
-                evidence=tuple(dict.fromkeys(proof for failure in group[:PROOFS] for proof in failure.proofs)),
+                evidence=tuple(dict.fromkeys(proof for failure in group[:MAX_REPEATS] for proof in failure.proofs)),
                 daemon=what if daemons.role(what) else "",
             )
 

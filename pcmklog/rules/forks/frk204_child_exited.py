@@ -33,6 +33,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import endings
 from pcmklog.rules.forks._failed_units import failed_units
@@ -43,7 +44,6 @@ from pcmklog.words import clock, listing
 
 TOGETHER = 4.0  # seconds
 CAUSE = 4.0  # seconds between a death and those that follow it
-PROOFS = 24
 WORDS = """
 select id, node, ts, daemon, role, pid, fields->>'status' as status from event
 where ts is not null and node is not null and list_contains(?, role) and (
@@ -142,7 +142,7 @@ def child_exited(store: Store) -> Iterator[Finding]:
             f"{listing(group.names)} on {group.node} exited at {clock(group.first)}{because}.",
             at=group.first,
             until=group.last if group.last > group.first else None,
-            evidence=tuple(dict.fromkeys(group.proofs))[:PROOFS],
+            evidence=tuple(dict.fromkeys(group.proofs))[:MAX_COURSE_LINES],
             daemon=daemon,
             pid=pid,
             other_pids=tuple(filter(None, (*(other for _, other in others), killed))),

@@ -28,12 +28,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._loops import Loop, loops
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
-
-PROOFS = 12
 
 
 @rule(
@@ -53,7 +52,7 @@ def respawn_loop(store: Store) -> Iterator[Finding]:
     """One finding for each loop."""
     for loop in loops(store):
         ends = [event for end in _sample(loop.ends) for event in end.events]
-        lines = (*loop.limit[:3], *loop.restarts[:PROOFS])
+        lines = (*loop.limit[:3], *loop.restarts[:MAX_REPEATS])
         yield Finding(
             loop.node,
             f"{_told(loop)} since {clock(loop.first)}{_limit(loop)}.",
@@ -67,7 +66,7 @@ def respawn_loop(store: Store) -> Iterator[Finding]:
 def _sample(ends: list[Ending]) -> list[Ending]:
     """The first few, the last few, and some between them."""
     middle = ends[4:-4]
-    return ends if len(ends) <= PROOFS else [*ends[:4], *middle[:: -(-len(middle) // 8)], *ends[-4:]]
+    return ends if len(ends) <= MAX_REPEATS else [*ends[:4], *middle[:: -(-len(middle) // 8)], *ends[-4:]]
 
 
 def _told(loop: Loop) -> str:

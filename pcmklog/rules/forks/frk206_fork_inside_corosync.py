@@ -27,11 +27,11 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
 PATIENCE = 20.0  # seconds in which a child that lives has logged or connected; a healthy one needs one or two
-PROOFS = 12
 # The forks whose children gave a sign of life, or an end.
 ALIVE = """
 with forked as (
@@ -84,7 +84,7 @@ def fork_inside_corosync(store: Store) -> Iterator[Finding]:
             + ("; no later line of them in this log." if hung else " (plugin with ver: 0)."),
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
-            evidence=tuple(dict.fromkeys(fork.id for fork in (*hung[:PROOFS], *forks[:PROOFS]))),
+            evidence=tuple(dict.fromkeys(fork.id for fork in (*hung[:MAX_REPEATS], *forks[:MAX_REPEATS]))),
             severity="critical" if hung else None,
         )
 

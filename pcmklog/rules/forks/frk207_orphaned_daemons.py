@@ -31,6 +31,7 @@ from pcmklog.database.near import near
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import of_program
 from pcmklog.rules.forks._endings import episodes
 from pcmklog.state.nodes.upgrades import find_upgrade_restarts
@@ -39,7 +40,6 @@ from pcmklog.words import clock, listing
 
 EPISODE = 600.0
 HELPER = 10.0  # seconds for which a child may outlive its daemon
-PROOFS = 24
 ROLES = (*daemons.PACEMAKER_CHILDREN, "mgmtd")
 FOUND = (
     "unit.process_remains",
@@ -110,7 +110,7 @@ def orphaned_daemons(store: Store) -> Iterator[Finding]:
                 f"{listing(_names(group))} on {node} kept running at {clock(first.ts)} without a parent.",
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
-                evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:PROOFS],
+                evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:MAX_COURSE_LINES],
                 daemon=first.daemon,
                 pid=first.pid,
                 other_pids=tuple(filter(None, others)),

@@ -28,6 +28,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, of_program
 from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.store import Store
@@ -35,7 +36,6 @@ from pcmklog.words import clock, listing
 
 EPISODE = 600.0
 AFTER = 30.0  # seconds in which the killed child is gone
-PROOFS = 12
 SIGKILL = 9
 
 
@@ -71,8 +71,8 @@ def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
                 until=last.ts if last.ts != first.ts else None,
                 daemon=_name(forced[0]),
                 evidence=(
-                    *(event.id for event in forced[:PROOFS]),
-                    *(event.id for event in sorted(near, key=lambda e: -e.id)[:PROOFS]),
+                    *(event.id for event in forced[:MAX_REPEATS]),
+                    *(event.id for event in sorted(near, key=lambda e: -e.id)[:MAX_REPEATS]),
                     *_deaths(store, node, names, first.ts or 0.0),
                 ),
             )

@@ -30,6 +30,7 @@ from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import Ending, number
 from pcmklog.rules.forks._endings import endings, episodes
 from pcmklog.rules.forks._loops import loops
@@ -38,7 +39,6 @@ from pcmklog.words import clock, times
 
 EPISODE = 120.0
 STARTUP = 30.0  # seconds in which a daemon may wait for Corosync and for the other daemons
-PROOFS = 15
 KILLED = "child.killed_unresponsive"
 
 
@@ -67,7 +67,8 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
                 f"from {clock(first.ts)} to {clock(last.ts)}{end}.",
                 at=first.ts,
                 until=last.ts if last is not first else None,
-                evidence=tuple(event.id for event in (*kills, *group))[:PROOFS] + _deaths(store, node, role, group),
+                evidence=tuple(event.id for event in (*kills, *group))[:MAX_COURSE_LINES]
+                + _deaths(store, node, role, group),
                 severity=None if kills else "info" if is_starting else "warning",
                 daemon=first.fields.get("child", ""),
             )

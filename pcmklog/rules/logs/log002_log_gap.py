@@ -33,7 +33,7 @@ from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
 EPISODE = 120.0
-PROOFS = 4  # lines behind the last whole one: the broken one is among them
+MAX_LINES_AFTER = 4  # lines behind the last whole one: the broken one is among them
 HOLES = Query(
     requires="rotation",
     sql="""
@@ -114,7 +114,7 @@ def log_gap(store: Store) -> Iterator[Finding]:
     for row in store.rows(SILENT, FEW, KNOWN, SHORT) if lacks else ():
         if any(node == row.node and row.began < last + 60 and row.until > first - 60 for node, first, last in dropped):
             continue
-        beside = range(row.before_line, min(row.after_line, row.before_line + PROOFS) + 1)
+        beside = range(row.before_line, min(row.after_line, row.before_line + MAX_LINES_AFTER) + 1)
         lead = f"Lines of {row.node} are missing in {row.path} from {clock(row.began)} to {clock(row.until)}"
         yield Finding(
             row.node,

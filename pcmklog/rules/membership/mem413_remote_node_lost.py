@@ -26,11 +26,11 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds in which several members report one loss
-PROOFS = 20
 GUEST = """1. Read the log of the container or virtual machine <node>, and that of its host, for that time.
 2. Check that the cluster has started it again:
    @show-status"""
@@ -112,7 +112,7 @@ def _finding(store: Store, node: str, episode: list[Row]) -> Finding:
         at=at,
         until=back.ts if back is not None else None,
         evidence=(
-            *(row.id for row in first[:PROOFS]),
+            *(row.id for row in first[:MAX_COURSE_LINES]),
             *(row.id for row in around),
             *((back.id,) if back is not None else ()),
         ),

@@ -31,6 +31,7 @@ from pcmklog.database.rows import coalesce, extended
 from pcmklog.database.stamps import stamps
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
@@ -56,7 +57,6 @@ _echoes = near(ECHOES)
 BEFORE, BEHIND, ECHO = 1.5, 5.0, 4.0  # seconds around the end of Corosync in which others tell of it
 MOST_ECHOES = 15
 NEVER = float("-inf")
-PROOFS = 25
 EPISODE = 300.0  # seconds in which the losses of several daemons are one
 # Clients that lost a Corosync of which the bundle has no line; not where Pacemaker had been asked to stop.
 ONLY_CLIENTS = Query(
@@ -100,7 +100,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
             at=moment,
             until=run.ended if run.ended > moment else None,
             evidence=tuple(
-                dict.fromkeys((*own, *(loss.id for loss in losses[:PROOFS]), *(echo.id for echo in echoes)))
+                dict.fromkeys((*own, *(loss.id for loss in losses[:MAX_COURSE_LINES]), *(echo.id for echo in echoes)))
             ),
         )
     yield from _only_clients(store)
@@ -118,7 +118,7 @@ def _only_clients(store: Store) -> Iterator[Finding]:
             row.node,
             f"Pacemaker on {row.node} lost Corosync at {clock(row.ts)}; Corosync's own log is not in the bundle.",
             at=row.ts,
-            evidence=tuple(row.events[:PROOFS]),
+            evidence=tuple(row.events[:MAX_COURSE_LINES]),
             confidence=0.8 if row.daemons > 1 else 0.6,
         )
 

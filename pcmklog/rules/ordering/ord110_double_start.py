@@ -24,6 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.run_index import make_run_lookup
 from pcmklog.store import Store
@@ -35,7 +36,6 @@ BOTH = """1. Disable the one that does not belong on this node; a full member ne
    @stop-remote
 3. Restart Pacemaker:
    @restart-pacemaker"""
-PROOFS = 12
 EPISODE = 120.0  # seconds between attempts of one story
 KINDS = (
     "pacemakerd.duplicate",
@@ -94,7 +94,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             node,
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",
             at=both[0].ts,
-            evidence=tuple(event.id for event in both[:PROOFS]),
+            evidence=tuple(event.id for event in both[:MAX_REPEATS]),
             advice=BOTH,
         )
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import Finding
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
@@ -34,7 +35,6 @@ READS = (
     "rgmanager.service_relocating",
 )
 EPISODE = 300.0  # seconds without a further failure that end an episode
-PROOFS = 30
 NAMED = 3  # resources that a title names
 LONGEST = 160  # characters of a reason in a title: as many as are kept of an agent's line
 LONGEST_OF_TWO = 80
@@ -125,7 +125,7 @@ class Episode(NamedTuple):
     def events(self) -> tuple[int, ...]:
         """What proves it, the events of the failures themselves first."""
         first = [f.events[0] for f in self.failures]
-        return tuple(dict.fromkeys((*first, *(event for f in self.failures for event in f.events))))[:PROOFS]
+        return tuple(dict.fromkeys((*first, *(event for f in self.failures for event in f.events))))[:MAX_COURSE_LINES]
 
     def finding(self) -> Finding:
         """What the rules yield: see `sentence`."""

@@ -21,11 +21,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
 
-PROOFS = 12
 REACTION_S = 120.0  # from a failure to the calculation that it causes
 QUERY = Query(
     requires="resource.banned",
@@ -53,7 +53,7 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
             f"{clock(row.first)}.",
             at=row.first,
             until=row.last if row.last is not None and row.last > row.first else None,
-            evidence=tuple(row.events[:PROOFS]),
+            evidence=tuple(row.events[:MAX_REPEATS]),
             extra={"resource": row.resources[0]} if row.resources else {},
             resources=tuple(filter(None, row.resources or ())),
         )

@@ -29,6 +29,7 @@ from dataclasses import replace
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.resources._outside import find_outside_start
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
@@ -36,7 +37,6 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds: one probe of a node that came back finds its resources one after the other
-PROOFS = 12
 BRIEF = 15.0  # seconds in which a side that lost quorum stops its resources
 TOLD = Query(
     requires="resource.active_twice",
@@ -93,7 +93,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
             f"{resources} {verb} active on two nodes at the same time, found at {clock(first)}.",
             at=first,
             until=last if last != first else None,
-            evidence=(*(row.id for row in group[:PROOFS]), *(row.id for row in found)),
+            evidence=(*(row.id for row in group[:MAX_REPEATS]), *(row.id for row in found)),
             nodes=nodes,
             extra=_named(row.rsc for row in group if row.rsc),
             resources=tuple(dict.fromkeys(row.rsc for row in group if row.rsc)),
@@ -141,7 +141,7 @@ def _proved(found: list[Breach], told: list[tuple[float, float]]) -> Iterator[Fi
             f"{_resources(group)} ran on {listing(nodes)} at the same time since {clock(group[0].ts)}.",
             at=group[0].ts,
             until=max((until for until in ends if until is not None), default=None),
-            evidence=tuple(event for breach in group for event in breach.events)[:PROOFS],
+            evidence=tuple(event for breach in group for event in breach.events)[:MAX_REPEATS],
             nodes=nodes,
             severity="info" if brief else None,
             explanation=f"{group[0].text.rstrip('.')}.",

@@ -22,13 +22,13 @@ from collections.abc import Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.run_index import make_run_lookup
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-PROOFS = 12
 QUERY = Query(
     requires="controller.resources_active_at_stop | controller.resource_active_at_stop",
     sql="""
@@ -75,7 +75,7 @@ def left_running(store: Store) -> Iterator[Finding]:
             f"Pacemaker on {row.node} shut down at {clock(row.moment)} and left {what} running"
             f"{' (maintenance mode)' if mode is not None else doubt}.",
             at=row.moment,
-            evidence=(*row.events[:PROOFS], *own, *((mode,) if mode is not None else ())),
+            evidence=(*row.events[:MAX_REPEATS], *own, *((mode,) if mode is not None else ())),
             severity="warning" if unknown else None if mode is None else "info",
             resources=tuple(row.resources or ()),
             operation="stop",

@@ -25,12 +25,12 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.resources._drbd import volume
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 300.0  # seconds in which both sides notice, and try again
-PROOFS = 20
 TOLD = Query(
     requires="drbd.*",
     sql="""
@@ -75,7 +75,7 @@ def _finding(name: str, episode: list[Row]) -> Finding:
         None,
         f"DRBD split brain of {name}{where} at {clock(episode[0].ts)}: {what}.",
         at=episode[0].ts,
-        evidence=tuple(row.id for row in episode[:PROOFS]),
+        evidence=tuple(row.id for row in episode[:MAX_COURSE_LINES]),
         nodes=nodes,
         severity=None if open_ else "warning",
         explanation="" if open_ else RESOLVED,

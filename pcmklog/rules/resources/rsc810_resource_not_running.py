@@ -31,6 +31,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.status.status_facts import Stated, by_snapshot, has_dated_logs, of_one_time, stated
@@ -40,7 +41,6 @@ from pcmklog.words import clock, listing
 DOWN = ("stopped", "failed", "blocked")
 CIB_TOOL = "the CIB"
 NAMED = 4
-PROOFS = 12
 
 
 @rule("RSC810", "resource-not-running", "error")
@@ -111,7 +111,7 @@ def _unrecovered(store: Store) -> Iterator[Finding]:
             f"{resource} was not running at {clock(at)}: {lost} was fenced, and Proxmox HA found no other node for it.",
             at=at,
             until=lines[-1].ts if lines[-1].ts != at else None,
-            evidence=tuple(event.id for event in lines[:PROOFS]),
+            evidence=tuple(event.id for event in lines[:MAX_REPEATS]),
             resources=(resource,),
             variant="not-recovered",
         )

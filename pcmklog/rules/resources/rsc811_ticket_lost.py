@@ -22,13 +22,13 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0
 BEFORE = 120.0  # seconds in which the requests went unanswered
-PROOFS = 12
 
 
 @rule("RSC811", "ticket-lost", "error", reads=("ticket.lost", "ticket.granted"))
@@ -45,6 +45,6 @@ def ticket_lost(store: Store) -> Iterator[Finding]:
             node,
             f"The site of {node} lost ticket {tickets} at {clock(at)}: {why}.",
             at=at,
-            evidence=(*(event.id for event in lost[:PROOFS]), *before[-3:]),
+            evidence=(*(event.id for event in lost[:MAX_REPEATS]), *before[-3:]),
             resources=tuple(dict.fromkeys(event.fields["ticket"] for event in lost)),
         )

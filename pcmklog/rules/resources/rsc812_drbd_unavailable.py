@@ -31,6 +31,7 @@ from dataclasses import replace
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.rules.resources._drbd import volume
 from pcmklog.state.status.status_facts import Stated
@@ -39,7 +40,6 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 300.0  # seconds without a further word that end an episode
 ORDERLY = 10.0  # seconds in which a resource that is taken down says so
-PROOFS = 12
 BROKEN = {"NetworkFailure", "Timeout", "BrokenPipe", "ProtocolError"}
 ALONE = "Until the nodes are connected again, changes are written on one of them only."
 LOST = ("drbd.quorum_lost", "drbd.disk_failed", "drbd.no_data")
@@ -91,7 +91,7 @@ def _changes(store: Store) -> Iterator[Finding]:
             f"DRBD resource {name}{where} could not change its state{when}{often}: its peers did not answer in time.",
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
-            evidence=tuple(event.id for event in group[:PROOFS]),
+            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
             severity="warning",
             explanation="Until the nodes agree, the resource does not connect and cannot be promoted or taken down.",
             extra={"resource": name},
@@ -125,7 +125,7 @@ def _connections(store: Store) -> Iterator[Finding]:
             f"{title.rstrip('.!')}.",
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
-            evidence=tuple(event.id for event in group[:PROOFS]),
+            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
             severity=None if refused else "warning",
             explanation=ALONE,
             extra={"resource": name},
@@ -162,7 +162,7 @@ def _finding(name: str, episode: Sequence[Event], gained: Sequence[Event] | None
         title,
         at=first.ts,
         until=end if end != first.ts else None,
-        evidence=tuple(event.id for event in (*episode[:PROOFS], *([back] if back is not None else []))),
+        evidence=tuple(event.id for event in (*episode[:MAX_REPEATS], *([back] if back is not None else []))),
         extra={"resource": name},
         resources=(name,),
         variant="disk-failed" if gained is None else "no-quorum",
@@ -188,7 +188,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         what = what[0].upper() + what[1:]
         finding = replace(
             status_finding(group[0], node, what, variant=state.replace(" ", "-"), severity=severity),
-            evidence=tuple(fact.proof for fact in group[:PROOFS]),
+            evidence=tuple(fact.proof for fact in group[:MAX_REPEATS]),
             extra={"resource": names[0]},
             resources=tuple(filter(None, names)),
         )

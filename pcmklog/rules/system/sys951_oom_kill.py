@@ -27,6 +27,7 @@ from pcmklog.database.near import Near
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
@@ -34,7 +35,6 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 60.0
 UNNAMED = "an unnamed node"
-PROOFS = 15
 OURS = "The node may be fenced, or its services are recovered on another node, because a cluster daemon was killed."
 OTHER = (
     "No cluster daemon was killed, but monitors and the token may have timed out in the minutes before, because the "
@@ -80,7 +80,7 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
         title,
         at=get_real_time(first.ts),
         until=get_real_time(last.ts) if last.ts != first.ts else None,
-        evidence=tuple(dict.fromkeys(event.id for event in (*told, *killed, *group)))[:PROOFS],
+        evidence=tuple(dict.fromkeys(event.id for event in (*told, *killed, *group)))[:MAX_COURSE_LINES],
         severity="warning" if limited and not ours else None,
         explanation=OURS if ours else CONTAINED if limited else OTHER,
     )

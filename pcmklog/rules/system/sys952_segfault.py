@@ -24,11 +24,11 @@ from collections.abc import Iterator, Sequence
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-PROOFS = 12
 MANY_PROGRAMS = 3  # two may well misuse the C library each in its own way
 BURST_S = 60.0
 EPISODE_S = 3600.0
@@ -58,7 +58,7 @@ def segfault(store: Store) -> Iterator[Finding]:
             f"{program} crashed on {node}{count} at {clock(group[0].ts)} (segmentation fault).",
             at=group[0].ts,
             until=group[-1].ts if group[-1].ts != group[0].ts else None,
-            evidence=tuple(event.id for event in group[:PROOFS]),
+            evidence=tuple(event.id for event in group[:MAX_REPEATS]),
             severity=None if ours else "warning",
             explanation="" if ours else OTHER,
             daemon=program,
@@ -92,7 +92,7 @@ def _describe_library(library: str, group: Sequence[Event]) -> Finding:
         f"({len(group)} segmentation faults).",
         at=first.ts,
         until=group[-1].ts if group[-1].ts != first.ts else None,
-        evidence=tuple(event.id for event in group[: 3 * PROOFS]),
+        evidence=tuple(event.id for event in group[: 3 * MAX_REPEATS]),
         severity=None if any(map(_is_ours, programs)) else "warning",
         confidence=0.97,  # the kernel names the library for each of the crashes
         extra={"library": library},

@@ -24,10 +24,10 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-PROOFS = 15
 NO_SPACE = "select 1 from event where contains(text, 'No space left on device') limit 1"
 # That the flight recorder found no room proves nothing by itself; with a death by SIGBUS /dev/shm was full.
 QUERY = """
@@ -65,5 +65,5 @@ def disk_full(store: Store) -> Iterator[Finding]:
             f"at {clock(row.first)}{count}.",
             at=row.first,
             until=row.last if row.last != row.first else None,
-            evidence=tuple(row.events[:PROOFS]),
+            evidence=tuple(row.events[:MAX_COURSE_LINES]),
         )

@@ -22,6 +22,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
@@ -34,7 +35,6 @@ STUCK_ADVICE = """1. On a virtual machine, check its host: overcommitment, snaps
    @read-call-trace
 3. On real hardware, look for hardware errors and a newer kernel or firmware."""
 EPISODE = 600.0  # seconds; the kernel looks every 120 s
-PROOFS = 15
 
 
 @rule("SYS954", "hung-task", "warning", reads=("kernel.hung_task", "kernel.booted"))
@@ -51,7 +51,7 @@ def hung_task(store: Store) -> Iterator[Finding]:
             f"{what} on {node} at {clock(first)}{': ' + names if names else ''}{again}.",
             at=first,
             until=last if last != first else None,
-            evidence=tuple(event.id for event in group[:PROOFS]),
+            evidence=tuple(event.id for event in group[:MAX_COURSE_LINES]),
             explanation="" if hung else STUCK,
             advice="" if hung else STUCK_ADVICE,
         )

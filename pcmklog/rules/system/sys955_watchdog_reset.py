@@ -28,11 +28,11 @@ from collections.abc import Iterator
 from pcmklog.database.near import Near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock
 
 EPISODE = 120.0
-PROOFS = 12
 QUERY = Query(
     requires="corosync.watchdog_fired | kernel.watchdog_closed | sbd.watchdog_failed | pve.watchdog_expired | "
     "kernel.panicked | kernel.watchdog_fired",
@@ -120,7 +120,7 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
                 f"The watchdog of {node} was {what}.",
                 at=group[0].ts,
                 until=group[-1].ts if group[-1].ts != group[0].ts else None,
-                evidence=tuple(row.id for row in group[:PROOFS]),
+                evidence=tuple(row.id for row in group[:MAX_REPEATS]),
             )
 
 
@@ -142,7 +142,7 @@ def _near(store: Store) -> Iterator[Finding]:
             f"{row.node} was close to a reset by its watchdog at {clock(row.ts)}: {row.text.rstrip('.')}.",
             at=row.ts,
             until=row.last if row.last != row.ts else None,
-            evidence=tuple(row.events[:PROOFS]),
+            evidence=tuple(row.events[:MAX_REPEATS]),
             severity="warning",
             explanation="sbd resets the node if this lasts as long as the watchdog's timeout. No reset is in this log.",
             confidence=0.7,

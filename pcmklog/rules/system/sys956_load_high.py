@@ -22,10 +22,10 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
-PROOFS = 10
 QUERY = Query(
     requires="system.load_high",
     sql="""
@@ -54,6 +54,6 @@ def load_high(store: Store) -> Iterator[Finding]:
             f"High load{highest} on {row.node} at {clock(row.first)}{count}{beside}.",
             at=row.first,
             until=row.last if row.last > row.first else None,
-            evidence=(*dict.fromkeys(row.events), *(row.hurt or [])[:3])[:PROOFS],
+            evidence=(*dict.fromkeys(row.events), *(row.hurt or [])[:3])[:MAX_REPEATS],
             severity="warning" if row.hurt else None,
         )

@@ -27,11 +27,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.store import Store
 from pcmklog.words import clock
 
 BEFORE = 10.0
-PROOFS = 12
 
 
 @rule(
@@ -56,5 +56,5 @@ def cib_writes_disabled(store: Store) -> Iterator[Finding]:
             f"Pacemaker on {node} stopped writing the CIB to disk at {clock(first.ts)}{reason}.",
             at=first.ts,
             until=group[-1].ts if group[-1].ts != first.ts else None,
-            evidence=(*(event.id for event in group[:PROOFS]), *before[:PROOFS]),
+            evidence=(*(event.id for event in group[:MAX_REPEATS]), *before[:MAX_REPEATS]),
         )

@@ -24,6 +24,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import near
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
@@ -31,7 +32,6 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 600.0
 UNNAMED = "an unnamed node"
-PROOFS = 12
 NOTICED = Query(
     requires="knet.link_down | totem.token_lost | rrp.ring_faulty | totem.interface_down | totem.retransmit",
     sql="""
@@ -57,6 +57,6 @@ def network_card_hung(store: Store) -> Iterator[Finding]:
             f"Network card {cards or 'of an unknown name'} hung on {node} at {clock(first)}{again}.",
             at=first,
             until=last if last != first else None,
-            evidence=(*(event.id for event in group[:PROOFS]), *noticed),
+            evidence=(*(event.id for event in group[:MAX_REPEATS]), *noticed),
             severity=None if noticed else "warning",
         )

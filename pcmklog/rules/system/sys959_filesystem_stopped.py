@@ -25,6 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
@@ -32,7 +33,6 @@ from pcmklog.words import clock, listing
 
 EPISODE = 300.0
 UNNAMED = "an unnamed node"
-PROOFS = 12
 ERROR = "kernel.filesystem_failed"
 BEFORE = 60.0  # seconds from an I/O error to what it led to
 KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
@@ -55,7 +55,7 @@ def filesystem_stopped(store: Store) -> Iterator[Finding]:
             node if node != UNNAMED else None,
             f"The kernel {did} {_names(stopped)}{where} at {clock(at)}{_why(errors)}.",
             at=at,
-            evidence=tuple(dict.fromkeys(event.id for event in (*stopped, *errors[:4], *group)))[:PROOFS],
+            evidence=tuple(dict.fromkeys(event.id for event in (*stopped, *errors[:4], *group)))[:MAX_REPEATS],
         )
 
 

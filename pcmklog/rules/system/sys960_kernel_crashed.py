@@ -26,6 +26,7 @@ from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
@@ -34,7 +35,6 @@ from pcmklog.words import clock, times
 
 EPISODE = 60.0  # seconds: one crash is told in many lines, and a panic may follow an oops
 UNNAMED = "an unnamed node"
-PROOFS = 12
 ADDRESS = re.compile(r"(?:,| at|:| for)? (?:virtual |address:? )*(?:0x)?[0-9a-f]{4,16}(?: \[#\d+\].*)?$")
 PANIC = "Kernel panic - not syncing: "
 # A trace is the last that a node says before it starts again.
@@ -74,7 +74,7 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
             f"Kernel {'panic' if panic else 'oops'} on {node} at {clock(at)}{often}{_process(group, first)}: "
             f"{_reason(first)}.",
             at=at,
-            evidence=tuple(dict.fromkeys(event.id for event in (first, panic or first, *group)))[:PROOFS],
+            evidence=tuple(dict.fromkeys(event.id for event in (first, panic or first, *group)))[:MAX_REPEATS],
             severity=None if panic else "error",
             explanation=BY_HAND if any("sysrq" in event.text.lower() for event in group) else "",
         )

@@ -30,6 +30,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
@@ -37,7 +38,6 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 600.0
 UNNAMED = "an unnamed node"
-PROOFS = 15
 LONGEST = 110
 IO, SERVER, PATH, BACK, LEFT = (
     "kernel.io_error", "storage.server_silent", "storage.path_failed", "storage.back", "storage.paths_left",
@@ -85,7 +85,7 @@ def _finding(node: str, lost: list[Event], group: list[Event]) -> Finding:
         f"{_what(node, gravest, clock(first), [event for event in lost if event.kind == gravest.kind])}{again}.",
         at=first,
         until=last if last != first else None,
-        evidence=tuple(dict.fromkeys(e.id for e in (gravest, *lost[:PROOFS], back, left) if e)),
+        evidence=tuple(dict.fromkeys(e.id for e in (gravest, *lost[:MAX_COURSE_LINES], back, left) if e)),
         severity="info" if left and gravest.kind == PATH else severity,
         advice=OF_SERVER if gravest.kind == SERVER else "",
         confidence=0.9 if len(lost) > 1 else 0.7,
