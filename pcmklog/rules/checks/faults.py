@@ -95,10 +95,10 @@ def _list_evidence(store: Store, finding: Finding) -> list[Event]:
     return list(store.known([proof for proof in finding.evidence if isinstance(proof, int)]).values())
 
 
-def _quote_fault(finding: Finding, events: Sequence[Event]) -> str:
-    """Word a standing fault by what its finding quotes, or else by the first of these lines."""
-    on = f" on {finding.node}" if finding.node else ""
-    return f'{events[0].daemon or "a program"}{on} logged "{finding.quote or events[0].text}"; {STILL}'
+def _describe_fault(finding: Finding, what: str, events: Sequence[Event]) -> str:
+    """Say what a node could not do and when, with what the finding quotes, or else the first of these lines."""
+    at = "" if finding.at is None else f" at {clock(finding.at)}"
+    return f"{finding.node or 'a node'} {what}{at}: {finding.quote or events[0].text}; {STILL}"
 
 
 # ---------------------------------------------------------------------- fence devices
@@ -156,7 +156,8 @@ def _read_logs(
         agent = next(agents, "")
         device = _name_device(placement, events, agent)
         if (device or agent) and _is_repeated_to_end(store, finding.node, last):
-            fault = Fault("device", finding.node, _quote_fault(finding, events), finding.evidence, device)
+            what = f"could not use the fence agent {agent}" if agent else f"could not use {device}"
+            fault = Fault("device", finding.node, _describe_fault(finding, what, events), finding.evidence, device)
             yield device or agent, _Sighting(_to_time(last), fault)
 
 
@@ -262,7 +263,8 @@ def _find_lost_watchdogs(store: Store, findings: Sequence[Finding]) -> Iterator[
     for finding in (one for one in findings if one.daemon == "sbd"):
         events = [event for event in _list_evidence(store, finding) if event.kind in (*WATCHDOG_GONE, *UNIT_FAILED)]
         if events and not _is_followed(store, finding.node, finding.until or finding.at, SBD_RUNS):
-            yield Fault("watchdog", finding.node, _quote_fault(finding, events), finding.evidence)
+            what = "could not use the watchdog of sbd" if events[0].kind in WATCHDOG_GONE else "could not run sbd"
+            yield Fault("watchdog", finding.node, _describe_fault(finding, what, events), finding.evidence)
 
 
 def _find_stated_sbd_faults(store: Store) -> Iterator[Fault]:
@@ -306,7 +308,8 @@ def _find_lost_votes(store: Store, findings: Sequence[Finding]) -> Iterator[Faul
         if not events or is_seen_voting or _is_restarted(store, finding.node, last):
             continue
         if any(one.kind in QDEVICE_FINAL for one in events) or _is_repeated_to_end(store, finding.node, last):
-            yield Fault("quorum device", finding.node, _quote_fault(finding, events), finding.evidence)
+            text = _describe_fault(finding, "could not use its quorum device", events)
+            yield Fault("quorum device", finding.node, text, finding.evidence)
 
 
 def _is_restarted(store: Store, node: str | None, ts: float | None) -> bool:

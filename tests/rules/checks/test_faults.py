@@ -1,8 +1,11 @@
 """A fault that still stands at the end of the logs fails the check that it voids; one that was mended does not."""
 
+from dataclasses import replace
+
 import pytest
 
-from pcmklog.analyze import check
+from pcmklog.analyze import check, examine
+from pcmklog.rules.checks.setup import Setup
 from tests.rules.checks.bundles import by_status, corosync, list_outcomes, list_traps, write
 from tests.rules.checks.cibs import cib, history, online, primitive
 
@@ -54,6 +57,13 @@ def test_fencing_fails_as_long_as_the_logs_show_no_recovery(tmp_path, case):
     answer = run(tmp_path, device, TWO_NODE, *lines)
     assert "fence-targets" in by_status(answer, "failed" if is_standing else "passed")
     assert (set(list_outcomes(answer).values()) != {"fenced"}) == is_standing
+
+
+def test_a_fault_is_worded_from_its_lines_and_not_from_a_title(tmp_path):
+    done = examine(write(tmp_path, {"messages": log(NO_WATCHDOG, *QUIET)}))
+    (fault,) = Setup(done.store, [replace(finding, title="Other words.") for finding in done.findings]).faults
+    quote = NO_WATCHDOG.partition("watchdog_init_fd: ")[2]
+    assert fault.text == f"a could not use the watchdog of sbd at 10:00:00: {quote}; no recovery is logged"
 
 
 def test_a_log_alone_is_enough_to_fail(tmp_path):

@@ -65,7 +65,7 @@ class SparseSystem(NamedTuple):
     width: int
 
     def build_normal_equations(self, weight: Array, wanted: Array) -> tuple[Array, Array]:
-        """Both sides of the normal equations."""
+        """Return both sides of the normal equations."""
         size = self.width + 1
         scaled = self.values * weight[:, None]
         places = self.columns[:, :, None] * size + self.columns[:, None, :]
