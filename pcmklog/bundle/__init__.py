@@ -18,14 +18,22 @@ from typing import NamedTuple
 
 from pcmklog.bundle import folder, names, pipes
 from pcmklog.bundle.limits import Limits
-from pcmklog.bundle.machine import hostname, is_root
+from pcmklog.bundle.machine import is_machine_root, read_hostname
 from pcmklog.bundle.office import PICTURED
-from pcmklog.bundle.parts import ALONE, LOOKED_AT, Joined, beside, is_called_part, is_first_part, split
-from pcmklog.bundle.streams import Disk, Stream
-from pcmklog.bundle.walk import Place, Walk
+from pcmklog.bundle.parts import (
+    ALONE,
+    LOOKED_AT,
+    JoinedStream,
+    group_split_archives,
+    is_first_part,
+    is_part_name,
+    list_sibling_parts,
+)
+from pcmklog.bundle.streams import CountingFile, Stream
+from pcmklog.bundle.walk import BundleReader, FileLocation
 from pcmklog.model import Bundle, Member, Note, PcmklogError
 
-__all__ = ["DENIED", "LEFT_OUT", "Bundle", "Limits", "open_bundle", "own_name"]
+__all__ = ["DENIED", "LEFT_OUT", "Bundle", "Limits", "name_special_input", "open_bundle"]
 DENIED = "Not everything could be read"
 LEFT_OUT = (DENIED, ALONE, PICTURED)  # how notes begin that explain why no log was found
 HOW = ": {} files or folders need root, or a member of the groups adm, systemd-journal and haclient (try `sudo`)."
@@ -33,8 +41,8 @@ HOW = ": {} files or folders need root, or a member of the groups adm, systemd-j
 DEFAULT = Limits()
 
 
-class Given(NamedTuple):
-    """What the user named: a file, a folder, a pipe, the parts of a split archive; `label` is its name in reports."""
+class InputPath(NamedTuple):
+    """One input that the user named: a file, folder, pipe or split archive; `label` is its name in reports."""
 
     label: str
     paths: tuple[Path, ...]
@@ -46,7 +54,7 @@ class Given(NamedTuple):
 
 
 def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
-    """The bundle that the paths make up: an archive, a folder, log files, or several of them.
+    """Open archives, folders and log files as one bundle, whose members can be read in one pass.
 
     `-` is standard input.  The root folder of a machine gives what tells of its cluster: its journal, the logs below
     `/var/log` and its configuration.  Raises PcmklogError, with a sentence for the user, when one of the paths cannot
@@ -70,26 +78,28 @@ def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
     return bundle
 
 
-def _members(bundle: Bundle, limits: Limits, given: Sequence[Given]) -> Iterator[Member]:
-    walk = Walk(bundle, limits, alone=len(given) == 1)
+def _members(bundle: Bundle, limits: Limits, given: Sequence[InputPath]) -> Iterator[Member]:
+    walk = BundleReader(bundle, limits, alone=len(given) == 1)
     for each in given:
         label, path = each.label, each.path
-        place = Place(label, "" if len(given) == 1 else f"{label}/", label)
+        place = FileLocation(label, "" if len(given) == 1 else f"{label}/", label)
         try:
             if len(each.paths) > 1:
                 parts = [partial(_opened, part, bundle.count) for part in each.paths]
-                yield from walk.stream(Joined(parts), place._replace(given=True))
+                yield from walk.stream(JoinedStream(parts), place._replace(given=True))
             elif pipes.is_pipe(path):
                 # What is piped in was written just now, as a file's time tells of others.
-                yield from walk.stream(pipes.stream(path, bundle.count), place._replace(given=True), None, time.time())
+                yield from walk.stream(
+                    pipes.open_pipe(path, bundle.count), place._replace(given=True), None, time.time()
+                )
             elif path.is_dir():
                 walk.mark(f"{label}/")
-                yield from walk.folder(path, place, machine=is_root(path))
+                yield from walk.folder(path, place, machine=is_machine_root(path))
             else:
                 yield from walk.file(path, place._replace(given=True))
         except OSError as error:
             raise _unreadable(path, error) from error
-        if walk.denied and path.is_dir() and is_root(path):
+        if walk.denied and path.is_dir() and is_machine_root(path):
             walk.note("", label, DENIED + HOW.format(walk.denied))
     walk.finish()
 
@@ -104,9 +114,9 @@ def _size(path: Path, limits: Limits) -> int:
         info = path.stat()
         if stat.S_ISDIR(info.st_mode):
             os.scandir(path).close()
-            return 0 if is_root(path) else folder.size(path, limits.members)
+            return 0 if is_machine_root(path) else folder.measure_folder(path, limits.members)
         if stat.S_ISREG(info.st_mode):
-            Disk(path, lambda _count: None).close()
+            CountingFile(path, lambda _count: None).close()
             return info.st_size
     except FileNotFoundError as error:
         raise PcmklogError(f"{_shown(path)} does not exist.") from error
@@ -121,23 +131,23 @@ def _unreadable(path: Path, error: OSError) -> PcmklogError:
     return PcmklogError(f"{_shown(path)} cannot be read: {error.strerror}.")
 
 
-def _given(paths: Sequence[Path]) -> list[Given]:
+def _given(paths: Sequence[Path]) -> list[InputPath]:
     """What the paths are, with the parts of split archives put together, in the order in which they were named."""
     by_name = {str(path): path for path in paths if path.is_file()}
-    if len(paths) == 1 and by_name and is_called_part(paths[0].name):  # who names one part means the whole archive
-        by_name |= {str(path): path for path in beside(paths[0]) if path.is_file()}
-    whole = split(by_name, _head) if len(by_name) > 1 else {}
+    if len(paths) == 1 and by_name and is_part_name(paths[0].name):  # who names one part means the whole archive
+        by_name |= {str(path): path for path in list_sibling_parts(paths[0]) if path.is_file()}
+    whole = group_split_archives(by_name, _head) if len(by_name) > 1 else {}
     of_whole = {part: stem for stem, parts in whole.items() for part in parts}
     groups: dict[str, tuple[Path, ...]] = {}
     for number, path in enumerate(paths):
         stem = of_whole.get(str(path))
         groups[stem or f"{number}:{path}"] = tuple(by_name[part] for part in whole[stem]) if stem else (path,)
     named = [Path(stem) if stem in whole else group[0] for stem, group in groups.items()]
-    return [Given(label, group) for label, group in zip(_labels(named), groups.values(), strict=True)]
+    return [InputPath(label, group) for label, group in zip(_labels(named), groups.values(), strict=True)]
 
 
 def _opened(path: Path, count: Callable[[int], None]) -> Stream:
-    return Disk(path, count).stream()
+    return CountingFile(path, count).stream()
 
 
 def _head(name: str) -> bytes:
@@ -146,19 +156,19 @@ def _head(name: str) -> bytes:
 
 
 def _shown(path: Path) -> str:
-    return names.printable(str(path))
+    return names.escape_unprintable(str(path))
 
 
-def own_name(path: Path) -> str:
-    """What a pipe or the root of a machine is called in reports; empty for everything that has a name."""
-    return pipes.name(path) or (hostname(path) if path.is_dir() and is_root(path) else "")
+def name_special_input(path: Path) -> str:
+    """Return the name in reports of a pipe or of a machine's root folder; "" for any other path."""
+    return pipes.name_pipe(path) or (read_hostname(path) if path.is_dir() and is_machine_root(path) else "")
 
 
 def _name(path: Path) -> str:
-    if given := own_name(path):
+    if given := name_special_input(path):
         return given
     # `.` and `..` have a name too.
-    return names.clean(path.name if path.name not in ("", "..") else path.resolve().name)
+    return names.sanitize_name(path.name if path.name not in ("", "..") else path.resolve().name)
 
 
 def _together(labels: Sequence[str]) -> str:

@@ -13,7 +13,7 @@ from typing import Any, Protocol, cast
 
 import zstandard
 
-from pcmklog.bundle.limits import Budget, Limits
+from pcmklog.bundle.limits import Limits, UnpackBudget
 from pcmklog.bundle.streams import CHUNK, BrokenError, LimitError, Stream
 
 try:  # a third of the time of zlib
@@ -30,7 +30,7 @@ FEED = 1 << 16
 
 
 class Decoder(Protocol):
-    """What bz2.BZ2Decompressor is."""
+    """An incremental decompressor with the interface of `bz2.BZ2Decompressor`."""
 
     @property
     def eof(self) -> bool: ...
@@ -83,7 +83,7 @@ class _Zstd(_Adapter):
 
 @dataclass(frozen=True)
 class Codec:
-    """A compression: its name and suffix, what a stream begins with, and what decodes one stream."""
+    """A compression format: its name, file suffix, magic bytes and decoder."""
 
     name: str
     suffix: str
@@ -122,15 +122,15 @@ ERRORS: tuple[type[Exception], ...] = (
 )
 
 
-def codec(head: bytes) -> Codec | None:
-    """The compression of what begins so, if any."""
+def detect_codec(head: bytes) -> Codec | None:
+    """Return the compression format that these first bytes indicate, or None."""
     return next((known for known in CODECS if head.startswith(known.starts)), None)
 
 
-class Decoded:
-    """The content of a compressed stream; several that follow each other are one, as pbzip2 leaves them."""
+class DecompressingReader:
+    """Reads compressed data, treating concatenated streams (as pbzip2 writes them) as one."""
 
-    def __init__(self, known: Codec, source: Stream, budget: Budget, limits: Limits) -> None:
+    def __init__(self, known: Codec, source: Stream, budget: UnpackBudget, limits: Limits) -> None:
         self._codec = known
         self._source = source
         self._budget = budget

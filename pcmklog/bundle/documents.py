@@ -18,10 +18,10 @@ MAGIC = (
 )
 
 
-def document(head: bytes) -> str:
-    r"""What a document is and what helps, as the end of a sentence; empty for everything else.
+def explain_unreadable_document(head: bytes) -> str:
+    r"""Return the end of a sentence on what to send instead of a document or image; "" for other files.
 
-    >>> document(b"%PDF-1.7\n")
+    >>> explain_unreadable_document(b"%PDF-1.7\n")
     'is a PDF document, which cannot be read: send the log file itself, or paste the lines into a text file.'
     """
     known = next(((name, cure) for starts, name, cure in MAGIC if head.startswith(starts)), None)

@@ -35,16 +35,16 @@ ASCII = re.compile(rb"[\t\n\r\x1b -~]")
 Convert = Callable[[bytes, bool], bytes]
 
 
-class Text(NamedTuple):
-    """A stream as the parsers want it; how it was encoded (empty: nothing was changed); zeros left out in front."""
+class Utf8Stream(NamedTuple):
+    """A stream converted to UTF-8, its original encoding ("" if unchanged) and the leading NUL bytes skipped."""
 
     stream: Stream
     encoding: str = ""
     zeros: int = 0
 
 
-def as_text(stream: Stream, head: int) -> Text:
-    """The stream from its first letter on, in UTF-8; `head` is how many bytes are looked at.  Binaries stay."""
+def convert_to_utf8(stream: Stream, head: int) -> Utf8Stream:
+    """Convert a text stream to UTF-8, detecting its encoding from `head` bytes; binary data is not converted."""
     zeros = _skip_zeros(stream, head)
     first = stream.head(head)
     mark, encoding = next(((mark, name) for mark, name in MARKS if first.startswith(mark)), (b"", ""))
@@ -57,7 +57,7 @@ def as_text(stream: Stream, head: int) -> Text:
         stream = Stream(_Converted(stream, _line_feeds).pull)
     if any(mark in first for mark in SEPARATED_BY) and b"\0" not in first and is_text(first):
         stream = Stream(_Converted(stream, _separated()).pull)
-    return Text(stream, SHOWN.get(encoding, encoding[:6].upper()), zeros)
+    return Utf8Stream(stream, SHOWN.get(encoding, encoding[:6].upper()), zeros)
 
 
 def _skip_zeros(stream: Stream, size: int) -> int:

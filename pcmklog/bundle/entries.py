@@ -17,7 +17,7 @@ ZONE_LINK = re.compile(r"(?:^|/)localtime$")
 
 @dataclass(frozen=True)
 class Entry:
-    """One name in an archive or folder.
+    """A file, link or special file in an archive or folder.
 
     `kind` tells what it is; `open` gives the content of a file, or raises BrokenError or OSError.  `target` is where
     a link points to, as it is written there; for a file of a folder that was reached over a link, the name of the file
@@ -33,17 +33,17 @@ class Entry:
     packed_size: int | None = None
 
 
-def nothing() -> Stream:
-    """The content of what has none."""
+def open_empty_stream() -> Stream:
+    """Return an empty stream, for entries that have no content."""
     return Stream(lambda _size: b"")
 
 
-def zone_link(name: str, target: str) -> bool:
-    """Whether it is the link by which a machine says in which zone it is, `/etc/localtime`."""
+def is_timezone_link(name: str, target: str) -> bool:
+    """Return whether a link is `/etc/localtime` and points to a time zone."""
     return ZONE_LINK.search(name) is not None and ZONE.search(target) is not None
 
 
-def written(entry: Entry) -> Entry:
-    """A link as a file that says where it leads."""
+def convert_link_to_file(entry: Entry) -> Entry:
+    """Return a link as a regular file whose content is the link's target."""
     said = f"{entry.target}\n".encode(errors="replace")
     return replace(entry, kind="file", open=lambda: Stream(io.BytesIO(said).read), size=len(said), target="")

@@ -23,10 +23,10 @@ ELF = b"\x7fELF"
 CORE = (b"\4\0", b"\0\4")  # e_type, in either order of bytes
 
 
-def what(path: str, head: bytes) -> str:
-    r"""What a file is; an empty string when neither its name nor its first bytes tell.
+def describe_file_type(path: str, head: bytes) -> str:
+    r"""Return the type of a file, judging by its first bytes or its name; "" if neither shows it.
 
-    >>> what("pengine/pe-input-3.bz2", b""), what("cores/core.41", b"\x7fELF\2\1\1" + bytes(9) + b"\4\0")
+    >>> describe_file_type("pengine/pe-input-3.bz2", b""), describe_file_type("cores/core.41", b"\x7fELF\2\1\1" + bytes(9) + b"\4\0")
     ('scheduler input', 'core dump')
     """
     if head.startswith(ELF):

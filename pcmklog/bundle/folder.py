@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
-from pcmklog.bundle.entries import Entry, nothing, zone_link
-from pcmklog.bundle.names import printable
-from pcmklog.bundle.parts import LOOKED_AT, Joined, split
-from pcmklog.bundle.streams import Disk, Stream
+from pcmklog.bundle.entries import Entry, is_timezone_link, open_empty_stream
+from pcmklog.bundle.names import escape_unprintable
+from pcmklog.bundle.parts import LOOKED_AT, JoinedStream, group_split_archives
+from pcmklog.bundle.streams import CountingFile, Stream
 from pcmklog.model import PcmklogError
 
 Count = Callable[[int], None]
@@ -19,8 +19,8 @@ Count = Callable[[int], None]
 Unreadable = Callable[[str, OSError], None]
 
 
-def folder_entries(root: Path, count: Count, unreadable: Unreadable) -> Iterator[Entry]:
-    """The entries below a folder, sorted.  Links to files inside of it are followed, others are not."""
+def read_folder(root: Path, count: Count, unreadable: Unreadable) -> Iterator[Entry]:
+    """Yield the entries below a folder in sorted order, following only links to files inside it."""
     real = Path(os.path.realpath(root))
 
     def failed(error: OSError) -> None:
@@ -29,46 +29,48 @@ def folder_entries(root: Path, count: Count, unreadable: Unreadable) -> Iterator
     for at, below, names in os.walk(real, onerror=failed):
         below.sort()
         linked = [name for name in below if Path(at, name).is_symlink()]
-        whole = split(names, partial(_head, at))
+        whole = group_split_archives(names, partial(_head, at))
         parts = {part: stem for stem, found in whole.items() for part in found}
         for name in sorted(names + linked):
             path = Path(at, name)
             stem = parts.get(name, "")
             try:
                 if not stem:
-                    yield entry(real, path, count)
+                    yield make_entry(real, path, count)
                 elif name == whole[stem][0]:
                     yield _joined(real, Path(at, stem), [Path(at, part) for part in whole[stem]], count)
             except OSError as error:
                 unreadable(path.relative_to(real).as_posix(), error)
 
 
-def size(root: Path, most: int) -> int:
-    """The bytes of all files below a folder; raises PcmklogError for more than `most` files."""
+def measure_folder(root: Path, most: int) -> int:
+    """Return the total bytes of the files below a folder; raise PcmklogError for more than `most` files."""
     total = 0
-    entries = folder_entries(root, lambda _count: None, lambda _path, _error: None)
+    entries = read_folder(root, lambda _count: None, lambda _path, _error: None)
     for number, found in enumerate(entries):
         if number >= most:
-            raise PcmklogError(f"{printable(str(root))} has more files than the limit `members` allows, {most:,}.")
+            raise PcmklogError(
+                f"{escape_unprintable(str(root))} has more files than the limit `members` allows, {most:,}."
+            )
         total += found.size or 0
     return total
 
 
-def entry(root: Path, path: Path, count: Count) -> Entry:
-    """What stands under a path below the root; raises OSError when it cannot be looked at."""
+def make_entry(root: Path, path: Path, count: Count) -> Entry:
+    """Build the entry for a path below `root`; raise OSError if it cannot be inspected."""
     name = path.relative_to(root).as_posix()
     info = path.lstat()
     if stat.S_ISREG(info.st_mode):
         return Entry(name, "file", partial(_open, path, count), info.st_size, info.st_mtime)
     if not stat.S_ISLNK(info.st_mode):
-        return Entry(name, "special", nothing, 0, info.st_mtime)
+        return Entry(name, "special", open_empty_stream, 0, info.st_mtime)
     return _link(root, path, name, count)
 
 
 def _head(folder: str, name: str) -> bytes:
     """The first bytes of a file; none of what cannot be read, which is noted when its turn comes."""
     try:
-        with Disk(Path(folder, name), lambda _count: None, follow=False) as file:
+        with CountingFile(Path(folder, name), lambda _count: None, follow=False) as file:
             return file.read(LOOKED_AT) if stat.S_ISREG(os.fstat(file.fileno()).st_mode) else b""
     except OSError:
         return b""
@@ -79,25 +81,25 @@ def _joined(root: Path, path: Path, parts: list[Path], count: Count) -> Entry:
     infos = [part.stat() for part in parts]
     opens = [partial(_open, part, count) for part in parts]
     size, mtime = sum(info.st_size for info in infos), infos[0].st_mtime
-    return Entry(path.relative_to(root).as_posix(), "file", partial(Joined, opens), size, mtime)
+    return Entry(path.relative_to(root).as_posix(), "file", partial(JoinedStream, opens), size, mtime)
 
 
 def _link(root: Path, path: Path, name: str, count: Count) -> Entry:
-    if zone_link(name, said := str(path.readlink())):
-        return Entry(name, "symlink", nothing, 0, None, said)
+    if is_timezone_link(name, said := str(path.readlink())):
+        return Entry(name, "symlink", open_empty_stream, 0, None, said)
     target = Path(os.path.realpath(path))
     if not target.is_relative_to(root):
-        return Entry(name, "symlink", nothing, 0, None, str(target))
+        return Entry(name, "symlink", open_empty_stream, 0, None, str(target))
     inside = target.relative_to(root).as_posix()
     if not target.is_file():
         # Relative to the link, as in an archive.
-        return Entry(name, "symlink", nothing, 0, None, os.path.relpath(target, path.parent))
+        return Entry(name, "symlink", open_empty_stream, 0, None, os.path.relpath(target, path.parent))
     info = target.stat()
     return Entry(name, "file", partial(_open, target, count), info.st_size, info.st_mtime, inside)
 
 
 def _open(path: Path, count: Count) -> Stream:
-    file = Disk(path, count, follow=False)
+    file = CountingFile(path, count, follow=False)
     if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         file.close()
         raise OSError(0, "it is no longer a regular file")

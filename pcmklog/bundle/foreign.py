@@ -16,14 +16,14 @@ from dataclasses import dataclass
 from functools import cache
 from typing import IO, Any
 
-from pcmklog.bundle.entries import Entry, nothing
-from pcmklog.bundle.limits import Budget
+from pcmklog.bundle.entries import Entry, open_empty_stream
+from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, Stream
 
 
 @cache
-def libarchive() -> Any:
-    """The package, None where it or the library behind it is missing; loaded when a bundle needs it."""
+def load_libarchive() -> Any:
+    """Import libarchive on first use; return None if the package or its shared library is missing."""
     import logging  # noqa: PLC0415
 
     logging.getLogger("libarchive").addHandler(logging.NullHandler())  # it writes its warnings to the terminal else
@@ -34,8 +34,8 @@ def libarchive() -> Any:
 
 
 @dataclass(frozen=True)
-class Foreign:
-    """A kind of file: what it begins with, the names of format and filter in libarchive, and what unpacks it by hand.
+class LibarchiveFormat:
+    """A format that needs libarchive: its magic bytes, libarchive's names for it, and a command that unpacks it.
 
     A compression holds one file and has the format `raw`.
     """
@@ -54,29 +54,31 @@ class Foreign:
 
 
 KINDS = (
-    Foreign("7-Zip", (b"7z\xbc\xaf\x27\x1c",), "7zip", "7z x"),
-    Foreign("RAR", (b"Rar!\x1a\x07\x00",), "rar", "unrar x"),
-    Foreign("RAR", (b"Rar!\x1a\x07\x01\x00",), "rar5", "unrar x"),
-    Foreign("cabinet", (b"MSCF\0\0\0\0",), "cab", "cabextract"),
-    Foreign("cpio", (b"070701", b"070702", b"070707", b"\xc7\x71"), "cpio", "cpio -idF"),
-    Foreign("RPM", (b"\xed\xab\xee\xdb",), "cpio", "rpm2archive", "all"),
-    Foreign("ar", (b"!<arch>\n",), "ar", "ar x"),
-    Foreign("lz4", (b"\x04\x22\x4d\x18", b"\x02\x21\x4c\x18"), "raw", "lz4 -d", "lz4", ".lz4"),
-    Foreign("compress", (b"\x1f\x9d",), "raw", "gzip -d", "compress", ".Z"),
-    Foreign("lzop", (b"\x89LZO\0\r\n\x1a\n",), "raw", "lzop -d", "lzop", ".lzo"),
-    Foreign("lzip", (b"LZIP\1",), "raw", "lzip -d", "lzip", ".lz"),
-    Foreign("lzma", (b"\x5d\0\0\x80\0", b"\x5d\0\0\0\x04", b"\x5d\0\0\0\x01"), "raw", "unlzma", "lzma", ".lzma"),
+    LibarchiveFormat("7-Zip", (b"7z\xbc\xaf\x27\x1c",), "7zip", "7z x"),
+    LibarchiveFormat("RAR", (b"Rar!\x1a\x07\x00",), "rar", "unrar x"),
+    LibarchiveFormat("RAR", (b"Rar!\x1a\x07\x01\x00",), "rar5", "unrar x"),
+    LibarchiveFormat("cabinet", (b"MSCF\0\0\0\0",), "cab", "cabextract"),
+    LibarchiveFormat("cpio", (b"070701", b"070702", b"070707", b"\xc7\x71"), "cpio", "cpio -idF"),
+    LibarchiveFormat("RPM", (b"\xed\xab\xee\xdb",), "cpio", "rpm2archive", "all"),
+    LibarchiveFormat("ar", (b"!<arch>\n",), "ar", "ar x"),
+    LibarchiveFormat("lz4", (b"\x04\x22\x4d\x18", b"\x02\x21\x4c\x18"), "raw", "lz4 -d", "lz4", ".lz4"),
+    LibarchiveFormat("compress", (b"\x1f\x9d",), "raw", "gzip -d", "compress", ".Z"),
+    LibarchiveFormat("lzop", (b"\x89LZO\0\r\n\x1a\n",), "raw", "lzop -d", "lzop", ".lzo"),
+    LibarchiveFormat("lzip", (b"LZIP\1",), "raw", "lzip -d", "lzip", ".lz"),
+    LibarchiveFormat(
+        "lzma", (b"\x5d\0\0\x80\0", b"\x5d\0\0\0\x04", b"\x5d\0\0\0\x01"), "raw", "unlzma", "lzma", ".lzma"
+    ),
 )
 
 
-def foreign(head: bytes) -> Foreign | None:
-    """What begins so, if it is one of these kinds."""
+def detect_libarchive_format(head: bytes) -> LibarchiveFormat | None:
+    """Return the libarchive format that these first bytes indicate, or None."""
     return next((kind for kind in KINDS if head.startswith(kind.starts)), None)
 
 
-def missing(kind: Foreign) -> str:
-    """What to do where libarchive is not there; empty where it is."""
-    if libarchive() is not None:
+def explain_missing_libarchive(kind: LibarchiveFormat) -> str:
+    """Return advice for a format if libarchive is not installed, or "" if it is."""
+    if load_libarchive() is not None:
         return ""
     what = (
         f"is {'an' if kind.name[0] in 'Ra' else 'a'} {kind.name} archive"
@@ -89,10 +91,10 @@ def missing(kind: Foreign) -> str:
     )
 
 
-def foreign_entries(
-    file: IO[bytes], kind: Foreign, budget: Budget, report: Callable[[BrokenError], None]
+def read_with_libarchive(
+    file: IO[bytes], kind: LibarchiveFormat, budget: UnpackBudget, report: Callable[[BrokenError], None]
 ) -> Iterator[Entry]:
-    """The entries of an archive; of a compression the one file in it, without a name.
+    """Yield the entries of an archive through libarchive; a compressed file has one entry without a name.
 
     The content of an entry is there until the next one.  `report` gets a sentence where the reading had to stop.
     """
@@ -106,27 +108,27 @@ def foreign_entries(
 
 
 @contextmanager
-def _opened(file: IO[bytes], kind: Foreign) -> Iterator[Any]:
+def _opened(file: IO[bytes], kind: LibarchiveFormat) -> Iterator[Any]:
     os.lseek(file.fileno(), 0, os.SEEK_SET)
     try:
-        with libarchive().fd_reader(file.fileno(), kind.format, kind.filter) as archive:
+        with load_libarchive().fd_reader(file.fileno(), kind.format, kind.filter) as archive:
             yield archive
-    except libarchive().ArchiveError as error:
+    except load_libarchive().ArchiveError as error:
         raise _broken(error, kind) from error
 
 
-def _entry(info: Any, kind: Foreign, budget: Budget) -> Entry:
+def _entry(info: Any, kind: LibarchiveFormat, budget: UnpackBudget) -> Entry:
     mtime = float(info.mtime) if info.mtime else None
     name = info.pathname if kind.is_archive else ""
     shown = name.decode("utf-8", "surrogateescape") if isinstance(name, bytes) else name or ""
     if info.issym or info.islnk:
-        return Entry(shown, "symlink" if info.issym else "hardlink", nothing, 0, mtime, info.linkpath or "/")
+        return Entry(shown, "symlink" if info.issym else "hardlink", open_empty_stream, 0, mtime, info.linkpath or "/")
     if not info.isfile:
-        return Entry(shown, "special", nothing, 0, mtime)
+        return Entry(shown, "special", open_empty_stream, 0, mtime)
     return Entry(shown, "file", lambda: Stream(_content(info, kind, budget)), info.size, mtime)
 
 
-def _content(info: Any, kind: Foreign, budget: Budget) -> Callable[[int], bytes]:
+def _content(info: Any, kind: LibarchiveFormat, budget: UnpackBudget) -> Callable[[int], bytes]:
     blocks = info.get_blocks(CHUNK)
     ready = memoryview(b"")
 
@@ -135,7 +137,7 @@ def _content(info: Any, kind: Foreign, budget: Budget) -> Callable[[int], bytes]
         if not ready:
             try:
                 data = next(blocks, b"")
-            except libarchive().ArchiveError as error:
+            except load_libarchive().ArchiveError as error:
                 raise _broken(error, kind) from error
             ready = memoryview(data[: budget.grant(len(data))])
         part, ready = ready[:size], ready[size:]
@@ -144,7 +146,7 @@ def _content(info: Any, kind: Foreign, budget: Budget) -> Callable[[int], bytes]
     return pull
 
 
-def _broken(error: Any, kind: Foreign) -> BrokenError:
+def _broken(error: Any, kind: LibarchiveFormat) -> BrokenError:
     """The error as a sentence."""
     said = (
         error.msg.decode("utf-8", "replace") if isinstance(error.msg, bytes) else error.msg or "no reason given"

@@ -15,14 +15,14 @@ REPORTS = {"analysis.txt", "events.txt", "sysinfo.txt"}
 NAMES = {"ha-log.txt", "description.txt", *CRMSH, *CRM_REPORT, *REPORTS}
 
 
-def marks(path: str) -> set[str]:
-    """What the name of a member says about the tool."""
+def find_tool_markers(path: str) -> set[str]:
+    """Return the markers in a member's path that indicate which tool made the bundle."""
     found = {name for name, known in (("sos", SOSREPORT), ("supportconfig", SUPPORTCONFIG)) if known.search(path)}
     return found | (NAMES & {re.split(r"[/!]", path)[-1]})
 
 
-def kind(seen: set[str]) -> str:
-    """The tool behind the marks of all members; the sosreport that holds a crm_report is a sosreport."""
+def detect_bundle_kind(seen: set[str]) -> str:
+    """Return the tool that made a bundle, from its markers; a sosreport that holds a crm_report is a sosreport."""
     if "sos" in seen:
         return "sosreport"
     if "supportconfig" in seen:

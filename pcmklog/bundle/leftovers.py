@@ -14,17 +14,17 @@ ADDED = re.compile(
 ESCAPED = re.compile(r"\\x[0-9a-f]{2}")
 
 
-def is_leftover(name: str) -> bool:
-    """Whether the system that packed an archive added this name.
+def is_os_metadata(name: str) -> bool:
+    """Return whether a file is metadata that macOS or Windows added to an archive.
 
-    >>> is_leftover("case/._corosync.conf"), is_leftover("__MACOSX/a/b"), is_leftover("case/corosync.conf")
+    >>> is_os_metadata("case/._corosync.conf"), is_os_metadata("__MACOSX/a/b"), is_os_metadata("case/corosync.conf")
     (True, True, False)
     """
     return ADDED.search(name) is not None
 
 
 def has_backslashes(names: Iterable[str]) -> bool:
-    r"""Whether the folders of an archive are told by backslashes, as .NET and old packers write them.
+    r"""Return whether an archive separates folders by backslashes, as .NET and old packers do.
 
     >>> has_backslashes(["node1\\messages", "readme.txt"]), has_backslashes(["a/b\\x2dc"])
     (True, False)

@@ -23,7 +23,7 @@ def format_size(size: int) -> str:
 
 @dataclass(frozen=True)
 class Limits:
-    """What a bundle may cost.  What is beyond is left out, with a note.
+    """Limits on how much of a bundle is read; whatever exceeds them is left out, with a note.
 
     `unpacked` counts every byte that a decompressor gives, whatever the layer.  One compressed file may give
     `expansion` times what it takes, once it gave `expansion_from` bytes: logs reach 200 times, gzip 1032, bzip2 and xz
@@ -43,8 +43,8 @@ class Limits:
 
 
 @dataclass
-class Budget:
-    """What is left of the bytes that may be unpacked, and how many compressed bytes gave those so far."""
+class UnpackBudget:
+    """The bytes that may still be unpacked, and the compressed bytes that were consumed so far."""
 
     left: int
     packed: float = 0

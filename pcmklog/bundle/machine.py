@@ -20,8 +20,8 @@ from functools import partial
 from pathlib import Path
 
 from pcmklog.bundle.entries import Entry
-from pcmklog.bundle.folder import Count, Unreadable, entry
-from pcmklog.bundle.names import printable
+from pcmklog.bundle.folder import Count, Unreadable, make_entry
+from pcmklog.bundle.names import escape_unprintable
 from pcmklog.bundle.streams import Stream
 
 ROTATED = r"(?:[.-][\w.-]*)?"
@@ -63,30 +63,32 @@ PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
 OF_A_ROOT = ("etc", "var/log", "usr/bin")
 
 
-def is_root(path: Path) -> bool:
-    """Whether the folder is the root of a machine."""
+def is_machine_root(path: Path) -> bool:
+    """Return whether a folder is the root of a machine's file system."""
     return path.resolve() == Path("/") or all((path / name).is_dir() for name in OF_A_ROOT)
 
 
-def hostname(root: Path) -> str:
-    """What the machine is called."""
+def read_hostname(root: Path) -> str:
+    """Return the host name of the machine whose root folder this is."""
     try:
         said = (root / "etc/hostname").read_text("utf-8", "replace").split()
     except OSError:
         said = []
-    return printable(said[0])[:255] if said else os.uname().nodename if root.resolve() == Path("/") else root.name
+    return (
+        escape_unprintable(said[0])[:255] if said else os.uname().nodename if root.resolve() == Path("/") else root.name
+    )
 
 
-def machine_entries(root: Path, count: Count, unreadable: Unreadable) -> Iterator[Entry]:
-    """The files below a root that tell of its cluster, sorted by their places."""
+def read_machine_files(root: Path, count: Count, unreadable: Unreadable) -> Iterator[Entry]:
+    """Yield the cluster's logs and configuration below a machine's root; for `/`, also status command output."""
     real = Path(os.path.realpath(root))
     if real == Path("/"):
-        yield from command_entries(unreadable)
+        yield from run_status_commands(unreadable)
     yield from _entries(real, (*PLACES, SCHEDULER_INPUTS), count, unreadable)
 
 
-def configuration(root: Path) -> Iterator[Entry]:
-    """The configuration files alone, as far as they can be read."""
+def read_machine_config(root: Path) -> Iterator[Entry]:
+    """Yield the readable cluster configuration files below a machine's root folder."""
     places = [(place, wanted) for place, wanted in PLACES if "/log" not in place]
     return _entries(Path(os.path.realpath(root)), places, lambda _count: None, lambda _path, _error: None)
 
@@ -98,13 +100,13 @@ def _entries(real: Path, places: Iterable[tuple[str, str]], count: Count, unread
         for path in _below(real, real / place, unreadable, deep=deep):
             if pattern.fullmatch(path.relative_to(real / place).as_posix()):
                 try:
-                    yield entry(real, path, count)
+                    yield make_entry(real, path, count)
                 except OSError as error:
                     unreadable(path.relative_to(real).as_posix(), error)
 
 
-def command_entries(unreadable: Unreadable) -> Iterator[Entry]:
-    """The output of the status commands that this machine has, where they have something to say."""
+def run_status_commands(unreadable: Unreadable) -> Iterator[Entry]:
+    """Run the status commands that this machine has, and yield an entry for each that prints something."""
     for command in (*COMMANDS, *COMMANDS_OF_ROOT):
         name = "status/" + "_".join(command).replace("*", "all")
         if command in COMMANDS_OF_ROOT and os.geteuid() != 0:

@@ -38,7 +38,7 @@ ENDINGS = {"text/html": ".html", "text/plain": ".txt"}
 
 
 def is_mail(head: bytes) -> bool:
-    r"""Whether the text begins with the header of a mail.
+    r"""Return whether a text begins with an email header.
 
     >>> is_mail(b"From: a@example.com\nSubject: Cluster\n\nText"), is_mail(b"From: node1\nNov 02 10:15:01 x: y\n")
     (True, False)
@@ -49,8 +49,8 @@ def is_mail(head: bytes) -> bool:
     return len(set(MAIL.findall(header))) >= 2 and all(FIELD.match(line) for line in header.splitlines())
 
 
-def once(mail: bytes) -> bytes:
-    """The mail without its text as HTML where the same stands there as plain text; lines keep their numbers."""
+def drop_html_alternative(mail: bytes) -> bytes:
+    """Blank out the HTML part of an email that also has the text as plain text, keeping the line numbers."""
     for found in ALTERNATIVE.finditer(mail):
         mark = b"--" + found[1]
         parts = mail.split(b"\n" + mark)
@@ -64,8 +64,8 @@ def once(mail: bytes) -> bytes:
     return mail
 
 
-def readable(mail: bytes) -> bytes:
-    """The mail without its encoded HTML, which becomes a file; lines keep their numbers."""
+def drop_encoded_html(mail: bytes) -> bytes:
+    """Blank out the quoted-printable HTML of an email, which is read as a file, keeping the line numbers."""
     marks = [re.escape(found[1]) for found in BOUNDARY.finditer(mail)]
     pieces = re.split(rb"(\n--(?:" + rb"|".join(marks) + rb"))", mail) if marks else [mail]
     for number, piece in enumerate(pieces):
@@ -75,10 +75,10 @@ def readable(mail: bytes) -> bytes:
     return b"".join(pieces)
 
 
-def sent(mail: bytes) -> float | None:
-    r"""When the mail was sent, the last of several, as its header says; its log is not younger.
+def parse_sent_time(mail: bytes) -> float | None:
+    r"""Return the latest `Date` header of one or more emails, in seconds since 1970, or None.
 
-    >>> sent(b"From: a@example.com\nDate: Fri, 20 Aug 2010 12:50:31 +0200\n\nDate: today")
+    >>> parse_sent_time(b"From: a@example.com\nDate: Fri, 20 Aug 2010 12:50:31 +0200\n\nDate: today")
     1282301431.0
     """
     found = []
@@ -91,9 +91,9 @@ def sent(mail: bytes) -> float | None:
     return max(found, default=None)
 
 
-def attached(mail: bytes) -> Iterator[Entry]:
-    """The files in a mail that its text does not show: attachments, and bodies that are encoded."""
-    parts = [(part, sent(each)) for each in NEXT.split(mail) for part in message_from_bytes(each).walk()]
+def extract_attachments(mail: bytes) -> Iterator[Entry]:
+    """Yield the attachments and the encoded bodies of an email as files."""
+    parts = [(part, parse_sent_time(each)) for each in NEXT.split(mail) for part in message_from_bytes(each).walk()]
     for number, (part, when) in enumerate(parts):
         encoding = str(part.get("content-transfer-encoding", "")).strip().lower()
         page = part.get_content_type() == "text/html" and encoding == "quoted-printable"

@@ -13,10 +13,10 @@ LONGEST = 1000
 UNSAFE = re.compile("[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
-def printable(text: str) -> str:
-    r"""The text with control characters and undecodable bytes as escapes.
+def escape_unprintable(text: str) -> str:
+    r"""Escape the control characters and undecodable bytes in a text.
 
-    >>> printable("mess\nages\udcff")
+    >>> escape_unprintable("mess\nages\udcff")
     'mess\\x0aages\\xff'
     """
     return UNSAFE.sub(_escape, text)
@@ -29,27 +29,27 @@ def _escape(found: re.Match[str]) -> str:
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}"
 
 
-def clean(name: str) -> str:
-    """The name inside the bundle: relative, without `.` and `..`, printable.
+def sanitize_name(name: str) -> str:
+    """Return a member's name as a printable relative path without `.` and `..`.
 
-    >>> clean("./a//b"), clean("/etc/passwd"), clean("../../x"), clean("/")
+    >>> sanitize_name("./a//b"), sanitize_name("/etc/passwd"), sanitize_name("../../x"), sanitize_name("/")
     ('a/b', 'etc/passwd', 'x', 'unnamed')
     """
     parts = [part for part in name.split("/") if part not in ("", ".", "..")]
-    return printable("/".join(parts))[:LONGEST] or "unnamed"
+    return escape_unprintable("/".join(parts))[:LONGEST] or "unnamed"
 
 
 def was_renamed(name: str) -> bool:
-    """Whether `clean` does more than to leave out what has no meaning, such as `./`."""
+    """Return whether `sanitize_name` changes more in a name than redundant parts such as `./`."""
     return name.startswith("/") or ".." in name.split("/") or len(name) > LONGEST or bool(UNSAFE.search(name))
 
 
-def symlink_target(path: str, target: str) -> str | None:
-    """Where a symbolic link leads inside the bundle; None when it leads out of it.
+def resolve_symlink(path: str, target: str) -> str | None:
+    """Return the path inside the bundle that a symbolic link points to, or None if it points outside.
 
-    >>> symlink_target("etc/corosync.conf", "../corosync.conf")
+    >>> resolve_symlink("etc/corosync.conf", "../corosync.conf")
     'corosync.conf'
-    >>> symlink_target("etc/shadow", "/etc/shadow"), symlink_target("a", "../b")
+    >>> resolve_symlink("etc/shadow", "/etc/shadow"), resolve_symlink("a", "../b")
     (None, None)
     """
     if target.startswith("/"):
@@ -62,13 +62,13 @@ def symlink_target(path: str, target: str) -> str | None:
             parts.pop()
         elif part not in ("", "."):
             parts.append(part)
-    return clean("/".join(parts)) if parts else ""
+    return sanitize_name("/".join(parts)) if parts else ""
 
 
-def folders(paths: Iterable[str]) -> set[str]:
-    """All folders and archives that the paths stand in.
+def collect_parent_folders(paths: Iterable[str]) -> set[str]:
+    """Return all folders and archives that contain any of the paths.
 
-    >>> sorted(folders(["a/b/c", "x.tar!y"]))
+    >>> sorted(collect_parent_folders(["a/b/c", "x.tar!y"]))
     ['', 'a', 'a/b', 'x.tar']
     """
     found = {""}
@@ -79,11 +79,11 @@ def folders(paths: Iterable[str]) -> set[str]:
     return found
 
 
-def unique(path: str, taken: dict[str, int]) -> str:
-    """The path, with a number when it is taken; `taken` holds the last number that each path got.
+def make_unique(path: str, taken: dict[str, int]) -> str:
+    """Return the path, with a number appended if it is taken; `taken` has the last number of each path.
 
     >>> taken = {}
-    >>> unique("messages", taken), unique("messages", taken), unique("messages", taken)
+    >>> make_unique("messages", taken), make_unique("messages", taken), make_unique("messages", taken)
     ('messages', 'messages (2)', 'messages (3)')
     """
     found = path

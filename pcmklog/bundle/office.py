@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from typing import IO
 
 from pcmklog.bundle.entries import Entry, Report
-from pcmklog.bundle.limits import Budget
+from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LimitError, Stream
-from pcmklog.bundle.zips import zip_entries
+from pcmklog.bundle.zips import read_zip
 from pcmklog.lazy_regex import compile_lazily
 
 ZIP = b"PK\x03\x04"
@@ -28,13 +28,13 @@ MAX_EXPANSION = 200
 MAX_EXPANSION_FROM_BYTES = 8 << 20
 
 
-def is_office(head: bytes) -> bool:
-    """Whether a file begins as such a document."""
+def is_office_document(head: bytes) -> bool:
+    """Return whether these first bytes are those of a Microsoft Office or LibreOffice document."""
     return head.startswith(ZIP) and any(mark in head[:400] for mark in OFFICE)
 
 
-def text(file: IO[bytes], budget: Budget, report: Report) -> Stream:
-    """The text of a document, as XML; `report` gets a sentence about what cannot be read."""
+def extract_text_xml(file: IO[bytes], budget: UnpackBudget, report: Report) -> Stream:
+    """Return the XML that holds the text of an office document; `report` is called for what cannot be read."""
     pieces = _pieces(file, budget, report)
     ready = b""
 
@@ -60,11 +60,11 @@ def _check_expansion(entry: Entry) -> None:
         )
 
 
-def _pieces(file: IO[bytes], budget: Budget, report: Report) -> Iterator[bytes]:
+def _pieces(file: IO[bytes], budget: UnpackBudget, report: Report) -> Iterator[bytes]:
     yield b"<text>"
     pictures = False
     for wanted in (STRINGS, TEXTS):
-        for entry in zip_entries(file, budget, report):
+        for entry in read_zip(file, budget, report):
             pictures = pictures or PICTURES.match(entry.name) is not None
             if not wanted.fullmatch(entry.name):
                 continue

@@ -14,7 +14,7 @@ from contextlib import closing
 from pathlib import Path
 
 from pcmklog.bundle import decode
-from pcmklog.bundle.foreign import foreign
+from pcmklog.bundle.foreign import detect_libarchive_format
 from pcmklog.bundle.streams import Stream
 from pcmklog.bundle.tars import is_tar
 from pcmklog.bundle.text import is_text
@@ -32,27 +32,32 @@ LAST = 1 << 20  # the number of a last part, which has none in its name
 Open = Callable[[], Stream]
 
 
-def begins_archive(head: bytes) -> bool:
-    """Whether an archive or a compressed file begins so."""
-    return decode.codec(head) is not None or is_tar(head) or is_zip(head) or foreign(head) is not None
+def is_archive_header(head: bytes) -> bool:
+    """Return whether these first bytes are those of an archive or a compressed file."""
+    return (
+        decode.detect_codec(head) is not None
+        or is_tar(head)
+        or is_zip(head)
+        or detect_libarchive_format(head) is not None
+    )
 
 
-def is_called_part(name: str) -> bool:
-    """Whether people call a part of a split archive so."""
+def is_part_name(name: str) -> bool:
+    """Return whether a file name looks like that of a part of a split archive."""
     return CALLED_PART.search(name) is not None
 
 
 def is_first_part(name: str, head: bytes) -> bool:
-    """Whether a file is the first part of a split archive, by its name and its beginning."""
-    return FIRST_PART.search(name) is not None and begins_archive(head)
+    """Return whether a file is the first part of a split archive, judging by its name and first bytes."""
+    return FIRST_PART.search(name) is not None and is_archive_header(head)
 
 
-def place(name: str) -> tuple[str, int] | None:
-    """The name of the whole, and which part this may be, counted from where the numbers begin.
+def parse_part_name(name: str) -> tuple[str, int] | None:
+    """Parse the name of a part of a split archive into the archive's name and the part's number, or None.
 
-    >>> place("case.tar.gz.part2"), place("case.7z.001"), place("case.tar.ab"), place("xaa")
+    >>> parse_part_name("case.tar.gz.part2"), parse_part_name("case.7z.001"), parse_part_name("case.tar.ab"), parse_part_name("xaa")
     (('case.tar.gz', 2), ('case.7z', 1), ('case.tar', 1), ('x', 0))
-    >>> place("case.z02")
+    >>> parse_part_name("case.z02")
     ('case.zip', 2)
     """
     if volume := VOLUME.match(name):
@@ -68,15 +73,15 @@ def place(name: str) -> tuple[str, int] | None:
     return found["stem"], number
 
 
-def split(names: Iterable[str], head: Callable[[str], bytes]) -> dict[str, list[str]]:
-    """The names of split archives, with their parts in order; `head` gives the first bytes of a file.
+def group_split_archives(names: Iterable[str], head: Callable[[str], bytes]) -> dict[str, list[str]]:
+    """Map the name of each split archive to its parts in order; `head` returns the first bytes of a file.
 
     Parts that stand alone, or that have a gap, are no such archive.
     """
     groups: dict[str, dict[int, str]] = defaultdict(dict)
     known = set(names)
     for name in known:
-        if found := place(name):
+        if found := parse_part_name(name):
             groups[found[0]][found[1]] = name
             if VOLUME.match(name) and found[0] in known:
                 groups[found[0]][LAST] = found[0]
@@ -87,14 +92,14 @@ def split(names: Iterable[str], head: Callable[[str], bytes]) -> dict[str, list[
         order = sorted(numbered)
         if len(order) > 1 and order[0] in (0, 1) and order[-1] - order[0] == len(order) - 1:
             parts = [numbered[number] for number in order]
-            if begins_archive(head(parts[0])) and not any(_is_whole(head(part)) for part in parts[1:]):
+            if is_archive_header(head(parts[0])) and not any(_is_whole(head(part)) for part in parts[1:]):
                 whole[stem] = parts
     return whole
 
 
-def beside(path: Path) -> list[Path]:
-    """The files in the folder of one that may be parts of the same split archive, with that one."""
-    stems = {path.name, *(found[:1] if (found := place(path.name)) else ())}
+def list_sibling_parts(path: Path) -> list[Path]:
+    """Return a file and those in its folder that may be parts of the same split archive."""
+    stems = {path.name, *(found[:1] if (found := parse_part_name(path.name)) else ())}
     try:
         return [other for other in path.parent.iterdir() if stems & {other.name, _stem(other.name)}]
     except OSError:
@@ -102,16 +107,16 @@ def beside(path: Path) -> list[Path]:
 
 
 def _stem(name: str) -> str:
-    found = place(name)
+    found = parse_part_name(name)
     return found[0] if found else ""
 
 
 def _is_whole(head: bytes) -> bool:
-    return not head or begins_archive(head) or is_text(head)
+    return not head or is_archive_header(head) or is_text(head)
 
 
-class Joined(Stream):
-    """The parts as one stream; each is opened when it is its turn."""
+class JoinedStream(Stream):
+    """The parts of a split archive as one stream; each is opened when it is reached."""
 
     def __init__(self, parts: Sequence[Open]) -> None:
         super().__init__(self._next)

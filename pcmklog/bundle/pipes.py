@@ -15,14 +15,14 @@ OPENED = re.compile(r"/(?:dev|proc/self)/fd/(\d+)$")
 
 
 def is_pipe(path: Path) -> bool:
-    """Whether it is read as a stream: standard input in any case; raises OSError for what is not there."""
+    """Return whether a path is standard input, a pipe or a socket; raise OSError if it does not exist."""
     return str(path) in STANDARD or stat.S_ISFIFO(path.stat().st_mode) or stat.S_ISSOCK(path.stat().st_mode)
 
 
-def name(path: Path) -> str:
-    """What the stream is called in reports; empty for a path that names a file itself.
+def name_pipe(path: Path) -> str:
+    """Return the name of a pipe in reports, such as `stdin`; "" for an ordinary path.
 
-    >>> name(Path("-")), name(Path("/dev/fd/63")), name(Path("case.tar"))
+    >>> name_pipe(Path("-")), name_pipe(Path("/dev/fd/63")), name_pipe(Path("case.tar"))
     ('stdin', 'pipe63', '')
     """
     if str(path) in STANDARD:
@@ -32,12 +32,12 @@ def name(path: Path) -> str:
 
 
 def is_terminal(path: Path) -> bool:
-    """Whether it is standard input and somebody would have to type the log."""
+    """Return whether a path is standard input and that is a terminal."""
     return str(path) in STANDARD and os.isatty(0)
 
 
-def stream(path: Path, count: Callable[[int], None]) -> Stream:
-    """What comes through it; waits for whoever writes."""
+def open_pipe(path: Path, count: Callable[[int], None]) -> Stream:
+    """Open a pipe or standard input as a stream, waiting for a writer."""
     # Standard input may be a socket, which no path opens.
     descriptor = os.dup(0) if str(path) in STANDARD else os.open(path, os.O_RDONLY | os.O_CLOEXEC)
 

@@ -6,7 +6,7 @@ In a real log the clock advances, so new lines keep coming.
 
 from __future__ import annotations
 
-from pcmklog.bundle.limits import Budget, Limits
+from pcmklog.bundle.limits import Limits, UnpackBudget
 from pcmklog.bundle.streams import LimitError, Stream
 
 PROBE_BYTES = 1 << 16
@@ -14,9 +14,9 @@ LINE_BYTES = 128  # a longer line counts as several
 
 
 class RepetitionGuard:
-    """Passes a stream on until too many lines in a row are repeats and came from too few compressed bytes."""
+    """Guards against decompression bombs: stops a highly compressed stream that repeats lines without end."""
 
-    def __init__(self, source: Stream, limits: Limits, budget: Budget) -> None:
+    def __init__(self, source: Stream, limits: Limits, budget: UnpackBudget) -> None:
         self._source = source
         self._limits = limits
         self._budget = budget

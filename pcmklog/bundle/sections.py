@@ -36,24 +36,24 @@ LONGEST_NAME = 120
 
 
 class Section(NamedTuple):
-    """One file or output: its name (empty for what stands before the first), the number of its first line, its text."""
+    """One file or command output in a supportconfig text: its name ("" for the preamble), first line and content."""
 
     name: str
     first_line: int
     stream: Stream
 
 
-def is_sectioned(head: bytes) -> bool:
-    r"""Whether the text that begins so has sections.
+def has_sections(head: bytes) -> bool:
+    r"""Return whether these first bytes have a section header as SUSE's supportconfig writes it.
 
-    >>> is_sectioned(b"Intro\n#==[ Command ]====#\n# /bin/date\n"), is_sectioned(b"echo '#==[ Note ]==#'\n# x\n")
+    >>> has_sections(b"Intro\n#==[ Command ]====#\n# /bin/date\n"), has_sections(b"echo '#==[ Note ]==#'\n# x\n")
     (True, False)
     """
     return MARK in head and any(_begins_line(head, m.start()) for m in HEADER.finditer(head))
 
 
-def sections(stream: Stream) -> Iterator[Section]:
-    """The sections in one pass; the stream of each is valid until the next one.  Lines of headers belong to none."""
+def split_sections(stream: Stream) -> Iterator[Section]:
+    """Yield the sections of a supportconfig text without their headers; each is valid until the next one."""
     text = _Text(stream)
     taken: dict[str, int] = {}
     if text.filled():
@@ -61,7 +61,7 @@ def sections(stream: Stream) -> Iterator[Section]:
     while (title := text.next_title()) is not None:
         tail = TAIL.search(title)
         if tail is None or not tail["gone"]:
-            name = names.unique(_name(title[: tail.start()] if tail else title), taken)
+            name = names.make_unique(_name(title[: tail.start()] if tail else title), taken)
             yield Section(name, text.line, Stream(text.pull))
 
 
@@ -72,8 +72,8 @@ def _name(title: str) -> str:
     ('etc/hosts', 'chronyc_-n_tracking', 'rpm_-qa_sort')
     """
     if re.fullmatch(r"/\S+", title) and not re.match(r"/(?:usr/)?s?bin/", title):
-        return names.clean(title)
-    return names.clean(NO_NAME.sub("_", PROGRAM.sub("", title.strip())).strip("_")[:LONGEST_NAME])
+        return names.sanitize_name(title)
+    return names.sanitize_name(NO_NAME.sub("_", PROGRAM.sub("", title.strip())).strip("_")[:LONGEST_NAME])
 
 
 def _begins_line(data: bytes, at: int) -> bool:

@@ -12,7 +12,7 @@ LOCKED = "It is encrypted: unpack it with `{}` and its password, and name the fo
 
 
 class BrokenError(Exception):
-    """The bytes end here although more were to come; the text is a sentence, the code that of the note."""
+    """A stream ended early; the message is a sentence for the user, and the code is that of its note."""
 
     def __init__(self, text: str, code: str = "LOG003") -> None:
         super().__init__(text)
@@ -20,21 +20,21 @@ class BrokenError(Exception):
 
 
 class LimitError(BrokenError):
-    """The bytes end here because of a limit, which the text names."""
+    """A stream was cut off by a limit, which the message names."""
 
     def __init__(self, text: str) -> None:
         super().__init__(text, "")
 
 
 class Stream(io.RawIOBase):
-    """What `pull` gives, with a look ahead.
+    """A binary stream that is read once from the function `pull`, with look-ahead.
 
     `pull(size)` gives up to `size` bytes, an empty string at the end, or raises BrokenError.  The latter is an end
     like any other to the reader: whoever hands the stream out looks at `failure` afterwards.  `file` is the file
     itself when the bytes are those of a file on the disk.
     """
 
-    def __init__(self, pull: Callable[[int], bytes], file: Disk | None = None) -> None:
+    def __init__(self, pull: Callable[[int], bytes], file: CountingFile | None = None) -> None:
         super().__init__()
         self.file = file
         self.failure: BrokenError | None = None
@@ -99,8 +99,8 @@ class Stream(io.RawIOBase):
         return part
 
 
-class Disk(io.FileIO):
-    """A file on the disk that tells how many of its bytes were read.
+class CountingFile(io.FileIO):
+    """A file on disk that reports how many of its bytes were read.
 
     Opened so that neither a pipe without a writer nor a tape holds us up; only a regular file is read.
     """

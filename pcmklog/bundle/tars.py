@@ -8,8 +8,8 @@ import tarfile
 from collections.abc import Callable, Iterator
 from typing import Literal, Self
 
-from pcmklog.bundle.entries import Entry, Report, nothing
-from pcmklog.bundle.limits import Budget
+from pcmklog.bundle.entries import Entry, Report, open_empty_stream
+from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, BrokenError, Stream
 
 BLOCK = 512
@@ -20,7 +20,7 @@ ERRORS = (tarfile.TarError, ValueError, LookupError, ArithmeticError, RuntimeErr
 
 
 def is_tar(head: bytes) -> bool:
-    """Whether a tar archive begins so: the checksum of the first header fits, or its magic is there."""
+    """Return whether these first bytes are a tar header, judging by its magic or its checksum."""
     if head[257:262] == b"ustar":
         return True
     if len(head) < BLOCK:
@@ -32,8 +32,8 @@ def is_tar(head: bytes) -> bool:
     return True
 
 
-def tar_entries(stream: Stream, budget: Budget, report: Report) -> Iterator[Entry]:
-    """The entries of a tar.  `report` gets a sentence when the archive ends too early or is damaged."""
+def read_tar(stream: Stream, budget: UnpackBudget, report: Report) -> Iterator[Entry]:
+    """Yield the entries of a tar archive; `report` is called with a sentence if it is truncated or damaged."""
     feed = _Feed(stream)
     try:
         with _opened(feed) as tar:
@@ -115,11 +115,11 @@ def _skip(tar: tarfile.TarFile, feed: _Feed) -> None:
         raise tarfile.ReadError("unexpected end of data")
 
 
-def _entry(tar: tarfile.TarFile, feed: _Feed, info: tarfile.TarInfo, budget: Budget) -> Entry:
+def _entry(tar: tarfile.TarFile, feed: _Feed, info: tarfile.TarInfo, budget: UnpackBudget) -> Entry:
     mtime = float(info.mtime)
     known = mtime if math.isfinite(mtime) else None
     if not info.isreg():
-        return Entry(info.name, _kind(info), nothing, 0, known, info.linkname)
+        return Entry(info.name, _kind(info), open_empty_stream, 0, known, info.linkname)
     pull = _sparse(tar, info, budget) if info.issparse() else _content(feed, info)
     return Entry(info.name, "file", lambda: Stream(pull), info.size, known)
 
@@ -143,7 +143,7 @@ def _content(feed: _Feed, info: tarfile.TarInfo) -> Callable[[int], bytes]:
     return pull
 
 
-def _sparse(tar: tarfile.TarFile, info: tarfile.TarInfo, budget: Budget) -> Callable[[int], bytes]:
+def _sparse(tar: tarfile.TarFile, info: tarfile.TarInfo, budget: UnpackBudget) -> Callable[[int], bytes]:
     file = tar.extractfile(info)
 
     def pull(size: int) -> bytes:

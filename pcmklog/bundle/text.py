@@ -11,7 +11,7 @@ MOST = 0.15
 
 
 def is_text(head: bytes) -> bool:
-    r"""Whether the first bytes look like text.
+    r"""Return whether the first bytes look like text.
 
     Logs hold some bytes of other encodings, and after a crash long runs of NUL, which do not count.
 

@@ -12,23 +12,28 @@ from pathlib import Path
 from typing import IO, NamedTuple
 
 from pcmklog.bundle import decode, kinds, names, office
-from pcmklog.bundle.documents import document
-from pcmklog.bundle.encodings import as_text
-from pcmklog.bundle.entries import Entry, written, zone_link
+from pcmklog.bundle.documents import explain_unreadable_document
+from pcmklog.bundle.encodings import convert_to_utf8
+from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
 from pcmklog.bundle.files import JOURNAL
-from pcmklog.bundle.folder import folder_entries
-from pcmklog.bundle.foreign import Foreign, foreign, foreign_entries, missing
-from pcmklog.bundle.leftovers import is_leftover
-from pcmklog.bundle.limits import Budget, LimitNote, Limits, format_size
-from pcmklog.bundle.machine import machine_entries
-from pcmklog.bundle.mail import attached, is_mail, once, readable, sent
-from pcmklog.bundle.parts import is_called_part
+from pcmklog.bundle.folder import read_folder
+from pcmklog.bundle.foreign import (
+    LibarchiveFormat,
+    detect_libarchive_format,
+    explain_missing_libarchive,
+    read_with_libarchive,
+)
+from pcmklog.bundle.leftovers import is_os_metadata
+from pcmklog.bundle.limits import LimitNote, Limits, UnpackBudget, format_size
+from pcmklog.bundle.machine import read_machine_files
+from pcmklog.bundle.mail import drop_encoded_html, drop_html_alternative, extract_attachments, is_mail, parse_sent_time
+from pcmklog.bundle.parts import is_part_name
 from pcmklog.bundle.repetition import RepetitionGuard
-from pcmklog.bundle.sections import is_sectioned, sections
-from pcmklog.bundle.streams import CHUNK, BrokenError, Disk, LimitError, Stream
-from pcmklog.bundle.tars import is_tar, tar_entries
+from pcmklog.bundle.sections import has_sections, split_sections
+from pcmklog.bundle.streams import CHUNK, BrokenError, CountingFile, LimitError, Stream
+from pcmklog.bundle.tars import is_tar, read_tar
 from pcmklog.bundle.text import is_text
-from pcmklog.bundle.zips import is_zip, zip_entries
+from pcmklog.bundle.zips import is_zip, read_zip
 from pcmklog.model import Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16
@@ -43,8 +48,8 @@ ENCODED = "It is saved as {}, which Corosync cannot read: on the node this file 
 LONGEST_CHAIN = 40
 
 
-class Place(NamedTuple):
-    """Where a file stands: `label` in notes, `prefix` before the members it holds, `path` when it is a plain file.
+class FileLocation(NamedTuple):
+    """The location of a file in a bundle: `label` for notes, `prefix` for its members, `path` if it is plain.
 
     `given` means that the user named this file; `first_line` is that of a section in its text.
     """
@@ -56,8 +61,8 @@ class Place(NamedTuple):
     first_line: int = 1
 
 
-class Walk:
-    """The way through a bundle; gives members and fills in the bundle.
+class BundleReader:
+    """Traverses folders and nested archives, yielding their members and recording notes in the bundle.
 
     Memory holds the names of members, no more than `Limits.members`, and nothing of their content.
     """
@@ -66,28 +71,28 @@ class Walk:
         self._bundle = bundle
         self._limits = limits
         self._alone = alone
-        self._budget = Budget(limits.unpacked)
+        self._budget = UnpackBudget(limits.unpacked)
         self._paths: dict[str, int] = {}
         self._marks: set[str] = set()
         self._entries = 0
         self.denied = 0  # files and folders that this user may not read
 
-    def folder(self, root: Path, place: Place, *, machine: bool = False) -> Iterator[Member]:
+    def folder(self, root: Path, place: FileLocation, *, machine: bool = False) -> Iterator[Member]:
         """The members of a folder; of the root of a `machine` what tells of its cluster."""
 
         def unreadable(path: str, error: OSError) -> None:
-            self._unreadable(place.prefix + names.clean(path), error)
+            self._unreadable(place.prefix + names.sanitize_name(path), error)
 
-        entries = machine_entries if machine else folder_entries
+        entries = read_machine_files if machine else read_folder
         yield from self._all(entries(root, self._bundle.count, unreadable), place, 0)
 
-    def file(self, path: Path, place: Place) -> Iterator[Member]:
+    def file(self, path: Path, place: FileLocation) -> Iterator[Member]:
         """The members of a file: itself, or what it holds if it is an archive."""
         info = path.stat()
-        yield from self.stream(Disk(path, self._bundle.count).stream(), place, info.st_size, info.st_mtime)
+        yield from self.stream(CountingFile(path, self._bundle.count).stream(), place, info.st_size, info.st_mtime)
 
     def stream(
-        self, stream: Stream, place: Place, size: int | None = None, mtime: float | None = None
+        self, stream: Stream, place: FileLocation, size: int | None = None, mtime: float | None = None
     ) -> Iterator[Member]:
         """The members of what comes as a stream."""
         with stream:
@@ -104,9 +109,9 @@ class Walk:
 
     def mark(self, path: str) -> None:
         """Looks whether a name tells which tool made the bundle."""
-        if not (found := kinds.marks(path)) <= self._marks:
+        if not (found := kinds.find_tool_markers(path)) <= self._marks:
             self._marks |= found
-            self._bundle.kind = kinds.kind(self._marks)
+            self._bundle.kind = kinds.detect_bundle_kind(self._marks)
 
     def finish(self) -> None:
         """Notes that the end was not reached; else everything was read, the padding of archives too."""
@@ -128,17 +133,17 @@ class Walk:
         self.note("", label, f"It {text}")
 
     def _open(
-        self, stream: Stream, place: Place, size: int | None, mtime: float | None, layer: int
+        self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         head = stream.head(HEAD)
-        known = decode.codec(head)
-        other = foreign(head)
+        known = decode.detect_codec(head)
+        other = detect_libarchive_format(head)
         packed = known or other or is_tar(head) or is_zip(head)
-        if said := document(head):
+        if said := explain_unreadable_document(head):
             self._without(place, said)
             if not place.given:
                 yield from self._plain(stream, place, size, mtime)
-        elif office.is_office(head) and layer < self._limits.layers:
+        elif office.is_office_document(head) and layer < self._limits.layers:
             yield from self._office(stream, place, mtime, layer + 1)
         elif packed and layer >= self._limits.layers:
             self.note(
@@ -156,17 +161,17 @@ class Walk:
         else:
             yield from self._text(stream, place, size, mtime, layer)
 
-    def _office(self, stream: Stream, place: Place, mtime: float | None, layer: int) -> Iterator[Member]:
+    def _office(self, stream: Stream, place: FileLocation, mtime: float | None, layer: int) -> Iterator[Member]:
         with self._seekable(stream, place) as file:
             report = partial(self.note, "", place.label)
-            text = office.text(file, self._budget, report)
+            text = office.extract_text_xml(file, self._budget, report)
             yield from self._text(text, place, None, mtime, layer)
             self._ended(text, place.label)
 
     def _text(
-        self, stream: Stream, place: Place, size: int | None, mtime: float | None, layer: int
+        self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
     ) -> Iterator[Member]:
-        text, encoding, zeros = as_text(stream, HEAD)
+        text, encoding, zeros = convert_to_utf8(stream, HEAD)
         if layer:
             text = Stream(RepetitionGuard(text, self._limits, self._budget).pull)
         head = text.head(HEAD)
@@ -176,33 +181,35 @@ class Walk:
             self.note("", place.label, ENCODED.format(encoding))
         if is_mail(head) and layer < self._limits.layers:
             yield from self._mail(text, place, mtime, layer + 1)
-        elif is_sectioned(head):
+        elif has_sections(head):
             yield from self._sections(text, place, mtime)
         elif not place.given or self._readable(stream, head, place, zeros):
             yield from self._plain(text, place, size, mtime)
         if layer:
             self._ended(text, place.label)
 
-    def _mail(self, stream: Stream, place: Place, mtime: float | None, layer: int) -> Iterator[Member]:
+    def _mail(self, stream: Stream, place: FileLocation, mtime: float | None, layer: int) -> Iterator[Member]:
         """A mail as a text, and what is attached to it."""
-        text = once(stream.read(MAX_MAIL_BYTES))
+        text = drop_html_alternative(stream.read(MAX_MAIL_BYTES))
         if stream.head(1):
             said = f"Only its first {format_size(MAX_MAIL_BYTES)} were read, the limit for mails."
             self.note("", place.label, said, limit=True)
-        yield from self._plain(Stream(io.BytesIO(readable(text)).read), place, len(text), sent(text) or mtime)
-        yield from self._all(attached(text), place._replace(prefix=f"{place.path}!"), layer)
+        yield from self._plain(
+            Stream(io.BytesIO(drop_encoded_html(text)).read), place, len(text), parse_sent_time(text) or mtime
+        )
+        yield from self._all(extract_attachments(text), place._replace(prefix=f"{place.path}!"), layer)
 
     def _decoded(
-        self, known: decode.Codec, packed: Stream, place: Place, mtime: float | None, layer: int
+        self, known: decode.Codec, packed: Stream, place: FileLocation, mtime: float | None, layer: int
     ) -> Iterator[Member]:
-        stream = Stream(decode.Decoded(known, packed, self._budget, self._limits).pull)
+        stream = Stream(decode.DecompressingReader(known, packed, self._budget, self._limits).pull)
         if place.given:
             place = place._replace(path=place.path.removesuffix(known.suffix) or place.path)
         yield from self._open(stream, place, None, mtime, layer)
         self._ended(stream, place.label)
 
-    def _sections(self, stream: Stream, place: Place, mtime: float | None) -> Iterator[Member]:
-        for section in sections(stream):
+    def _sections(self, stream: Stream, place: FileLocation, mtime: float | None) -> Iterator[Member]:
+        for section in split_sections(stream):
             self._entries += 1
             if self._entries > self._limits.members:
                 self._too_many(place)
@@ -212,26 +219,26 @@ class Walk:
                 section.stream, place._replace(path=path, first_line=section.first_line), None, mtime
             )
 
-    def _archive(self, stream: Stream, head: bytes, place: Place, layer: int) -> Iterator[Member]:
+    def _archive(self, stream: Stream, head: bytes, place: FileLocation, layer: int) -> Iterator[Member]:
         def report(text: str) -> None:
             # When the stream below broke, that is the reason, and gets the note.
             if not stream.failure:
                 self._damaged(place.label, BrokenError(text))
 
         if is_tar(head):
-            yield from self._all(tar_entries(stream, self._budget, report), place, layer)
+            yield from self._all(read_tar(stream, self._budget, report), place, layer)
             return
         with self._seekable(stream, place) as file:
-            yield from self._all(zip_entries(file, self._budget, report), place, layer)
+            yield from self._all(read_zip(file, self._budget, report), place, layer)
 
     def _foreign(
-        self, kind: Foreign, stream: Stream, place: Place, mtime: float | None, layer: int
+        self, kind: LibarchiveFormat, stream: Stream, place: FileLocation, mtime: float | None, layer: int
     ) -> Iterator[Member]:
-        if said := missing(kind):
+        if said := explain_missing_libarchive(kind):
             self._without(place, said)
             return
         with self._seekable(stream, place) as file:
-            entries = foreign_entries(file, kind, self._budget, partial(self._damaged, place.label))
+            entries = read_with_libarchive(file, kind, self._budget, partial(self._damaged, place.label))
             if kind.is_archive:
                 yield from self._all(entries, place, layer)
                 return
@@ -241,14 +248,14 @@ class Walk:
                     yield from self._open(content, place._replace(path=path or place.path), None, mtime, layer)
                 self._ended(content, place.label)
 
-    def _without(self, place: Place, said: str) -> None:
+    def _without(self, place: FileLocation, said: str) -> None:
         """What this machine cannot unpack."""
         if place.given:
             self.reject(place.label, said)
         else:
             self.note("", place.label, f"It {said}")
 
-    def _seekable(self, stream: Stream, place: Place) -> AbstractContextManager[IO[bytes]]:
+    def _seekable(self, stream: Stream, place: FileLocation) -> AbstractContextManager[IO[bytes]]:
         """The zip itself when it stands on the disk, or a copy that has no name."""
         if stream.file is not None:
             return nullcontext(stream.file)
@@ -259,15 +266,15 @@ class Walk:
             self.note("", place.label, f"Only its first {copy.tell():,} bytes were read (limit `spooled`).", limit=True)
         return copy
 
-    def _plain(self, stream: Stream, place: Place, size: int | None, mtime: float | None) -> Iterator[Member]:
-        path = names.unique(place.path, self._paths)
+    def _plain(self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None) -> Iterator[Member]:
+        path = names.make_unique(place.path, self._paths)
         if path != place.path:
             self.note("", path, f"There are several files named {place.path}; this one was renamed.")
         self.mark(path)
         with io.BufferedReader(stream, HEAD) as buffered:
             yield Member(path, size, mtime, buffered, place.first_line, stream.file)
 
-    def _readable(self, stream: Stream, head: bytes, place: Place, zeros: int) -> bool:
+    def _readable(self, stream: Stream, head: bytes, place: FileLocation, zeros: int) -> bool:
         """Whether a file that the user named can be a log."""
         if not head and zeros:
             self.reject(place.label, "holds no file, only zeros.")
@@ -278,24 +285,24 @@ class Walk:
                 self.reject(place.label, "is empty.")
             return False
         if not is_text(head) and not head.startswith(JOURNAL):
-            part = " (of a split archive all parts have to be named)" if is_called_part(place.path) else ""
+            part = " (of a split archive all parts have to be named)" if is_part_name(place.path) else ""
             self.reject(place.label, f"is neither an archive nor text{part}.")
             return False
         return True
 
-    def _all(self, entries: Iterator[Entry], place: Place, layer: int) -> Iterator[Member]:
+    def _all(self, entries: Iterator[Entry], place: FileLocation, layer: int) -> Iterator[Member]:
         links: dict[str, str] = {}
         leftovers = 0
         for entry in entries:
             self._entries += 1
             if self._entries > self._limits.members:
                 self._too_many(place)
-            elif is_leftover(entry.name):
+            elif is_os_metadata(entry.name):
                 leftovers += 1
             elif entry.kind == "file":
                 yield from self._file(entry, place, layer)
-            elif entry.kind == "symlink" and zone_link(entry.name, entry.target):
-                yield from self._file(written(entry), place, layer)
+            elif entry.kind == "symlink" and is_timezone_link(entry.name, entry.target):
+                yield from self._file(convert_link_to_file(entry), place, layer)
             elif entry.kind == "special":
                 self.note("", self._named(entry, place), "It is a device, a pipe or a socket and was left out.")
             elif target := self._target(entry, place):
@@ -306,7 +313,7 @@ class Walk:
             self.note("", place.label, f"{leftovers} files that macOS or Windows adds were left out.")
         self._settle(links, place)
 
-    def _too_many(self, place: Place) -> None:
+    def _too_many(self, place: FileLocation) -> None:
         # Archives around this one meet the limit again.
         if self._entries == self._limits.members + 1:
             self.note(
@@ -316,7 +323,7 @@ class Walk:
                 limit=True,
             )
 
-    def _file(self, entry: Entry, place: Place, layer: int) -> Iterator[Member]:
+    def _file(self, entry: Entry, place: FileLocation, layer: int) -> Iterator[Member]:
         path = self._named(entry, place)
         try:
             stream = entry.open()
@@ -329,32 +336,32 @@ class Walk:
             self._unreadable(path, error)
             return
         with stream:
-            yield from self._open(stream, Place(path, f"{path}!", path), entry.size, entry.mtime, layer)
+            yield from self._open(stream, FileLocation(path, f"{path}!", path), entry.size, entry.mtime, layer)
         self._ended(stream, path)
         if entry.target:
-            self._bundle.links[path] = place.prefix + names.clean(entry.target)
+            self._bundle.links[path] = place.prefix + names.sanitize_name(entry.target)
 
-    def _named(self, entry: Entry, place: Place) -> str:
-        path = place.prefix + names.clean(entry.name)
+    def _named(self, entry: Entry, place: FileLocation) -> str:
+        path = place.prefix + names.sanitize_name(entry.name)
         if names.was_renamed(entry.name):
-            shown = names.printable(entry.name)[: names.LONGEST]
+            shown = names.escape_unprintable(entry.name)[: names.LONGEST]
             self.note("", path, f"It was renamed: no file may be called {shown} in a bundle.")
         return path
 
-    def _target(self, entry: Entry, place: Place) -> str:
+    def _target(self, entry: Entry, place: FileLocation) -> str:
         """Where a link leads, as a path of the bundle; empty, with a note, when it leads out."""
-        path = names.clean(entry.name)
+        path = names.sanitize_name(entry.name)
         hard = entry.kind == "hardlink"
-        inside = names.clean(entry.target) if hard else names.symlink_target(path, entry.target)
+        inside = names.sanitize_name(entry.target) if hard else names.resolve_symlink(path, entry.target)
         leaves = hard and names.was_renamed(entry.target) and place.prefix + str(inside) not in self._paths
         self.mark(place.prefix + path)
         if inside is None or leaves:
-            shown = names.printable(entry.target)[: names.LONGEST]
+            shown = names.escape_unprintable(entry.target)[: names.LONGEST]
             self.note("", place.prefix + path, f"It was not followed: it is a link out of the bundle, to {shown}.")
             return ""
         return place.prefix + inside
 
-    def _settle(self, links: dict[str, str], place: Place) -> None:
+    def _settle(self, links: dict[str, str], place: FileLocation) -> None:
         """Follows the links to members; they may point to each other, and to members that come later."""
         lost = {}
         for path, target in links.items():
@@ -365,7 +372,7 @@ class Walk:
                 lost[path] = last
             elif path not in self._paths:
                 self._bundle.links[path] = last
-        inside = names.folders(self._paths) if lost else set()
+        inside = names.collect_parent_folders(self._paths) if lost else set()
         lost = {path: target for path, target in lost.items() if target.rstrip("/!") not in inside}
         if lost:
             path, target = next(iter(lost.items()))

@@ -12,9 +12,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import IO
 
-from pcmklog.bundle.entries import Entry, Report, nothing
+from pcmklog.bundle.entries import Entry, Report, open_empty_stream
 from pcmklog.bundle.leftovers import has_backslashes
-from pcmklog.bundle.limits import Budget
+from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, Stream
 
 STARTS = (b"PK\x03\x04", b"PK\x05\x06")
@@ -33,12 +33,12 @@ FARTHEST = 1 << 62
 
 
 def is_zip(head: bytes) -> bool:
-    """Whether a zip archive begins so."""
+    """Return whether these first bytes are those of a zip archive."""
     return head.startswith((*STARTS, *SPLIT))
 
 
-def zip_entries(file: IO[bytes], budget: Budget, report: Report) -> Iterator[Entry]:
-    """The entries of a zip.  `report` gets a sentence when its directory is missing or damaged."""
+def read_zip(file: IO[bytes], budget: UnpackBudget, report: Report) -> Iterator[Entry]:
+    """Yield the entries of a zip archive; `report` is called with a sentence if its directory is damaged or lost."""
     try:
         archive = zipfile.ZipFile(file)
     except ERRORS:
@@ -57,7 +57,7 @@ def zip_entries(file: IO[bytes], budget: Budget, report: Report) -> Iterator[Ent
                 yield replace(_entry(archive, info, budget), name=name)
 
 
-def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: Budget) -> Entry:
+def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: UnpackBudget) -> Entry:
     def content() -> Stream:
         if info.flag_bits & ENCRYPTED:
             raise BrokenError(LOCKED.format("7z x"), "")
@@ -69,9 +69,9 @@ def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: Budget) -> E
     mtime = _mtime(info.date_time)
     mode = stat.S_IFMT(info.external_attr >> 16) if info.create_system == MADE_ON_UNIX else 0
     if mode == stat.S_IFLNK:
-        return Entry(info.filename, "symlink", nothing, 0, mtime, _target(content))
+        return Entry(info.filename, "symlink", open_empty_stream, 0, mtime, _target(content))
     if mode not in (0, stat.S_IFREG):
-        return Entry(info.filename, "special", nothing, 0, mtime)
+        return Entry(info.filename, "special", open_empty_stream, 0, mtime)
     return Entry(info.filename, "file", content, info.file_size, mtime, packed_size=info.compress_size)
 
 
@@ -83,7 +83,7 @@ def _target(content: Callable[[], Stream]) -> str:
         return "/"
 
 
-def _limited(file: IO[bytes], budget: Budget, packed_share: float) -> Callable[[int], bytes]:
+def _limited(file: IO[bytes], budget: UnpackBudget, packed_share: float) -> Callable[[int], bytes]:
     def pull(size: int) -> bytes:
         try:
             data = file.read(size)
@@ -103,7 +103,7 @@ def _mtime(date: tuple[int, int, int, int, int, int]) -> float | None:
         return None
 
 
-def _salvaged(file: IO[bytes], budget: Budget, report: Report, at: int = 0) -> Iterator[Entry]:
+def _salvaged(file: IO[bytes], budget: UnpackBudget, report: Report, at: int = 0) -> Iterator[Entry]:
     while (local := _local(file, at)) is not None:
         member = _Salvage(file, local, budget)
         if not member.name.endswith("/"):
@@ -150,7 +150,7 @@ def _local(file: IO[bytes], at: int) -> _Local | None:
 class _Salvage:
     """A member that is read by its own header.  Its end is known when it was read to it."""
 
-    def __init__(self, file: IO[bytes], local: _Local, budget: Budget) -> None:
+    def __init__(self, file: IO[bytes], local: _Local, budget: UnpackBudget) -> None:
         self.name = local.name
         self._file = file
         self._local = local
@@ -160,7 +160,7 @@ class _Salvage:
         self._readable = not local.encrypted and (
             local.method == DEFLATED or (local.method == STORED and not local.sizes_follow)
         )
-        self._stream = Stream(self._pull if self._readable else nothing().read)
+        self._stream = Stream(self._pull if self._readable else open_empty_stream().read)
 
     def stream(self) -> Stream:
         if not self._readable:

@@ -49,8 +49,10 @@ def _is_read_through(file: Path, path: Path) -> bool:
     if str(path) == "-":
         return os.path.samestat(file.stat(), os.fstat(0))
     if not path.is_dir():
-        return any(map(file.samefile, [path, *parts.beside(path)] if parts.is_called_part(path.name) else [path]))
-    if not machine.is_root(path):
+        return any(
+            map(file.samefile, [path, *parts.list_sibling_parts(path)] if parts.is_part_name(path.name) else [path])
+        )
+    if not machine.is_machine_root(path):
         return any(map(path.samefile, file.parents))
     places = ((Path(os.path.realpath(path / place)), names) for place, names in machine.PLACES)
     return any(

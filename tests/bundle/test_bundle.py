@@ -212,7 +212,7 @@ def test_memory_does_not_grow_with_the_bundle(written, suffix):
     ],
 )
 def test_the_kind_is_told_by_the_names(written, kind, paths):
-    assert kinds.kind(set().union(*map(kinds.marks, paths))) == kind
+    assert kinds.detect_bundle_kind(set().union(*map(kinds.find_tool_markers, paths))) == kind
     bundle = open_bundle([written("a.tar", tar(*((path, LOG) for path in paths)))])
     assert bundle.notes == []
     list(bundle)

@@ -198,7 +198,7 @@ def test_archives_that_python_does_not_know_are_read(tmp_path, form, filters):
 
 
 def test_without_libarchive_the_user_learns_what_to_do(written, monkeypatch):
-    monkeypatch.setattr(foreign, "libarchive", lambda: None)
+    monkeypatch.setattr(foreign, "load_libarchive", lambda: None)
     said = refusal(written("case.7z", b"7z\xbc\xaf\x27\x1c" + bytes(90)))
     assert "`7z x`" in said
     assert "`pip install '.[archives]'`" in said
@@ -271,7 +271,7 @@ def test_the_state_of_this_machine_is_asked_of_the_tools_that_it_has(written, tm
     written("crm_mon", b"#!/bin/sh\necho 'Cluster Summary:' $*\n").chmod(0o755)
     written("corosync-cfgtool", b"#!/bin/sh\necho 'Could not initialize' >&2\nexit 1\n").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
-    found = {entry.name: entry.open().read() for entry in machine.command_entries(lambda *_: None)}
+    found = {entry.name: entry.open().read() for entry in machine.run_status_commands(lambda *_: None)}
     assert found == {"status/crm_mon_-1_-r_-f": b"Cluster Summary: -1 -r -f\n"}
 
 
@@ -281,7 +281,7 @@ def test_only_root_asks_corosync_which_logs_an_error_for_others(written, tmp_pat
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(os, "geteuid", lambda: user)
     denied = []
-    found = list(machine.command_entries(lambda name, _error: denied.append(name)))
+    found = list(machine.run_status_commands(lambda name, _error: denied.append(name)))
     assert (len(found), denied) == (read, ["status/corosync-cfgtool_-s"] * left_out)
 
 

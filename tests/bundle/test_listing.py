@@ -9,7 +9,7 @@ import tarfile
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.bundle.files import what
+from pcmklog.bundle.files import describe_file_type
 from tests.support.bundles import header, tar, writer, zipped
 from tests.support.logs import COROSYNC_START, corosync, text
 
@@ -130,6 +130,6 @@ def _archive(rand, prefix, expected, depth):
 
 
 def test_what_tells_a_core_from_a_program():
-    assert what("usr/sbin/corosync", b"\x7fELF\2\1\1" + bytes(9) + b"\3\0") == "program"
-    assert what("core.1", CORE) == "core dump"
-    assert what("var/log/messages", b"Nov  2 10:00:00 node1 crmd") == ""
+    assert describe_file_type("usr/sbin/corosync", b"\x7fELF\2\1\1" + bytes(9) + b"\3\0") == "program"
+    assert describe_file_type("core.1", CORE) == "core dump"
+    assert describe_file_type("var/log/messages", b"Nov  2 10:00:00 node1 crmd") == ""

@@ -3,7 +3,7 @@
 from email.message import EmailMessage
 
 from pcmklog.analyze import analyze
-from pcmklog.bundle.mail import attached, is_mail, once, readable
+from pcmklog.bundle.mail import drop_encoded_html, drop_html_alternative, extract_attachments, is_mail
 
 LOG = "Nov  2 10:15:01 node1 corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.\n"
 
@@ -20,7 +20,9 @@ def test_what_is_attached_becomes_a_file():
     made.add_attachment(LOG.encode(), maintype="application", subtype="octet-stream", filename="messages")
     data = made.as_bytes()
     assert is_mail(data)
-    assert [(entry.name, entry.open().read()) for entry in attached(once(data))] == [("messages", LOG.encode())]
+    assert [(entry.name, entry.open().read()) for entry in extract_attachments(drop_html_alternative(data))] == [
+        ("messages", LOG.encode())
+    ]
 
 
 def test_a_text_that_stands_there_as_html_too_is_read_once():
@@ -28,8 +30,8 @@ def test_a_text_that_stands_there_as_html_too_is_read_once():
     made.add_alternative(f"<p>{LOG}</p>", subtype="html")
     data = made.as_bytes()
     assert data.count(b"A processor failed") == 2
-    assert once(data).count(b"A processor failed") == 1
-    assert once(data).count(b"\n") == data.count(b"\n")
+    assert drop_html_alternative(data).count(b"A processor failed") == 1
+    assert drop_html_alternative(data).count(b"\n") == data.count(b"\n")
 
 
 def test_a_log_is_no_mail():
@@ -41,7 +43,7 @@ def test_a_mailbox_has_several_mails():
     made = mail("See the attached log.\n")
     made.add_attachment(LOG.encode(), maintype="application", subtype="octet-stream", filename="messages")
     box = b"\n".join(b"From a@example.com Mon Nov  2 10:20:01 2026\n" + made.as_bytes() for _ in range(2))
-    assert [entry.name for entry in attached(box)] == ["messages", "messages"]
+    assert [entry.name for entry in extract_attachments(box)] == ["messages", "messages"]
 
 
 def test_the_year_of_a_log_is_that_of_its_mail(tmp_path):
@@ -56,6 +58,6 @@ def test_encoded_html_becomes_a_file():
     made["From"], made["To"], made["Subject"] = "a@example.com", "b@example.com", "Cluster"
     made.set_content(f"<p>{LOG.strip()}</p><p>{LOG.strip()}</p>", subtype="html", cte="quoted-printable")
     data = made.as_bytes()
-    assert [entry.open().read().count(LOG.strip().encode()) for entry in attached(data)] == [2]
-    assert readable(data).count(b"A processor") == 0
-    assert readable(data).count(b"\n") == data.count(b"\n")
+    assert [entry.open().read().count(LOG.strip().encode()) for entry in extract_attachments(data)] == [2]
+    assert drop_encoded_html(data).count(b"A processor") == 0
+    assert drop_encoded_html(data).count(b"\n") == data.count(b"\n")

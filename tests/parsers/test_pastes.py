@@ -10,7 +10,7 @@ from itertools import zip_longest
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.bundle.encodings import as_text
+from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.streams import Stream
 from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
@@ -177,7 +177,7 @@ def test_an_indented_log_without_times_is_that_log():
 def test_other_line_separators_end_lines(separator):
     data = separator.join(LOG).encode()
     small = io.BytesIO(data)
-    text = as_text(Stream(lambda _size: small.read(7)), 1 << 16).stream.read(1 << 20)
+    text = convert_to_utf8(Stream(lambda _size: small.read(7)), 1 << 16).stream.read(1 << 20)
     assert text.decode().splitlines() == LOG
 
 

@@ -214,7 +214,7 @@ def _open(page: Path) -> None:
 
 def _stem(bundle: Path) -> str:
     """The name of the reports: the bundle's without the suffixes of archives."""
-    from pcmklog.bundle import own_name
+    from pcmklog.bundle import name_special_input
 
-    name = own_name(bundle) or bundle.resolve().name
+    name = name_special_input(bundle) or bundle.resolve().name
     return ARCHIVE.sub("", name) or name or "report"

@@ -72,7 +72,7 @@ def redact(
 
 def _check_paths(bundles: Sequence[Path], output: Path, reading: ReadOptions) -> None:
     """Raise PcmklogError if the input cannot be read twice, or if the copy or the map would change it."""
-    from pcmklog.bundle.machine import is_root
+    from pcmklog.bundle.machine import is_machine_root
     from pcmklog.bundle.pipes import is_pipe
 
     map_path = reading.names
@@ -85,7 +85,7 @@ def _check_paths(bundles: Sequence[Path], output: Path, reading: ReadOptions) ->
             raise PcmklogError("A pipe cannot be redacted, because the input is read twice: save it to a file first.")
         for target, role in ((output, "copy"), (map_path, "map")):
             # Of a machine's root folder only the logs and the configuration are input.
-            if target and bundle.resolve() in Path(os.path.realpath(target)).parents and not is_root(bundle):
+            if target and bundle.resolve() in Path(os.path.realpath(target)).parents and not is_machine_root(bundle):
                 raise PcmklogError(f"{target} is inside the bundle {bundle}: name a file outside it for the {role}.")
 
 

@@ -23,7 +23,7 @@ from typing import Any, NamedTuple
 from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
-from pcmklog.bundle.machine import configuration, hostname
+from pcmklog.bundle.machine import read_hostname, read_machine_config
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -119,11 +119,11 @@ def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, machine: bool
 
 def _write_archive(file: Any, logs: Sequence[LogExcerpt], *, machine: bool) -> None:
     """Write a tar archive laid out like a collector's, so that the files are assigned to this node."""
-    root = f"{hostname(Path('/'))}/" if machine else ""
+    root = f"{read_hostname(Path('/'))}/" if machine else ""
     with tarfile.open(fileobj=file, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for log in logs:
             _add_member(archive, root + log.name.lstrip("/"), log.text, time())
-        for entry in configuration(Path("/")) if machine else ():
+        for entry in read_machine_config(Path("/")) if machine else ():
             with suppress(OSError):  # this user may not read everything
                 _add_member(archive, root + entry.name, _read_entry(entry), entry.mtime or 0.0)
     file.flush()

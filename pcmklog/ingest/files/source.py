@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.bundle.files import SCHEDULER_INPUT, what
+from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type
 from pcmklog.bundle.text import is_text
 from pcmklog.ingest.files.blocks import BLOCK_BYTES, plain
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
@@ -92,7 +92,7 @@ class Source:
     @cached_property
     def known_type(self) -> str:
         """What the name or the first bytes say that it is, such as `core dump`; empty if they do not."""
-        return what(self.path, self.head)
+        return describe_file_type(self.path, self.head)
 
     @cached_property
     def layout(self) -> Layout:

@@ -174,7 +174,9 @@ def find_bundle_labels(store: Store, bundle: str) -> list[str]:
         folders = folders or tops
     nodes = {row.host.lower() for row in store.table("node_alias")}
     # The analysis reads the names of nodes, and of the folders that sos and supportconfig make.
-    labels += sorted(name for name in folders - COMMON if name.lower() not in nodes and not kinds.marks(f"{name}/"))
+    labels += sorted(
+        name for name in folders - COMMON if name.lower() not in nodes and not kinds.find_tool_markers(f"{name}/")
+    )
     return [
         name for name in labels if not all(one.isdigit() or is_ordinary_word(one) for one in re.findall(r"\w+", name))
     ]

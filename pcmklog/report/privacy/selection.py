@@ -96,7 +96,7 @@ def _keep_bundle_layout(sources: list[Row], reasons: dict[int, OmissionReason]) 
     for source in sources:
         if reasons.get(source.id) is OmissionReason.SECRET:
             continue
-        found = kinds.marks(source.path)
+        found = kinds.find_tool_markers(source.path)
         if not found <= marks or (source.node and source.node not in nodes and NODE_FILE.search(source.path)):
             placeholders[source.id] = b""
         marks |= found
