@@ -22,7 +22,7 @@ def load(path: Path, database: Path, jobs: int = 1) -> None:
     store = Store()
     bundle = open_bundle([path])
     read_bundle(bundle, store, Catalog.load(), jobs=jobs)
-    saved.keep(store, bundle, database)
+    saved.save_database(store, bundle, database)
 
 
 def main() -> None:

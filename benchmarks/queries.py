@@ -18,7 +18,7 @@ from statistics import median
 
 from benchmarks.measure import PYTHON, ROUNDS, bundles, middle, run, show
 from pcmklog.analyze import load
-from pcmklog.database.saved import is_kept
+from pcmklog.database.saved import is_saved_database
 from pcmklog.query.timeline import rawlines
 from pcmklog.store import Store
 
@@ -80,7 +80,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         for number, path in enumerate(bundles(sys.argv[1:], ".tar.gz", ".tar.xz", ".duckdb")):
             database = path
-            if not is_kept(path):
+            if not is_saved_database(path):
                 database = Path(folder) / str(number)
                 run([PYTHON, "-m", "pcmklog", "analyze", str(path), "-q", "-o", folder, "--database", str(database)])
             print(path.name)

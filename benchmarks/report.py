@@ -117,7 +117,7 @@ def of_bundle(bundle: Path, folder: Path) -> Path:
 def of_story(bundle: Path, times: int, folder: Path) -> Path:
     """The page of a bundle whose story is told so many times in a row."""
     store, catalog = Store(), Catalog.load()
-    saved.attach(store, raw(bundle, folder / "raw.duckdb"), anew=True)
+    saved.attach_database(store, raw(bundle, folder / "raw.duckdb"), anew=True)
     repeat(store, times)
     analyze.derive(store, catalog)
     checks = analyze.load_rules()

@@ -56,7 +56,7 @@ def raw(bundle: Path, database: Path) -> Path:
     store = Store()
     opened = open_bundle([bundle])
     read_bundle(opened, store, Catalog.load())
-    saved.keep(store, opened, database)
+    saved.save_database(store, opened, database)
     return database
 
 
@@ -76,7 +76,7 @@ def repeat(store: Store, times: int, silence: float = 60) -> None:
 
 def measure(database: Path, times: int = 1) -> None:
     store, catalog = Store(), Catalog.load()
-    if saved.attach(store, database, anew=True).use is saved.Use.TEXT:
+    if saved.attach_database(store, database, anew=True).use is saved.ReuseLevel.TEXT:
         sys.exit(f"{database} was read by other code: read the bundle again.")
     if times > 1:
         repeat(store, times)
@@ -112,7 +112,7 @@ def main() -> None:
         path = told.bundle
         if path is None:
             path = make(Path(folder) / "made", SIZE)
-        if not saved.is_kept(path):
+        if not saved.is_saved_database(path):
             path = raw(path, told.keep or Path(folder) / "raw.duckdb")
         measure(path, told.times)
 

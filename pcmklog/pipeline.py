@@ -13,7 +13,7 @@ from typing import Unpack, cast
 
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
-from pcmklog.database.saved import Use
+from pcmklog.database.saved import ReuseLevel
 from pcmklog.incidents import baseline
 from pcmklog.incidents.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
@@ -95,16 +95,16 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
 
 def reopen(
     paths: Sequence[Path], store: Store, messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
-) -> saved.Kept | None:
+) -> saved.SavedDatabase | None:
     """Attach the saved database that `paths` names; return None if they name a bundle."""
-    databases = [path for path in paths if saved.is_kept(path)]
+    databases = [path for path in paths if saved.is_saved_database(path)]
     if not databases:
         return None
     if missing := next((path for path in paths if not path.exists()), None):
         raise PcmklogError(f"{missing} does not exist.")
     if len(paths) > 1:
         raise PcmklogError(f"The database {databases[0]} holds a whole bundle: no further files can be added to it.")
-    return saved.attach(store, databases[0], messages, given)
+    return saved.attach_database(store, databases[0], messages, given)
 
 
 def load(  # noqa: PLR0913 - options of the same names
@@ -123,18 +123,18 @@ def load(  # noqa: PLR0913 - options of the same names
 
 
 def _fill_store(
-    paths: Sequence[Path], store: Store, database: saved.Kept | None, options: Options, step: Step
+    paths: Sequence[Path], store: Store, database: saved.SavedDatabase | None, options: Options, step: Step
 ) -> Bundle:
     bundle = database.bundle if database else open_bundle(paths, options.get("limits") or Limits())
-    use = database.use if database else Use.TEXT
+    use = database.use if database else ReuseLevel.TEXT
     messages = options.get("messages", ())
-    if use is not Use.ALL or messages:
+    if use is not ReuseLevel.ALL or messages:
         catalog = load_messages(messages)  # the user's are validated even if nothing has to be read
-        if use is Use.TEXT:
+        if use is ReuseLevel.TEXT:
             read_bundle(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
             if database:
-                saved.amend(store)
-        if use is not Use.ALL:
+                saved.restore_file_details(store)
+        if use is not ReuseLevel.ALL:
             derive(store, catalog, database.given if database else options.get("given", NO_OVERRIDES), step)
     if database:
         saved.expose_user_tables(store, database)
@@ -152,7 +152,7 @@ def load_messages(folders: Sequence[Path] = ()) -> Catalog:
 def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: Step = no_progress) -> None:
     """Derive nodes, times, releases, sequences and states from the raw events."""
     store.tune_for_queries()
-    saved.note(store, given)
+    saved.record_clock_options(store, given)
     stages: tuple[Callable[[], object], ...] = (
         lambda: output.read(store),  # parse status output
         lambda: nodes.attribute_sources(store),  # assign files and lines to nodes
@@ -229,7 +229,9 @@ def explain(done: Examined, max_diagnosed: int = MAX_DIAGNOSED) -> Examined:
 def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
     clear_unneeded_secret_flags(done.store)
     is_standard = _is_standard(done.store, options)
-    for remark in saved.keep(done.store, done.bundle, target, options["messages"], judged=is_standard, source=source):
+    for remark in saved.save_database(
+        done.store, done.bundle, target, options["messages"], judged=is_standard, source=source
+    ):
         if say := options.get("say"):
             say(remark)
 
@@ -278,7 +280,7 @@ def _is_standard(store: Store, options: Options) -> bool:
     return store.zone.is_utc and not (options.get("rules") or options.get("select") or options.get("ignore"))
 
 
-def _upgrade_hint(path: Path, database: saved.Kept) -> str:
+def _upgrade_hint(path: Path, database: saved.SavedDatabase) -> str:
     command = join(["pcmklog", "analyze", str(path), "--database", str(path)])
     own = ", with the --rules and --messages that it was saved with" if database.is_customised else ""
     return f"{path} was saved by another release and is analysed again each time; to upgrade it, run `{command}`{own}."

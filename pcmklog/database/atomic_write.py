@@ -23,14 +23,14 @@ PRIVATE = 0o600
 TEMPORARY_NAME = re.compile(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
 
 
-def temporary_prefix() -> str:
+def make_temporary_prefix() -> str:
     """Return the prefix of this process's temporary names; it includes the host because folders may be shared."""
     return f"pcmklog-{re.sub(r'[^a-zA-Z0-9]', '', os.uname().nodename)}-{os.getpid()}-"
 
 
 def remove_leftovers(folder: Path) -> None:
     """Remove the temporary files that this user's killed pcmklog processes on this host left in a folder."""
-    machine = temporary_prefix().split("-")[1]
+    machine = make_temporary_prefix().split("-")[1]
     with suppress(OSError), os.scandir(folder) as entries:
         for entry in entries:
             ours = TEMPORARY_NAME.fullmatch(entry.name)
@@ -53,7 +53,7 @@ def open_file(path: Path, mode: int | None = None) -> Iterator[IO[bytes]]:
             return
         target = Path(os.path.realpath(path))  # the file that a link means
         remove_leftovers(target.parent)
-        number, name = tempfile.mkstemp(prefix=f".{temporary_prefix()}", dir=target.parent)
+        number, name = tempfile.mkstemp(prefix=f".{make_temporary_prefix()}", dir=target.parent)
         try:
             with os.fdopen(number, "wb") as stream:
                 yield stream
@@ -78,7 +78,7 @@ def write_file(path: Path, content: bytes, mode: int | None = None) -> None:
 def staging_folder(parent: Path) -> Iterator[Path]:
     """Create a private temporary folder in `parent`, from which finished files can be renamed into place."""
     remove_leftovers(parent)
-    with tempfile.TemporaryDirectory(prefix=f".{temporary_prefix()}", dir=parent) as folder:
+    with tempfile.TemporaryDirectory(prefix=f".{make_temporary_prefix()}", dir=parent) as folder:
         yield Path(folder)
 
 
@@ -113,12 +113,12 @@ def open_folder(path: Path, check: Callable[[Path], None] | None = None) -> Iter
 
 
 def describe_error(error: OSError, folder: Path) -> str:
-    """Say why a write failed, and in which folder."""
+    """Describe why a write failed, and in which folder."""
     return f"{error.strerror or error} (folder {folder})"
 
 
 def describe_temporary_error(error: OSError) -> str:
-    """Say why a write to the system's temporary folder failed, and how to choose another."""
+    """Describe why a write to the system's temporary folder failed, and how to choose another."""
     try:
         return f"{describe_error(error, Path(tempfile.gettempdir()))}; set TMPDIR to another folder"
     except FileNotFoundError:
@@ -129,7 +129,7 @@ def make_temporary_folder() -> str:
     """Create a private folder in the system's temporary folder; raises PcmklogError if that is impossible."""
     try:
         remove_leftovers(Path(tempfile.gettempdir()))
-        return tempfile.mkdtemp(prefix=temporary_prefix())
+        return tempfile.mkdtemp(prefix=make_temporary_prefix())
     except FileNotFoundError as error:
         raise PcmklogError(f"{NO_TEMPORARY[0].upper()}{NO_TEMPORARY[1:]}.") from error
     except OSError as error:

@@ -28,10 +28,10 @@ Fetch = Callable[[str, Sequence[object]], list[tuple[Any, ...]]]
 _decode_json = json.JSONDecoder().raw_decode  # `json.loads` spends as long again on looking for blanks around it
 
 
-def open_events(fetch: Fetch) -> SqlEvents:
-    """Return the reader that suits the number of events."""
+def open_events(fetch: Fetch) -> SqlEventReader:
+    """Return an event reader: one that holds all events in memory if there are few, or else one that uses SQL."""
     (count,) = fetch("select count(*) from event", ())[0]
-    return MemoryEvents(fetch) if count <= MAX_EVENTS_IN_MEMORY else SqlEvents(fetch)
+    return MemoryEventReader(fetch) if count <= MAX_EVENTS_IN_MEMORY else SqlEventReader(fetch)
 
 
 def select_events(fetch: Fetch, condition: str, *values: object) -> Iterator[Event]:
@@ -42,15 +42,15 @@ def select_events(fetch: Fetch, condition: str, *values: object) -> Iterator[Eve
 
 
 def match_kinds(known: Collection[str], wanted: Sequence[str]) -> list[str]:
-    """Return the known kinds that are wanted, by name or by subject (`child.*`); all if none is named."""
+    """Return the event kinds that match a name or a subject (`child.*`); all of them if none is given."""
     subjects = tuple(kind[:-1] for kind in wanted if kind.endswith("*"))
     if wanted and not subjects:
         return [kind for kind in dict.fromkeys(wanted) if kind in known]
     return [kind for kind in known if not wanted or kind in wanted or kind.startswith(subjects)]
 
 
-class SqlEvents:
-    """Answers each question with a query."""
+class SqlEventReader:
+    """Reads events with one SQL query for each request."""
 
     def __init__(self, fetch: Fetch) -> None:
         self._fetch = fetch
@@ -81,8 +81,8 @@ class SqlEvents:
         return places
 
 
-class MemoryEvents(SqlEvents):
-    """Reads all events once and answers from dictionaries."""
+class MemoryEventReader(SqlEventReader):
+    """Loads all events once and serves requests from dictionaries."""
 
     def __init__(self, fetch: Fetch) -> None:
         super().__init__(fetch)

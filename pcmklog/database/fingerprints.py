@@ -69,8 +69,8 @@ MIXED = ("database", "ingest")
 COMMENT = re.compile(r"--[^\n]*|\s+")
 
 
-def marks(messages: Sequence[Path] = ()) -> dict[str, str]:
-    """Return the fingerprints of today's code and the user's message files; `code` is that of the package alone."""
+def compute_fingerprints(messages: Sequence[Path] = ()) -> dict[str, str]:
+    """Return a hash of the code and message files behind each stage; `code` is that of the package alone."""
     parts = {name: _content(entry) for name, entry in _parts().items()}
     deriving = [entry for name, entry in parts.items() if name not in AFTERWARDS]
     reading = [entry for name, entry in parts.items() if name not in AFTERWARDS | DERIVING]
@@ -78,14 +78,14 @@ def marks(messages: Sequence[Path] = ()) -> dict[str, str]:
     own = [_content(file) for folder in messages for file in sorted(folder.glob("*.toml"))]
     return {
         "code": _digest(judging),
-        "schema": schema(),
+        "schema": hash_schema(),
         "reading": _digest([*reading, *own]),
         "deriving": _digest([*deriving, *own]),
         "findings": _digest([*judging, *own]),
     }
 
 
-def schema() -> str:
+def hash_schema() -> str:
     """Return the fingerprint of the tables that reading fills, ignoring comments."""
     text = files("pcmklog.database").joinpath("sql", "schema.sql").read_text("utf-8")
     return hashlib.sha256(f"{PAGE} {COMMENT.sub(' ', text)}".encode()).hexdigest()[:16]

@@ -55,7 +55,7 @@ def list_relations(store: Store, database: str) -> dict[str, Relation]:
     return found
 
 
-def select_own(relations: Mapping[str, Relation], meta: Mapping[str, str]) -> dict[str, Relation]:
+def select_own_relations(relations: Mapping[str, Relation], meta: Mapping[str, str]) -> dict[str, Relation]:
     """Return the relations that pcmklog wrote, with only the columns that it wrote.
 
     A view with other columns than it was given has been redefined, and so belongs to the user.
@@ -72,7 +72,7 @@ def select_own(relations: Mapping[str, Relation], meta: Mapping[str, str]) -> di
 
 
 def encode_layout(relations: Iterable[Relation]) -> str:
-    """Return the value of the key `layout` in `meta`."""
+    """Encode the columns of tables and views as JSON, for the key `layout` in the table `meta`."""
     return json.dumps({relation.key: " ".join(relation.columns) for relation in relations})
 
 

@@ -12,8 +12,8 @@ from pcmklog.database.requirements import Query
 from pcmklog.database.store import Row, Store
 
 
-class Near:
-    """Rows with an `id`, a `node` and a time `ts`."""
+class TimeIndex:
+    """An index for looking up rows by node and time; each row needs an `id`, a `node` and a time `ts`."""
 
     def __init__(self, rows: Iterable[Row]) -> None:
         self._rows: dict[str, list[Row]] = defaultdict(list)
@@ -22,7 +22,7 @@ class Near:
         self._times = {node: [row.ts for row in mine] for node, mine in self._rows.items()}
 
     @classmethod
-    def with_undated(cls, rows: Iterable[Row]) -> Near:
+    def with_undated(cls, rows: Iterable[Row]) -> TimeIndex:
         """Those without a time as well: they are all at the time 0."""
         return cls(row._replace(ts=0.0) if row.ts is None else row for row in rows)
 
@@ -36,7 +36,7 @@ class Near:
 
     def has(self, node: str, low: float, high: float) -> bool:
         """Whether a node has one from one time to another."""
-        return within(self._times.get(node, ()), low, high)
+        return has_time_between(self._times.get(node, ()), low, high)
 
     def first(self, node: str, since: float, until: float = inf) -> Row | None:
         """The first one of a node from a time on."""
@@ -52,15 +52,15 @@ class Near:
         return self._rows[node][place - 1] if place else None
 
 
-def within(times: Sequence[float], low: float, high: float) -> bool:
-    """Whether one of the times, which are in their order, lies between two others."""
+def has_time_between(times: Sequence[float], low: float, high: float) -> bool:
+    """Return whether any of the sorted times lies between `low` and `high`, inclusive."""
     at = bisect_left(times, low)
     return at < len(times) and times[at] <= high
 
 
-def near(query: str | Query) -> Callable[[Store], Near]:
-    """What gives the rows of a query, which is run once for each store, and when they are first wanted."""
-    return once(lambda store: Near(store.rows(query)))
+def index_by_time(query: str | Query) -> Callable[[Store], TimeIndex]:
+    """Return a function that gives a store's `TimeIndex` of a query, running the query once on first use."""
+    return once(lambda store: TimeIndex(store.rows(query)))
 
 
 def _order(row: Row) -> tuple[float, int]:

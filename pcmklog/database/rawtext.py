@@ -24,8 +24,8 @@ IN_MEMORY = 1 << 24
 LARGEST_FRAME = 1 << 26  # a block of lines is some MB; whoever made the file, a frame may not unpack without end
 
 
-class Frames(Protocol):
-    """Where the frames are."""
+class FrameSource(Protocol):
+    """A source of the zstd frames that hold the raw text of a bundle."""
 
     def read(self, place: int, size: int) -> bytes: ...
 
@@ -33,8 +33,8 @@ class Frames(Protocol):
         """Says which frames, by place and size, will be read next."""
 
 
-class Spool:
-    """Frames as they come, in memory as long as they are few."""
+class FrameSpool:
+    """Collects zstd frames in memory, and in a temporary file once there are many."""
 
     def __init__(self) -> None:
         self._file = tempfile.SpooledTemporaryFile(IN_MEMORY, prefix="pcmklog-")  # noqa: SIM115 - it lives as long as the store
@@ -61,8 +61,8 @@ class Spool:
         """Nothing has to be done for it."""
 
 
-class Pages:
-    """Frames in the table `page` of a kept database."""
+class SavedFrames:
+    """Reads zstd frames from the table `page` of a saved database."""
 
     def __init__(self, connection: duckdb.DuckDBPyConnection, database: str) -> None:
         self._connection = connection
@@ -85,15 +85,15 @@ class Pages:
         self._expected = dict(self._connection.execute(self._several, [sorted(numbers)]).fetchall()) if numbers else {}
 
 
-def pages(frames: Frames, size: int) -> Iterator[tuple[int, list[bytes]]]:
-    """All the text in batches of pages, each with the number of its first page."""
+def split_into_pages(frames: FrameSource, size: int) -> Iterator[tuple[int, list[bytes]]]:
+    """Yield the compressed text in batches of fixed-size pages, each with the number of its first page."""
     for begin in range(0, size, PAGE * PAGES):
         data = frames.read(begin, min(PAGE * PAGES, size - begin))
         yield begin // PAGE, [data[place : place + PAGE] for place in range(0, len(data), PAGE)]
 
 
-def unpacked(frame: bytes) -> bytes:
-    """The text of a frame; zstandard.ZstdError for one that is damaged or larger than any of ours."""
+def decompress_frame(frame: bytes) -> bytes:
+    """Decompress a zstd frame; raise zstandard.ZstdError if it is damaged or implausibly large."""
     if not 0 <= zstandard.frame_content_size(frame) <= LARGEST_FRAME:
         raise zstandard.ZstdError("frame of an unlikely size")
     return zstandard.ZstdDecompressor().decompress(frame)

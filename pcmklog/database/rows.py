@@ -25,30 +25,30 @@ NUMBERS = {
 
 
 @lru_cache(1024)
-def row_type(columns: tuple[str, ...]) -> Any:
+def make_row_type(columns: tuple[str, ...]) -> Any:
     """Return the named tuple for these columns; one whose name is no identifier, or is taken, becomes `_<index>`."""
     return namedtuple("Row", columns, rename=True)  # noqa: PYI024 - the columns are those of a query
 
 
-def record(**values: object) -> Any:
-    """Build a row with these columns."""
-    return row_type((*values,))(*values.values())
+def make_row(**values: object) -> Any:
+    """Build a named tuple from keyword arguments."""
+    return make_row_type((*values,))(*values.values())
 
 
-def grouped(rows: Iterable[Any], *columns: str) -> defaultdict[Any, list[Any]]:
-    """Group rows by the value of a column, or by the tuple of several; their order stays."""
+def group_rows(rows: Iterable[Any], *columns: str) -> defaultdict[Any, list[Any]]:
+    """Group rows by the value of a column, or by the tuple of several, keeping their order."""
     found, key = defaultdict(list), attrgetter(*columns)
     for row in rows:
         found[key(row)].append(row)
     return found
 
 
-def extended(row: Any, **values: object) -> Any:
-    """Return the row with further columns."""
-    return row_type((*row._fields, *values))(*row, *values.values())
+def add_columns(row: Any, **values: object) -> Any:
+    """Return a copy of a row with further columns."""
+    return make_row_type((*row._fields, *values))(*row, *values.values())
 
 
-def ordered(rows: Iterable[Any], *columns: str) -> list[Any]:
+def sort_rows(rows: Iterable[Any], *columns: str) -> list[Any]:
     """Sort rows by some columns; None comes first."""
     return sorted(rows, key=lambda row: [() if (one := getattr(row, name)) is None else (one,) for name in columns])
 
@@ -61,7 +61,7 @@ def coalesce(*values: Any) -> Any:
     return None
 
 
-def hole(event: Event, *names: str) -> Any:
+def get_first_field(event: Event, *names: str) -> Any:
     """Return the first of these fields that an event has, or None."""
     return coalesce(*map(event.fields.get, names))
 

@@ -23,7 +23,7 @@ import duckdb
 from pcmklog import __version__
 from pcmklog.database import atomic_write, fingerprints, layout, views
 from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
-from pcmklog.database.rawtext import PAGES, Frames, Pages, pages, unpacked
+from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_frame, split_into_pages
 from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
 from pcmklog.database.upgrade import BACKUP, TableAdditions
@@ -49,7 +49,7 @@ update config_error set node = null;
 """
 
 
-class Use(Enum):
+class ReuseLevel(Enum):
     """How much of a saved database can be reused."""
 
     ALL = "nothing has to be derived"
@@ -58,7 +58,7 @@ class Use(Enum):
 
 
 @dataclass
-class Kept:
+class SavedDatabase:
     """A saved database that is attached to the store.
 
     `given` has the clock options that it was saved with, overridden by today's.  `tables` are those that pcmklog
@@ -66,7 +66,7 @@ class Kept:
     """
 
     bundle: Bundle
-    use: Use
+    use: ReuseLevel
     given: Given
     tables: Mapping[str, Relation]
     is_outdated: bool = False
@@ -74,7 +74,7 @@ class Kept:
     user_tables: Sequence[Relation] = ()
 
 
-def is_kept(path: Path) -> bool:
+def is_saved_database(path: Path) -> bool:
     """Return whether a file is a DuckDB database, judging by its content."""
     try:
         if not path.is_file():
@@ -94,7 +94,7 @@ def check_target(path: Path, inputs: Sequence[Path]) -> None:
         if not path.absolute().parent.is_dir():
             raise PcmklogError(f"There is no folder {path.absolute().parent} for the database.")
         return
-    if not (len(inputs) == 1 and is_kept(inputs[0]) and path.samefile(inputs[0])):
+    if not (len(inputs) == 1 and is_saved_database(inputs[0]) and path.samefile(inputs[0])):
         raise _already_exists(path)
     file = Path(os.path.realpath(path))
     # The mode is checked as well because root may write to any file.
@@ -104,7 +104,7 @@ def check_target(path: Path, inputs: Sequence[Path]) -> None:
         raise PcmklogError(f"The database {path} is open in another program, or was not closed: close it in DuckDB.")
 
 
-def keep(
+def save_database(
     store: Store,
     bundle: Bundle,
     path: Path,
@@ -120,7 +120,7 @@ def keep(
     PcmklogError, and changes nothing, if the file cannot be written or is any other existing file.
     """
     check_target(path, [source] if source else [])
-    meta = fingerprints.marks(messages) | ({} if judged else {"findings": ""})
+    meta = fingerprints.compute_fingerprints(messages) | ({} if judged else {"findings": ""})
     meta |= {"own": "yes" if messages else "", "pcmklog": __version__, "format": str(FORMAT)}
     meta |= {"name": bundle.name, "kind": bundle.kind, "links": json.dumps(bundle.links)}
     target = Path(os.path.realpath(path))
@@ -158,7 +158,7 @@ def _journal(database: Path) -> Path:
 def _write_new(store: Store, part: Path, meta: Mapping[str, str]) -> list[str]:
     # Large blocks are faster; small ones take less space when tables have few rows.
     size = LARGE_BLOCK if store.rows("from raw_event limit 1 offset ?", MANY_EVENTS) else SMALL_BLOCK
-    store.execute(f"attach {quoted(part)} as {PART} (block_size {size}, storage_version '{SHELL}')")
+    store.execute(f"attach {quote_path(part)} as {PART} (block_size {size}, storage_version '{SHELL}')")
     _write_tables(store, meta, taken=set())
     _write_text(store, part, f", storage_version '{SHELL}'")
     store.execute(f"detach {PART}")
@@ -170,11 +170,11 @@ def _write_upgraded(store: Store, part: Path, meta: Mapping[str, str], source: P
     shutil.copyfile(source, part)
     if _journal(source).exists():
         shutil.copyfile(_journal(source), _journal(part))
-    store.execute(f"attach {quoted(part)} as {PART}")
+    store.execute(f"attach {quote_path(part)} as {PART}")
     present, old_meta = layout.list_relations(store, PART), _read_meta(store, PART)
-    own = layout.select_own(present, old_meta)
+    own = layout.select_own_relations(present, old_meta)
     had_backups = bool(store.rows("from duckdb_schemas() where database_name = ? and schema_name = ?", PART, BACKUP))
-    has_new_text = not isinstance(store.frames, Pages)
+    has_new_text = not isinstance(store.frames, SavedFrames)
     replaced = {*_tables_to_save(store), "meta", *(["page"] if has_new_text else [])}
     tables = [table for table in own.values() if not table.is_view and table.name in replaced]
     additions = {table.name: TableAdditions(store, table, present[table.key]) for table in tables}
@@ -216,7 +216,9 @@ def _write_tables(store: Store, meta: Mapping[str, str], taken: set[str]) -> dic
 
 def _create_views(store: Store, tables: Mapping[str, Relation], taken: set[str]) -> list[Relation]:
     """Create the views of `pcmklog sql` for DuckDB's own shell, except `log`, whose text is compressed."""
-    scripts = {f"{views.SCHEMA}.{name}": script for name, script in views.scripts().items() if name != views.LOG}
+    scripts = {
+        f"{views.SCHEMA}.{name}": script for name, script in views.load_view_scripts().items() if name != views.LOG
+    }
     keys = [key for key in scripts if key not in taken]
     with store.connection.cursor() as cursor:
         cursor.execute(f"create schema if not exists {PART}.{views.SCHEMA}")
@@ -231,11 +233,11 @@ def _create_views(store: Store, tables: Mapping[str, Relation], taken: set[str])
 def _write_text(store: Store, part: Path, options: str = "") -> None:
     """Write the raw text, attaching the file anew with row groups of one batch, which are then written only once."""
     store.execute(f"detach {PART}")
-    store.execute(f"attach {quoted(part)} as {PART} (row_group_size {PAGES}{options})")
+    store.execute(f"attach {quote_path(part)} as {PART} (row_group_size {PAGES}{options})")
     store.execute(f"create table {PART}.page (number integer, bytes blob using compression uncompressed)")
     last = store.one("select coalesce(max(place + size), 0) as size from chunk")
     assert last is not None
-    for first, batch in pages(store.frames, last.size):
+    for first, batch in split_into_pages(store.frames, last.size):
         store.insert(f"{PART}.page", {"number": range(first, first + len(batch)), "bytes": batch})
 
 
@@ -272,16 +274,16 @@ def _publish(part: Path, path: Path) -> None:
 # ---------------------------------------------------------------------- reading
 
 
-def attach(
+def attach_database(
     store: Store, path: Path, messages: Sequence[Path] = (), given: Given | None = None, *, anew: bool = False
-) -> Kept:
-    """Attach a saved database read-only, and give the store those of its tables that today's code would make too.
+) -> SavedDatabase:
+    """Attach a saved database read-only, and give the store those of its tables that are still up to date.
 
     Derived tables are left out if `given` differs from the saved clock options, and with `anew`.  Raises PcmklogError
     for a database that is damaged, not ours, or of a later format.
     """
     try:
-        store.execute(f"attach {quoted(path)} as {KEPT} (read_only)")
+        store.execute(f"attach {quote_path(path)} as {KEPT} (read_only)")
     except duckdb.Error as error:
         if IS_DUCKDB_1 and "newer version of DuckDB" in str(error):
             raise PcmklogError(
@@ -292,34 +294,36 @@ def attach(
     _check_whole(store, path)
     present = layout.list_relations(store, KEPT)
     meta = _checked_meta(store, path, present)
-    own = layout.select_own(present, meta)
+    own = layout.select_own_relations(present, meta)
     tables = {table.name: table for table in own.values() if not table.is_view}  # a view could do anything
     bundle = Bundle(meta["name"], kind=meta["kind"], links=json.loads(meta["links"]))
-    today = fingerprints.marks(messages)
+    today = fingerprints.compute_fingerprints(messages)
     before = _saved_clock_options(store, tables)
     said = _joined(before, given or Given())
     is_customised = bool(meta.get("own"))
     compared = ["code"] if is_customised or messages else [mark for mark in today if meta.get(mark) != ""]
-    found = Kept(bundle, Use.TEXT, said, tables, any(meta.get(mark) != today[mark] for mark in compared), is_customised)
+    found = SavedDatabase(
+        bundle, ReuseLevel.TEXT, said, tables, any(meta.get(mark) != today[mark] for mark in compared), is_customised
+    )
     added = (table for key, table in present.items() if key not in own)
     found.user_tables = [table for table in added if table.schema == MAIN and not table.is_view]
-    store.use(Pages(store.connection, KEPT))
+    store.use(SavedFrames(store.connection, KEPT))
     if meta["reading"] != today["reading"] or meta["schema"] != today["schema"]:
         store.begin()
         _reread(store, bundle, tables)
     elif meta["deriving"] != today["deriving"] or said != before or anew:
-        found.use = Use.EVENTS
+        found.use = ReuseLevel.EVENTS
         store.begin()
         _expose(store, [tables["raw_event"], tables["chunk"]])
         _copy_raw(store, tables)
     else:
-        found.use = Use.ALL
+        found.use = ReuseLevel.ALL
         stale = {"meta", "page"} | (JUDGED if meta.get("findings") != today["findings"] else frozenset())
         _expose(store, [table for name, table in tables.items() if name not in stale])
     return found
 
 
-def expose_user_tables(store: Store, database: Kept) -> None:
+def expose_user_tables(store: Store, database: SavedDatabase) -> None:
     """Make the tables that the user added visible, for scripts and the user's rules; ours keep their names."""
     ours = {table.name for table in layout.list_relations(store, "memory").values()}
     ours |= {table.name for table in layout.list_relations(store, "temp").values()} | database.tables.keys() | JUDGED
@@ -338,7 +342,7 @@ def _expose(store: Store, tables: Sequence[Relation]) -> None:
         store.execute(f"create {'table' if table.name == 'note' else 'view'} {name} as {table.select}")
 
 
-def note(store: Store, given: Given) -> None:
+def record_clock_options(store: Store, given: Given) -> None:
     """Fill the table `given` with the user's clock options, so that a saved database can apply them again."""
     rows = [("year", "", str(given.year))] if given.year is not None else []
     rows += [("zone", node, zone) for node, zone in given.zones.items()]
@@ -412,8 +416,8 @@ def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> Non
     store.use(None)
 
 
-def amend(store: Store) -> None:
-    """Restore what only the original files could tell, after their saved text was parsed again."""
+def restore_file_details(store: Store) -> None:
+    """Restore the file sizes and hashes that only the original files had, after their text was parsed again."""
     store.execute(
         f"update source set bytes = old.bytes, cut_lines = old.cut_lines, digest = old.digest, same_as = old.same_as "
         f"from {KEPT}.source old where old.id = source.id"
@@ -424,9 +428,9 @@ def amend(store: Store) -> None:
 class _Text:
     """The text of a source as a stream."""
 
-    def __init__(self, bundle: Bundle, frames: Frames, chunks: Sequence[Row], role: str) -> None:
+    def __init__(self, bundle: Bundle, frames: FrameSource, chunks: Sequence[Row], role: str) -> None:
         self._bundle = bundle
-        self._parts: Iterator[bytes] = (unpacked(frames.read(chunk.place, chunk.size)) for chunk in chunks)
+        self._parts: Iterator[bytes] = (decompress_frame(frames.read(chunk.place, chunk.size)) for chunk in chunks)
         self._rest = b"\0" if role == "binary" else b""
 
     def read(self, size: int = -1) -> bytes:
@@ -441,6 +445,6 @@ class _Text:
         return data[:size]
 
 
-def quoted(path: Path) -> str:
+def quote_path(path: Path) -> str:
     """Quote a path as a string literal for SQL."""
     return quote_text(str(path.absolute()))

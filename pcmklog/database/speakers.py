@@ -15,6 +15,9 @@ from raw_event r left join daemon d on d.name = r.daemon where r.host <> '' grou
 
 
 @once
-def speakers(store: Store) -> list[Row]:
-    """Sources and hosts in the order of their first lines; `member`: the daemon runs on members of a cluster only."""
+def count_events_by_host(store: Store) -> list[Row]:
+    """Count the raw events by source, host and daemon family, in the order of their first lines.
+
+    `member` is set if the daemon only runs on members of a cluster.
+    """
     return store.rows(SPEAKERS)

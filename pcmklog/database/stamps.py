@@ -14,8 +14,8 @@ from pcmklog.database.store import Store
 TIMES = "select node, role, list(coalesce(ts, 'infinity')) as times from event where node is not null group by all"
 
 
-class Stamps:
-    """The times of the events of a node, by the role of their daemon; `roles=None` stands for all."""
+class EventTimes:
+    """The sorted event times of a node by daemon role; `roles=None` stands for all roles."""
 
     def __init__(self) -> None:
         self.roles: dict[str, np.ndarray] = {}  # of lines without a time the role alone
@@ -35,9 +35,9 @@ class Stamps:
 
 
 @once
-def stamps(store: Store) -> defaultdict[str, Stamps]:
-    """By node, once the clocks are aligned."""
-    found: defaultdict[str, Stamps] = defaultdict(Stamps)
+def load_event_times(store: Store) -> defaultdict[str, EventTimes]:
+    """Return the event times of each node; the clocks must already be aligned."""
+    found: defaultdict[str, EventTimes] = defaultdict(EventTimes)
     for node, role, times in zip(*store.arrays(TIMES), strict=True):
         found[node].roles[role] = np.sort(times[times < inf])
     return found

@@ -17,13 +17,13 @@ from typing import TYPE_CHECKING, Any
 import duckdb
 
 from pcmklog.database import atomic_write, tuning
-from pcmklog.database.events import EVENT_TABLES, Place, SqlEvents, match_kinds, open_events, select_events
-from pcmklog.database.rawtext import Frames, Spool
+from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
+from pcmklog.database.rawtext import FrameSource, FrameSpool
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
-from pcmklog.database.rows import flatten_if_few, grouped, row_type, to_array
+from pcmklog.database.rows import flatten_if_few, group_rows, make_row_type, to_array
 from pcmklog.database.statements import find_changed_table, parse_if_single, parse_statements
 from pcmklog.database.table_cache import TableCache
-from pcmklog.database.texts import Texts
+from pcmklog.database.texts import LineReader
 from pcmklog.model import COLUMNS, Block, Event, Evidence, Line, Note, Setting
 from pcmklog.parsers import daemons
 from pcmklog.words import IN_UTC
@@ -53,13 +53,13 @@ class Store:
         self._bare = bare
         self._memory = tuning.MemoryLimit()
         self._cache = TableCache()
-        self._reader: SqlEvents | None = None
+        self._reader: SqlEventReader | None = None
         # A small insert costs more than its rows, so the rows of blocks are buffered.
         self._chunks: dict[str, list[object]] = {name: [] for name in CHUNK_COLUMNS}
         self._raw_events: dict[str, list[object]] = {name: [] for name in ("source", *COLUMNS)}
         self._settings: dict[str, list[object]] = {name: [] for name in (*Setting._fields, "source")}
-        self._spool = Spool()
-        self.frames: Frames = self._spool
+        self._spool = FrameSpool()
+        self.frames: FrameSource = self._spool
         self.zone = IN_UTC
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
 
@@ -163,7 +163,7 @@ class Store:
         if len(self._chunks["place"]) >= CHUNK_BATCH or len(self._raw_events["line"]) >= EVENT_BATCH:
             self.flush()
 
-    def use(self, frames: Frames | None) -> None:
+    def use(self, frames: FrameSource | None) -> None:
         """Read the raw text from other frames, or with None from those of `add_block` again."""
         self.frames = self._spool if frames is None else frames
 
@@ -237,7 +237,7 @@ class Store:
         cursor = self._run(sql, values)
         columns = tuple(column[0] for column in cursor.description or ())
         found = cursor.fetchall()
-        return [*map(row_type(columns)._make, found)] if found else []  # creating the class takes 0.2 ms
+        return [*map(make_row_type(columns)._make, found)] if found else []  # creating the class takes 0.2 ms
 
     def frame(self, query: str, *values: object) -> pd.DataFrame:
         """Return the rows of a query as a pandas data frame."""
@@ -249,7 +249,7 @@ class Store:
         return found[0] if found else None
 
     @property
-    def _events(self) -> SqlEvents:
+    def _events(self) -> SqlEventReader:
         if self._reader is None:
             # A weak reference: without a cycle the database and its files go as soon as nobody uses the store.
             self._reader = open_events(partial(Store._fetch, weakref.proxy(self)))
@@ -276,7 +276,9 @@ class Store:
 
     def setting(self, file: str, path: str, node: str | None = None) -> Row | None:
         """Return a setting: of the node if it has such a file, else of a file of the whole cluster."""
-        found = self._cache.get("setting", f"paths {file}", lambda: grouped(self.settings(file), "path")).get(path, ())
+        found = self._cache.get("setting", f"paths {file}", lambda: group_rows(self.settings(file), "path")).get(
+            path, ()
+        )
         return next((row for row in found if row.node in (node, None)), None)
 
     def settings(self, file: str, pattern: str = "%", node: str | None = None) -> list[Row]:
@@ -294,8 +296,8 @@ class Store:
         return self._texts.lines(self.frames, source, first, last)
 
     @cached_property
-    def _texts(self) -> Texts:
-        return Texts(self.table("chunk"))
+    def _texts(self) -> LineReader:
+        return LineReader(self.table("chunk"))
 
     def _find_witnesses(self, ids: Sequence[int]) -> Mapping[int, list[Place]]:
         return self._events.witnesses(ids) if ids else {}

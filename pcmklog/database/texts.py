@@ -8,14 +8,14 @@ from typing import Any
 
 import numpy as np
 
-from pcmklog.database.rawtext import Frames, unpacked
+from pcmklog.database.rawtext import FrameSource, decompress_frame
 from pcmklog.words import WESTERN
 
 CHUNKS_READ = 24  # megabytes of raw text at hand while reports are written
 
 
-class Texts:
-    """The sources whose rows of the table `chunk` are given."""
+class LineReader:
+    """Reads lines of the raw text by source and number, caching the chunks that were last decompressed."""
 
     def __init__(self, chunks: Iterable[Any]) -> None:
         self._read: dict[int, tuple[bytes, np.ndarray]] = {}
@@ -25,7 +25,7 @@ class Texts:
             own.append(chunk)
             begins.append(chunk.first_line)
 
-    def lines(self, frames: Frames, source: int, first: int, last: int) -> list[str]:
+    def lines(self, frames: FrameSource, source: int, first: int, last: int) -> list[str]:
         """The lines `first` to `last` of a source."""
         found: list[str] = []
         chunks, begins = self._index.get(source, ([], []))
@@ -37,11 +37,11 @@ class Texts:
                 found.extend(line.decode("utf-8", WESTERN).rstrip("\r") for line in inside.split(b"\n"))
         return found
 
-    def _chunk(self, frames: Frames, chunk: Any) -> tuple[bytes, np.ndarray]:
+    def _chunk(self, frames: FrameSource, chunk: Any) -> tuple[bytes, np.ndarray]:
         """The text of a chunk, and where its lines end: to cut all of them apart takes longer than to unpack them."""
         if chunk.place not in self._read:
             if len(self._read) >= CHUNKS_READ:
                 self._read.pop(next(iter(self._read)))
-            text = unpacked(frames.read(chunk.place, chunk.size))
+            text = decompress_frame(frames.read(chunk.place, chunk.size))
             self._read[chunk.place] = text, np.flatnonzero(np.frombuffer(text, np.uint8) == ord("\n"))
         return self._read[chunk.place]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.store import Store
@@ -17,7 +17,7 @@ def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
     for entry in load_graph().aftermaths:
         if not (faults := [finding for finding in findings if finding.code in entry.codes]):
             continue
-        events = Near.with_undated(
+        events = TimeIndex.with_undated(
             event._replace(node=event.fields.get(entry.node_field) or event.node)
             for event in store.events(*sorted(entry.pattern.kinds))
             if entry.pattern.match(event) is not None

@@ -8,7 +8,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce, extended, grouped
+from pcmklog.database.rows import add_columns, coalesce, group_rows
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.store import Row
@@ -47,7 +47,7 @@ def assign_outages(
         place = bisect_right(starts, noticed) - 1
         if row.cause != "stopped" and place >= 0 and row.began <= dated[place][2] + AFTER_S:
             found[dated[place][1]][row] = None
-    by_resource, by_group = grouped(outages, "resource"), grouped(outages, "parent")
+    by_resource, by_group = group_rows(outages, "resource"), group_rows(outages, "parent")
     members = {group: {row.resource for row in rows} for group, rows in by_group.items()}
     timed = {row for own in found for row in own}
     for own, findings in zip(found, groups, strict=True):
@@ -122,7 +122,7 @@ def _merge(rows: Sequence[Row]) -> Row:
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
     )
-    return extended(whole, resources=resources)
+    return add_columns(whole, resources=resources)
 
 
 def split_into_parts(outage: Row) -> list[Part]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import EndState, NodeEndState, ServiceEndState, cite
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
@@ -50,7 +50,7 @@ def _list_services(
     alike: dict[tuple[str, Place], list[str]] = {}
     for name in affected:
         alike.setdefault((services[name].parent or name, places[name]), []).append(name)
-    members = grouped(services.values(), "parent")
+    members = group_rows(services.values(), "parent")
     for (parent, place), names in alike.items():
         is_whole = len(names) > 1 and all(
             row.resource in names or row.nodes == [*place.nodes] for row in members[parent]

@@ -32,14 +32,14 @@ def open_if_current(
 
     Saved findings give times in UTC, so another display zone is possible only without `shows_findings`.
     """
-    if len(paths) != 1 or not saved.is_kept(Path(paths[0])):
+    if len(paths) != 1 or not saved.is_saved_database(Path(paths[0])):
         return None
     same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz"}
     if find_unknown_options(options) or any(value for name, value in options.items() if name not in same):
         return None
     store = Store(bare=True)
-    old = saved.attach(store, Path(paths[0]), (), options.get("given"))
-    findings = load_saved_findings(store) if old.use is saved.Use.ALL else None
+    old = saved.attach_database(store, Path(paths[0]), (), options.get("given"))
+    findings = load_saved_findings(store) if old.use is saved.ReuseLevel.ALL else None
     if findings is None:
         return None
     store.zone = display.choose_display_zone(store, options.get("display_tz"))

@@ -11,8 +11,8 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals, select_intervals
 from pcmklog.state.nodes.votes import check_quorum_votes
@@ -102,7 +102,7 @@ def _list_ring_views(store: Store) -> Iterator[Row]:
             for one in reversed(select_intervals(members[node], ring.since, ring.until)):
                 belongs = one.since <= ring.since + MEMBER_LIST_DELAY_S and (lasted or one.since >= ring.since)
                 if belongs and not UNNAMED.search(one.value):
-                    yield record(ts=ring.since, ring=ring.value, node=node, members=one.value, id=one.proof)
+                    yield make_row(ts=ring.since, ring=ring.value, node=node, members=one.value, id=one.proof)
                     break
 
 
@@ -112,7 +112,7 @@ def _pair_ring_views(store: Store) -> Iterator[tuple[Row, Row]]:
     Only Corosync's own id names the node that formed it: rings of the plugin are the same where each sees the other.
     """
     views = sorted(_list_ring_views(store))
-    by_ring = Near(record(node=view.ring, ts=view.ts, id=view.id, view=view) for view in views)
+    by_ring = TimeIndex(make_row(node=view.ring, ts=view.ts, id=view.id, view=view) for view in views)
     for a in views:
         near = (one.view for one in by_ring.between([a.ring], a.ts - SAME_RING_S, a.ts + SAME_RING_S))
         for b in sorted((b for b in near if a.node < b.node), key=attrgetter("node")):

@@ -9,7 +9,7 @@ from math import ceil
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, duration
@@ -60,7 +60,9 @@ def _find_end(store: Store, fault: Event) -> Row | None:
         kinds = (step,) if isinstance(step, str) else tuple(step)
         indexes = _get_indexes(store)
         if (kinds, same) not in indexes:
-            indexes[kinds, same] = Near(event._replace(node=_identify(event, same)) for event in store.events(*kinds))
+            indexes[kinds, same] = TimeIndex(
+                event._replace(node=_identify(event, same)) for event in store.events(*kinds)
+            )
         key, since = _identify(fault, same), found.ts or 0.0
         # Of one second, only the lines below it count.
         later = [row for row in indexes[kinds, same].between([key], since, since) if row.id > found.id]
@@ -75,7 +77,7 @@ def _identify(event: Event, fields: Sequence[str]) -> str:
 
 
 @once
-def _get_indexes(_store: Store) -> dict[tuple[tuple[str, ...], tuple[str, ...]], Near]:
+def _get_indexes(_store: Store) -> dict[tuple[tuple[str, ...], tuple[str, ...]], TimeIndex]:
     return {}
 
 

@@ -43,7 +43,7 @@ store = Store()
 store.execute("create table filler as select range as number, random() as value from range(100000)")
 print("ready", flush=True)
 for turn in range(1000):
-    saved.keep(store, Bundle("x"), Path(sys.argv[1]) / f"kept{turn}")
+    saved.save_database(store, Bundle("x"), Path(sys.argv[1]) / f"kept{turn}")
 """
 
 
@@ -71,7 +71,7 @@ def test_databases_are_whole_after_a_kill_at_any_moment(tmp_path):
     for _ in range(20):
         killed(PUBLISHER, tmp_path, moments.uniform(0, 0.2))
         for file in tmp_path.glob("kept*"):
-            assert saved.is_kept(file)
+            assert saved.is_saved_database(file)
             assert file.stat().st_size > 500_000
             file.unlink()
     atomic_write.write_file(tmp_path / "next", OLD)
@@ -109,10 +109,10 @@ def test_a_full_disk_leaves_no_part_of_a_database(tmp_path):
     store.execute("create table filler as select range as number, random() as value from range(100000)")
     for _ in range(20):
         with room(sizes.randrange(500_000)), pytest.raises(PcmklogError, match=f"kept cannot be written: .*{tmp_path}"):
-            saved.keep(store, Bundle("x"), tmp_path / "kept")
+            saved.save_database(store, Bundle("x"), tmp_path / "kept")
         assert not [*tmp_path.iterdir()]
-    saved.keep(store, Bundle("x"), tmp_path / "kept")
-    assert saved.is_kept(tmp_path / "kept")
+    saved.save_database(store, Bundle("x"), tmp_path / "kept")
+    assert saved.is_saved_database(tmp_path / "kept")
 
 
 def test_a_full_disk_leaves_the_archive_of_a_fleet_as_it_was(tmp_path):
@@ -125,7 +125,7 @@ def test_a_full_disk_leaves_the_archive_of_a_fleet_as_it_was(tmp_path):
 def test_only_what_dead_processes_of_ours_left_is_removed(tmp_path):
     dead = subprocess.Popen(["true"])
     dead.wait()
-    machine = atomic_write.temporary_prefix().split("-")[1]
+    machine = atomic_write.make_temporary_prefix().split("-")[1]
     stay = [f".pcmklog-{machine}-{os.getpid()}-abc", ".pcmklog-other.host-1-abc", "pcmklog-notes", ".pcmklog-x"]
     for name in stay:
         (tmp_path / name).touch()
@@ -139,7 +139,7 @@ def test_several_processes_can_tidy_one_folder(tmp_path):
     dead = subprocess.Popen(["true"])
     dead.wait()
     for number in range(2000):
-        (tmp_path / f".{atomic_write.temporary_prefix().replace(str(os.getpid()), str(dead.pid))}{number}").touch()
+        (tmp_path / f".{atomic_write.make_temporary_prefix().replace(str(os.getpid()), str(dead.pid))}{number}").touch()
     with ThreadPoolExecutor(4) as several:
         assert list(several.map(atomic_write.remove_leftovers, [tmp_path] * 4)) == [None] * 4
     assert not list(tmp_path.iterdir())

@@ -54,7 +54,7 @@ def list_documented_tables(page, heading):
 
 def ask_all(paths):
     """Return the rows of the manual's questions and of each view, in any order."""
-    answers, questions = analyze.answers(paths), [*QUERIES, *(f"from {view}" for view in views.scripts())]
+    answers, questions = analyze.answers(paths), [*QUERIES, *(f"from {view}" for view in views.load_view_scripts())]
     return {
         question: sorted(repr(row) for answer in answers.ask(question) for batch in answer.batches for row in batch)
         for question in questions
@@ -125,7 +125,7 @@ def test_the_documented_tables_answer_with_every_column_that_the_release_had(dat
         frame = case.frame(f"from {table} order by all")
         assert frame.empty == fresh.frame(f"from {table}").empty, table
         assert {column for *name, column in columns if name == ["main", table]} <= {*frame.columns}, table
-    for view in views.scripts():
+    for view in views.load_view_scripts():
         names = {column for *name, column in columns if name == [views.SCHEMA, view]}
         assert names <= answers.columns()[view].keys(), view
     assert [*case.frame("select title from finding order by n").title] == [*fresh.findings.title] != []

@@ -49,13 +49,13 @@ def redact(
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import load
-        from pcmklog.database.saved import is_kept
+        from pcmklog.database.saved import is_saved_database
         from pcmklog.report.privacy import archive, standins
         from pcmklog.report.privacy.redaction import Redaction
         from pcmklog.store import Store
 
         archive.choose_tar_mode(output)
-        if any(is_kept(path) for path in bundles):
+        if any(is_saved_database(path) for path in bundles):
             raise PcmklogError("A saved database cannot be redacted: name the bundle that it was made from.")
         _check_paths(bundles, output, reading)
         with standins.lock_map(reading.names, None if reading.quiet else _notify):

@@ -227,7 +227,7 @@ def _new(found: Tables) -> duckdb.DuckDBPyConnection:
     """The tables of an archive in memory, with some rows."""
     database = duckdb.connect()
     database.execute(load_schema())
-    with TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
+    with TemporaryDirectory(prefix=atomic_write.make_temporary_prefix()) as folder:
         for table, columns in list_column_types(database).items():
             if rows_of := found.get(table):
                 given = Path(folder) / f"{table}.json"

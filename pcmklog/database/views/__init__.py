@@ -18,19 +18,19 @@ LOG = "log"
 
 
 @cache
-def scripts() -> dict[str, str]:
-    """The statements that make and describe each view, by its name."""
+def load_view_scripts() -> dict[str, str]:
+    """Return the SQL statements that create and document each view, by the view's name."""
     found = {file.name.removesuffix(".sql"): file for file in files(__name__).iterdir() if file.name.endswith(".sql")}
     names = [*ORDER, *sorted(found.keys() - {*ORDER})]
     return {name: found[name].read_text("utf-8") for name in names}
 
 
-def query(name: str) -> str:
-    """What gives the rows of a view, for a database that has the tables."""
-    return scripts()[name].partition(";")[0].partition(" as\n")[2]
+def get_view_query(name: str) -> str:
+    """Return the query that defines a view."""
+    return load_view_scripts()[name].partition(";")[0].partition(" as\n")[2]
 
 
-def describe(connection: duckdb.DuckDBPyConnection, name: str) -> None:
-    """Gives a view of this name, wherever its rows come from, the comments of ours."""
-    for statement in connection.extract_statements(scripts()[name])[1:]:
+def add_view_comments(connection: duckdb.DuckDBPyConnection, name: str) -> None:
+    """Add the packaged comments to the view of this name, wherever its rows come from."""
+    for statement in connection.extract_statements(load_view_scripts()[name])[1:]:
         connection.execute(statement)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pcmklog.database.rawtext import unpacked
+from pcmklog.database.rawtext import decompress_frame
 from pcmklog.parsers.pasted.cib import CibText, find_cib
 from pcmklog.store import Row, Store, once
 
@@ -23,7 +23,7 @@ def read_cib_text(store: Store, source: int) -> CibText | None:
 def _peek(store: Store, chunks: list[Row], size: int) -> bytes:
     parts, count = [], 0
     for chunk in chunks:
-        parts.append(unpacked(store.frames.read(chunk.place, chunk.size)))
+        parts.append(decompress_frame(store.frames.read(chunk.place, chunk.size)))
         if (count := count + len(parts[-1])) >= size:
             break
     return b"".join(parts)[:size]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from pcmklog.database.speakers import speakers
+from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import daemons, formats, unwrap_blocks
@@ -18,7 +18,7 @@ AGENT = re.compile(r"[\w-]+\([\w.:-]+\)")  # a resource agent with its resource:
 def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
     """Count by source the lines of cluster daemons and agents under each host name."""
     found: dict[int, Counter[str]] = {}
-    known = {row.source for row in speakers(store)}
+    known = {row.source for row in count_events_by_host(store)}
     sources = [row for row in store.table("source") if row.role == "log" and row.host is None and row.id not in known]
     heads = HeadParser(formats()) if sources else None
     for row in sources:

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
-from pcmklog.database.rows import grouped, ordered, record
-from pcmklog.database.speakers import speakers
+from pcmklog.database.rows import group_rows, make_row, sort_rows
+from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.time.rotation import (
     YEARLESS,
@@ -164,12 +164,12 @@ class NodeNames(NamedTuple):
 
 def attribute_sources(store: Store) -> None:
     """Fill `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
-    sources = ordered(store.table("source"), "id")
+    sources = sort_rows(store.table("source"), "id")
     asked = [row for row in store.rows(STATUS_HOSTS) if not _is_address(row.host)]
     ran = {row.source: row.host for row in asked}
     unknown = header_hosts.count_header_hosts(store)
     # Of a central log the owner is one who speaks for the cluster, not the busiest file server.
-    members = grouped((row for row in speakers(store) if row.member), "source")
+    members = group_rows((row for row in count_events_by_host(store) if row.member), "source")
     counted = unknown | {source: _count_hosts(rows) for source, rows in members.items()}
     busiest = {source: found.most_common(1)[0][0] for source, found in counted.items()}
     sources = [s._replace(host=busiest.get(s.id) or s.host or ran.get(s.id)) for s in sources]
@@ -232,10 +232,10 @@ def _count_hosts(rows: Iterable[Row]) -> Counter[str]:
 def _note_foreign(store: Store, named: set[int]) -> None:
     """Hosts beside nodes in one log, all of whose lines are the system's; not those of a source that a folder names."""
     alias = dict(store.table("node_alias"))
-    shared = {row.source for row in speakers(store) if row.host in alias} - named
+    shared = {row.source for row in count_events_by_host(store) if row.host in alias} - named
     found = [
-        record(source=source, host=host)
-        for (source, host), rows in grouped(speakers(store), "source", "host").items()
+        make_row(source=source, host=host)
+        for (source, host), rows in group_rows(count_events_by_host(store), "source", "host").items()
         if source in shared
         and host not in alias
         and host.lower() not in EMPTY_HOSTS
@@ -246,7 +246,7 @@ def _note_foreign(store: Store, named: set[int]) -> None:
 
 
 def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> NodeNames:
-    named = [row for row in speakers(store) if row.host.lower() not in EMPTY_HOSTS]
+    named = [row for row in count_events_by_host(store) if row.host.lower() not in EMPTY_HOSTS]
     counted = _count_hosts(row for row in named if row.member or row.agent)
     hosts = sorted(counted, key=lambda host: (-counted[host], host))
     if hosts and any(row.host not in counted for row in named):

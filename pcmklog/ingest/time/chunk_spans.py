@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.rows import coalesce, extended
+from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.ingest.time.node_clock import get_own_clock
 from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.store import Row, Store
@@ -27,7 +27,7 @@ def list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
         )
         wide = clock.swing_s + max(clock.measure_ambiguity(shown) for shown in local_times if shown is not None) + slack
         if ends := [end for end in (first, last) if end is not None]:
-            yield extended(
+            yield add_columns(
                 chunk, above=log.first_line - 1, path=log.path, format=log.format, node=log.node,
                 base_year=log.base_year, slack=wide, first_local_time=coalesce(*local_times),
                 first_ts=first, last_ts=last, since=min(ends) - wide, until=max(ends) + wide,

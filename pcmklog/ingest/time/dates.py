@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.time import years, zones
 from pcmklog.model import Given, PcmklogError
 from pcmklog.store import Store
@@ -55,7 +55,7 @@ def describe_zone_proof(store: Store, node: str) -> str | None:
 
 def describe_year_proof(store: Store, node: str) -> str | None:
     """Say what best proves the year of a node's timestamps; None if they have one, or nothing does."""
-    rows = grouped((row for row in store.table("year_proof") if row.node == node), "proof")
+    rows = group_rows((row for row in store.table("year_proof") if row.node == node), "proof")
     best = min(rows, key=[*YEAR_PROOFS].index, default=None)
     return YEAR_PROOFS[best].format(n=_format_line_count(sum(row.n for row in rows[best]))) if best else None
 

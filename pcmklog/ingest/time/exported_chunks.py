@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.database.rawtext import unpacked
-from pcmklog.database.rows import grouped, ordered
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.parsers import Layout, apply_layout, detect_layout, unwrap_blocks
 from pcmklog.parsers.chain import take_lookahead
@@ -55,10 +55,12 @@ def _get_layouts(_store: Store) -> dict[int, tuple[Layout, float | None] | None]
 
 def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | None:
     """Return the layout of an export of several chunks, and when it was written; None for any other source."""
-    chunks = grouped(store.table("chunk"), "source")[chunk.source] if chunk.format in EXPORTS else []
+    chunks = group_rows(store.table("chunk"), "source")[chunk.source] if chunk.format in EXPORTS else []
     if len(chunks) < 2:
         return None
-    head = take_lookahead(unpacked(store.frames.read(one.place, one.size)) for one in ordered(chunks, "first_line"))
+    head = take_lookahead(
+        decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line")
+    )
     when = next(source.mtime for source in store.table("source") if source.id == chunk.source)
     layout = detect_layout(b"".join(head), plain, when)
     if layout.names[:1] != [chunk.format]:

@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.database.rawtext import unpacked
-from pcmklog.database.rows import ordered
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rows import sort_rows
 from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
@@ -167,7 +167,7 @@ def read_marked_parts(store: Store, marker: Marker, parts: FindRanges) -> Iterat
 def read_parts(store: Store, chunks: Iterable[Row], parts: FindRanges) -> Iterator[ChunkLines]:
     """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
-        text = unpacked(store.frames.read(chunk.place, chunk.size))
+        text = decompress_frame(store.frames.read(chunk.place, chunk.size))
         if not (wanted := [*parts(text)]):
             continue
         whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
@@ -200,7 +200,7 @@ def _get_time(line: RawLine) -> float:
 
 def _find_matches(store: Store, chunk: Row, pattern: re.Pattern[bytes], nodes: Sequence[str]) -> list[RawLine]:
     """Return the earliest and the latest line of a chunk with the pattern; times are read only where there is one."""
-    places = [found.start() for found in pattern.finditer(unpacked(store.frames.read(chunk.place, chunk.size)))]
+    places = [found.start() for found in pattern.finditer(decompress_frame(store.frames.read(chunk.place, chunk.size)))]
     if not places:
         return []
     lines = unpack_chunk(store, chunk)
@@ -240,7 +240,7 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[S
 
     If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
     """
-    text = text or unpacked(store.frames.read(chunk.place, chunk.size))
+    text = text or decompress_frame(store.frames.read(chunk.place, chunk.size))
     starts, ends = _find_line_bounds(np.frombuffer(text, np.uint8))
     shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):
@@ -276,6 +276,6 @@ def _get_block_start(chunk: Row) -> BlockStart:
 
 @once
 def _get_spans(store: Store) -> list[Row]:
-    return ordered(
+    return sort_rows(
         list_chunk_spans(store, MAX_DISORDER_S + measure_clock_spread(store)), "since", "source", "first_line"
     )

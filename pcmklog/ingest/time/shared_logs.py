@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from pcmklog.database.rows import grouped
-from pcmklog.database.speakers import speakers
+from pcmklog.database.rows import group_rows
+from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
 from pcmklog.parsers import formats
 from pcmklog.store import Store, once
@@ -37,7 +37,9 @@ order by source, host
 def map_hosts_to_nodes(store: Store) -> Mapping[int, Mapping[str, str]]:
     """Return the node of each host name, by the id of each log that has several nodes."""
     found: dict[int, dict[str, str]] = {}
-    shared = len(grouped(speakers(store), "source", "host")) > len(grouped(speakers(store), "source"))
+    shared = len(group_rows(count_events_by_host(store), "source", "host")) > len(
+        group_rows(count_events_by_host(store), "source")
+    )
     for row in store.rows(HOSTS) if shared else ():
         found.setdefault(row.source, {})[row.host] = row.node
     return found

@@ -28,7 +28,7 @@ from functools import cache
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
-from pcmklog.database.rows import extended, ordered
+from pcmklog.database.rows import add_columns, sort_rows
 from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.model import Note, PcmklogError
 from pcmklog.store import Query, Row, Store, once
@@ -411,6 +411,6 @@ def _list_source_ends(store: Store) -> list[Row]:
     """Return the sources of nodes with the `local_time` of their last line, in the order of that."""
     stamped = (row for row in store.table("source") if row.node is not None and row.last_local is not None)
     ends = (
-        extended(row, local_time=compute_local_time(row.last_local, row.last_year, row.base_year)) for row in stamped
+        add_columns(row, local_time=compute_local_time(row.last_local, row.last_year, row.base_year)) for row in stamped
     )
-    return ordered((row for row in ends if row.local_time is not None), "node", "local_time")
+    return sort_rows((row for row in ends if row.local_time is not None), "node", "local_time")

@@ -65,7 +65,7 @@ class BundleSession(SqlSession):
         """What each view has, the most wanted first."""
         self._list()
         known = super().about()
-        return {name: known.get(name, "") for name in views.scripts()}
+        return {name: known.get(name, "") for name in views.load_view_scripts()}
 
     def _prepare(self, query: str) -> None:
         """Fills the views that the question names."""
@@ -73,7 +73,7 @@ class BundleSession(SqlSession):
             names = {name.lower() for name in self._open.get_table_names(query)}
         except duckdb.Error:  # it does not understand every join, and none of what is wrong
             names = {*re.findall(r"\w+", query.lower())}
-        known = names & views.scripts().keys()
+        known = names & views.load_view_scripts().keys()
         if not known or names > known or CATALOG.search(query):
             self._list()
         for name in known - {views.LOG}:
@@ -89,10 +89,10 @@ class BundleSession(SqlSession):
             return
         self._listed = True
         self._tables.execute(f"attach '{escape_sql_path(self._path(SHAPES))}' as {SHAPES}")
-        for name in views.scripts():
-            self._tables.execute(f"create table {SHAPES}.{name} as {views.query(name)} limit 0")
+        for name in views.load_view_scripts():
+            self._tables.execute(f"create table {SHAPES}.{name} as {views.get_view_query(name)} limit 0")
         self._tables.execute(f"detach {SHAPES}")
-        for name in views.scripts():
+        for name in views.load_view_scripts():
             self._show(name, self._sources.get(name, SHAPES))
 
     def _show(self, name: str, source: str) -> None:
@@ -101,7 +101,7 @@ class BundleSession(SqlSession):
         self._open.execute(f"attach if not exists '{escape_sql_path(self._path(source))}' as {source}_rows (read_only)")
         self._open.execute(f"create or replace view main.{name} as from {source}_rows.{name}")
         if self._listed:
-            views.describe(self._open, name)
+            views.add_view_comments(self._open, name)
 
     def _fill(self, name: str) -> None:
         if self._sources.get(name, SHAPES) != SHAPES:
@@ -111,7 +111,7 @@ class BundleSession(SqlSession):
             self._tables = self._store.connection.cursor()
         self._tables.execute(f"attach '{escape_sql_path(self._path(name))}' as filled")
         try:
-            self._tables.execute(f"create or replace table filled.{name} as {views.query(name)}")
+            self._tables.execute(f"create or replace table filled.{name} as {views.get_view_query(name)}")
             if self._clean:
                 self._clean_view(name, self._clean)
         finally:
@@ -126,7 +126,7 @@ class BundleSession(SqlSession):
         source = f"{views.LOG}{next(self._numbers)}"
         self._tables.execute(f"attach '{escape_sql_path(self._path(source))}' as filled")
         try:
-            self._tables.execute(f"create or replace table filled.log as {views.query(views.LOG)}")
+            self._tables.execute(f"create or replace table filled.log as {views.get_view_query(views.LOG)}")
             self._unpack(first - SLACK, last + SLACK)
         finally:
             # To compress few lines takes longer than to write them.

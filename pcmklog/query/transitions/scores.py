@@ -26,7 +26,7 @@ def simulate_scores(store: Store, source: int | None) -> tuple[Score, ...]:
     text = read_input_xml(store, source) if program else ""
     if not program or not text:
         return ()
-    with tempfile.TemporaryDirectory(prefix=atomic_write.temporary_prefix()) as folder:
+    with tempfile.TemporaryDirectory(prefix=atomic_write.make_temporary_prefix()) as folder:
         given = Path(folder) / "input.xml"
         given.write_text(text, "utf-8")
         try:

@@ -7,8 +7,8 @@ from pathlib import PurePosixPath
 from typing import cast
 
 from pcmklog import __version__
-from pcmklog.database.rows import ordered
-from pcmklog.database.stamps import stamps
+from pcmklog.database.rows import sort_rows
+from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents import evidence
 from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.evidence import build_evidence_row
@@ -303,7 +303,7 @@ def _sequences(store: Store) -> list[Section]:
             }
         )
     deviations: dict[int, list[Section]] = {}
-    for row in ordered(store.table("deviation"), "sequence", "n"):
+    for row in sort_rows(store.table("deviation"), "sequence", "n"):
         deviations.setdefault(row.sequence, []).append(
             {"kind": row.kind, "step": row.step, "after": row.after, "seconds": row.seconds}
         )
@@ -319,7 +319,7 @@ def _sequences(store: Store) -> list[Section]:
             "steps": steps.get(row.id, []),
             "deviations": deviations.get(row.id, []),
         }
-        for row in ordered(store.table("sequence"), "began", "node", "id")
+        for row in sort_rows(store.table("sequence"), "began", "node", "id")
     ]
 
 
@@ -341,7 +341,7 @@ def _not_checked(store: Store, rules: Sequence[Rule]) -> list[Section]:
             rows += [
                 {"code": rule.code, "node": node, "reason": reason}
                 for node in nodes
-                if not roles.intersection(stamps(store)[node].roles)
+                if not roles.intersection(load_event_times(store)[node].roles)
             ]
     return rows
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.database.rows import ordered
+from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.sections import MARKED_KINDS
@@ -71,7 +71,7 @@ def _lives(store: Store) -> list[Section]:
             "how": row.how,
             "title": f"{row.daemon}{f' [{row.pid}]' if row.pid else ''}",
         }
-        for row in ordered(store.table("life"), "node", "began", "id")
+        for row in sort_rows(store.table("life"), "node", "began", "id")
         if row.began is not None or row.ended is not None
     ]
 

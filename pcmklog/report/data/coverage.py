@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.database.rows import ordered
+from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import format_release_range
@@ -62,5 +62,5 @@ def describe_releases(store: Store, node: str) -> dict[str, Section]:
             "against": row.against,
             "evidence": build_evidence_row(store.evidence(row.event)[0]) if row.event is not None else None,
         }
-        for row in ordered((row for row in store.table("release") if row.node == node), "product")
+        for row in sort_rows((row for row in store.table("release") if row.node == node), "product")
     }

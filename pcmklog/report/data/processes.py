@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from math import inf
 from operator import attrgetter
 
-from pcmklog.database.rows import coalesce, extended
+from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.model import Section
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
@@ -57,4 +57,4 @@ def _lives(store: Store) -> Iterator[Row]:
     for life in lives:
         run[daemon(life)] += 1
         proof = coalesce(life.ended_event, life.began_event, life.last_event)
-        yield extended(life, run=run[daemon(life)], runs=runs[daemon(life)], proof=proof)
+        yield add_columns(life, run=run[daemon(life)], runs=runs[daemon(life)], proof=proof)

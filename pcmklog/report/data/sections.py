@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from pcmklog.database.rows import ordered
+from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
@@ -50,7 +50,7 @@ def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:
     resources, more_resources = failed_resources(store)
     cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))
     prove = _prover(store, cases)
-    states = ordered((row for row in store.table("state") if row.proof is not None), "node", "aspect")
+    states = sort_rows((row for row in store.table("state") if row.proof is not None), "node", "aspect")
     places = store.places(row.proof for row in states[:MOST_STATES])
     return {
         "state": [_state(row, *places[row.proof]) for row in states[:MOST_STATES]],
@@ -95,7 +95,7 @@ def _state(row: Row, file: str, line: int) -> Section:
 
 def _invariants(store: Store, findings: Sequence[Finding], prove: Prove) -> list[Section]:
     breaches: dict[int, list[Section]] = {}
-    for row in ordered(store.table("breach"), "invariant", "ts"):
+    for row in sort_rows(store.table("breach"), "invariant", "ts"):
         breaches.setdefault(row.invariant, []).append(
             {
                 "nodes": list(row.nodes),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.downtime import merge_outages, split_into_parts
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.sentences import describe_length
@@ -26,7 +26,7 @@ def list_services(store: Store) -> list[Section]:
     outages: dict[str, list[Section]] = {}
     for row in store.rows(OUTAGES):
         outages.setdefault(row.resource, []).append(serialize_outage(row))
-    runs = grouped(sorted(store.table("resource_run"), key=lambda run: run.since or 0.0), "resource")
+    runs = group_rows(sorted(store.table("resource_run"), key=lambda run: run.since or 0.0), "resource")
     rows = store.rows(SERVICES, MOST)
     proofs = store.evidences([row.event for row in rows], most=1)
     return [

@@ -10,7 +10,7 @@ from importlib import resources
 from importlib.resources.abc import Traversable
 from urllib.parse import quote
 
-from pcmklog.database.rawtext import unpacked
+from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.report.privacy.known_values import STRONG
 from pcmklog.report.privacy.masking import is_secret
@@ -135,7 +135,7 @@ def _search_text(store: Store) -> Iterator[tuple[list[int], set[str]]]:
     chunks = store.rows(CHUNKS, int(Marker.SECRET))
     search = SecretSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
     for before, chunk in zip([None, *chunks], chunks, strict=False):
-        text = unpacked(store.frames.read(chunk.place, chunk.size))
+        text = decompress_frame(store.frames.read(chunk.place, chunk.size))
         if before and before.place + before.size == chunk.place:
             yield [before.place, chunk.place], search.find_across(text)
         yield [chunk.place], search.find(text)

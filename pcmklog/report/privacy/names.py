@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.bundle import kinds
-from pcmklog.database.rawtext import unpacked
+from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
 from pcmklog.report.privacy.known import load_vocabulary
 from pcmklog.report.privacy.ordinary import is_ordinary_word, is_system_user
@@ -141,7 +141,7 @@ def collect_names(store: Store) -> IdentifyingNames:
     values: dict[str, set[str]] = defaultdict(set)
     node_ids: set[int] = set()
     for chunk in store.rows(CHUNKS):
-        text = unpacked(store.frames.read(chunk.place, chunk.size))
+        text = decompress_frame(store.frames.read(chunk.place, chunk.size))
         for kind, name in _find_names(text, is_log=chunk.role == "log"):
             found[kind].add(name)
         for parameter in find_parameters(text):

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.checks.fence_devices import name_agent
@@ -139,7 +139,7 @@ def _read_logs(
     store: Store, placement: Placement | None, complaints: Sequence[Finding], is_wanted: Callable[[str], bool]
 ) -> Iterator[tuple[str, _Sighting]]:
     """Yield the failed operations of devices, and the complaints of agents that go on to the end of the logs."""
-    said = Near(event for finding in complaints for event in _list_evidence(store, finding))
+    said = TimeIndex(event for finding in complaints for event in _list_evidence(store, finding))
     named = set()
     for one in (
         one for one in find_failures(store) if one.sure and one.is_time_read and one.task in ("start", "monitor")

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.rows import ordered
+from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
@@ -43,7 +43,7 @@ order by e.ts, e.id limit 24
 def clock_offset(store: Store) -> Iterator[Finding]:
     """Offsets that the common rings prove."""
     stepped = {row.node for row in store.table("clock_step")}
-    for row in ordered(store.table("clock"), "node"):
+    for row in sort_rows(store.table("clock"), "node"):
         if abs(row.offset_s) <= LEAST or row.reference in (None, row.node) or row.node in stepped:
             continue
         proof = [e.id for e in store.rows(ANCHORS, row.node, row.reference, row.node, row.reference)]

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, sort_rows
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Row, Store, once
 
@@ -33,7 +33,7 @@ def shared_ids(store: Store) -> list[SharedId]:
     seen: dict[str, list[Row]] = {}
     told: set[tuple[str, str]] = set()
     found: list[SharedId] = []
-    for row in ordered(_ran(store), "ts", "node"):
+    for row in sort_rows(_ran(store), "ts", "node"):
         others = [o for o in seen.get(row.nodeid, []) if o.node != row.node and o.ended > (row.began or 0.0)]
         seen.setdefault(row.nodeid, []).append(row)
         if others and (row.node, row.nodeid) not in told:
@@ -54,11 +54,16 @@ def _rejected(store: Store, row: Row) -> tuple[Row, ...]:
 
 def _ran(store: Store) -> Iterator[Row]:
     """The ids that each life of Corosync tells as its own: a view of one member is that of the node itself."""
-    alone = (event for event in store.events("quorum.sync_members", "quorum.members") if hole(event, "count") == "1")
-    told = Near(
-        extended(e, nodeid=hole(e, "nodeid", "members")) for e in (*alone, *store.events("plugin.local_nodeid"))
+    alone = (
+        event
+        for event in store.events("quorum.sync_members", "quorum.members")
+        if get_first_field(event, "count") == "1"
+    )
+    told = TimeIndex(
+        add_columns(e, nodeid=get_first_field(e, "nodeid", "members"))
+        for e in (*alone, *store.events("plugin.local_nodeid"))
     )
     for life in list_started_runs(store, "messaging"):
         ended = coalesce(life.ended, inf)
-        for first, *_ in grouped(told.between([life.node], (life.began or 0) - 0.5, ended), "nodeid").values():
-            yield extended(first, began=life.began, ended=ended)
+        for first, *_ in group_rows(told.between([life.node], (life.began or 0) - 0.5, ended), "nodeid").values():
+            yield add_columns(first, began=life.began, ended=ended)

@@ -26,7 +26,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.recoveries import add_recovery
@@ -60,7 +60,7 @@ where (kind = 'corosync.failed' and fields->>'status' <> '18')
   or (kind = 'unit.main_exited' and text like 'corosync%')
 order by ts, id
 """
-_echoes = near(ECHOES)
+_echoes = index_by_time(ECHOES)
 MOST_ECHOES = 4
 BROKEN = Query(
     requires="config_error",

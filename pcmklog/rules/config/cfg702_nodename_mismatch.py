@@ -31,9 +31,9 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 from math import inf
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, hole
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, get_first_field
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import shared_ids
@@ -97,7 +97,7 @@ def nodename_mismatch(store: Store) -> Iterator[Finding]:
         )
     yield from _loopback(store)
     logged = sorted(node.name for node in store.table("node") if node.has_logs and node.name not in said)
-    hosts = [name for name in logged if stamps(store)[name].roles.keys() & MEMBER]
+    hosts = [name for name in logged if load_event_times(store)[name].roles.keys() & MEMBER]
     unnamed = list(_unnamed(store, hosts))
     yield from unnamed
     yield from _called(store, {*said, *(finding.node for finding in unnamed)})
@@ -241,11 +241,18 @@ def _wrong_address(life: Row, expected: Expected) -> Wrong | None:
 def _alone(store: Store) -> Iterator[Row]:
     """The address and node id, each behind its event, with which a Corosync came up that stayed alone to its end."""
     lists = [*store.events("quorum.sync_members", "quorum.members")]
-    several = Near(event for event in lists if hole(event, "count") not in (None, "1"))
-    own = Near(event for event in lists if event.kind == "quorum.sync_members" and hole(event, "count") == "1")
-    links = Near(e for e in store.events("totem.link_configured", "totem.interface_up") if hole(e, "link") != "1")
+    several = TimeIndex(event for event in lists if get_first_field(event, "count") not in (None, "1"))
+    own = TimeIndex(
+        event for event in lists if event.kind == "quorum.sync_members" and get_first_field(event, "count") == "1"
+    )
+    links = TimeIndex(
+        e for e in store.events("totem.link_configured", "totem.interface_up") if get_first_field(e, "link") != "1"
+    )
     for life in list_started_runs(store, "messaging"):
         if life.began is not None and not several.has(life.node, life.began, coalesce(life.ended, inf)):
             link, view = (told.first(life.node, life.began - 0.5, life.began + 30) for told in (links, own))
-            address, nodeid = link and (link.id, hole(link, "address")), view and (view.id, hole(view, "members"))
-            yield extended(life, address=address, nodeid=nodeid)
+            address, nodeid = (
+                link and (link.id, get_first_field(link, "address")),
+                view and (view.id, get_first_field(view, "members")),
+            )
+            yield add_columns(life, address=address, nodeid=nodeid)

@@ -7,7 +7,7 @@ from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.engine.candidates import Candidate, Origin
 from pcmklog.rules.engine.causes import is_fault
@@ -132,7 +132,7 @@ def attach_repeated_errors(
     """Add to each finding the errors of its node and time that state it once more: they are not unexplained."""
     used = {proof for finding in findings for proof in finding.evidence}
     errors = {
-        code: Near(event for event in _known_errors(store, code, entries) if event.id not in used)
+        code: TimeIndex(event for event in _known_errors(store, code, entries) if event.id not in used)
         for code in {finding.code for finding in findings if _has_room(finding)}
     }
     for finding in findings:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, hole
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, get_first_field
 from pcmklog.state.fencing.episodes import FencingEpisode
 from pcmklog.store import Store, once
 
@@ -33,15 +33,17 @@ def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | 
     ignored = [event for event in lines if event.kind == "fencing.unfence_ignored"]
     if not ignored:
         return None
-    failed = tuple(dict.fromkeys(hole(event, "device") for event in ignored))
+    failed = tuple(dict.fromkeys(get_first_field(event, "device") for event in ignored))
     # Every failure has its warning, whatever the other lines call the result.
     others = [
-        event for event in lines if hole(event, "device") not in (*failed, None) and hole(event, "rc") in ("0", None)
+        event
+        for event in lines
+        if get_first_field(event, "device") not in (*failed, None) and get_first_field(event, "rc") in ("0", None)
     ]
     returned = episode.successful_request and episode.successful_request.returned
     return PowerFailure(
         failed,
-        tuple(dict.fromkeys(hole(event, "device") for event in others)),
+        tuple(dict.fromkeys(get_first_field(event, "device") for event in others)),
         has_booted=coalesce(returned, until + 2 * BOOT_S) <= until + BOOT_S,
         has_returned=returned is not None,
         events=tuple(event.id for event in (*ignored, *others)),
@@ -49,8 +51,11 @@ def find_power_failure(store: Store, episode: FencingEpisode) -> PowerFailure | 
 
 
 @once
-def _index_lines(store: Store) -> Near:
+def _index_lines(store: Store) -> TimeIndex:
     """Index the lines about switching a node on by that node."""
     results = store.events("fencing.device_result", "fencing.device_called")
-    lines = [*store.events("fencing.unfence_ignored"), *(event for event in results if hole(event, "action") == "on")]
-    return Near.with_undated(event._replace(node=hole(event, "target")) for event in lines)
+    lines = [
+        *store.events("fencing.unfence_ignored"),
+        *(event for event in results if get_first_field(event, "action") == "on"),
+    ]
+    return TimeIndex.with_undated(event._replace(node=get_first_field(event, "target")) for event in lines)

@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -133,8 +133,8 @@ def _explain_occasion(store: Store, episode: FencingEpisode) -> Note:
 
 
 @once
-def _dumps(store: Store) -> Near:
-    return Near.with_undated(fill_in_node(store.events("fencing.dump_heard"), ""))
+def _dumps(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(fill_in_node(store.events("fencing.dump_heard"), ""))
 
 
 def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:

@@ -24,7 +24,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -74,8 +74,8 @@ where kind in ('sbd.latency', 'sbd.unhealthy', 'sbd.servant_outdated', 'sbd.majo
   and level not in ('info', 'debug')
 order by ts, id
 """
-_trouble = near(TROUBLE)
-_starts = near("select id, node, ts from event where kind = 'pacemakerd.started'")
+_trouble = index_by_time(TROUBLE)
+_starts = index_by_time("select id, node, ts from event where kind = 'pacemakerd.started'")
 YOUNG = 30.0  # seconds
 TOO_EARLY = """
 1. Check whether <node> had just been rebooted: then it was back before the device reported success:

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TypeVar
 
-from pcmklog.database.rows import grouped, ordered
+from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, Endings, number, of_program, of_unit
@@ -178,9 +178,9 @@ def _add_silent(store: Store, found: Endings) -> None:
     for end in found.ends:
         insort(known[end.node, end.role], end.ts)
     parents = [run for run in read_runs(store) if run.role in ("mcp", "messaging")]
-    later = {role: index_starts(own) for role, own in grouped(parents, "role").items()}
+    later = {role: index_starts(own) for role, own in group_rows(parents, "role").items()}
     killed = (run for run in parents if run.how == "killed" and None not in (run.ended, run.ended_event))
-    for run in ordered(killed, "ended", "id"):
+    for run in sort_rows(killed, "ended", "id"):
         heir = later[run.role].after(run.node, run.ended)
         times = known[run.node, run.role]
         if bisect_right(times, run.ended + JOIN) > bisect_left(times, run.ended - JOIN):

@@ -25,7 +25,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -50,7 +50,7 @@ FORKED = """
 select id, node, ts, fields->>'pid' as pid, if(kind = 'child.respawn_inhibited', fields->>'child', null) as child
 from event where kind in ('child.forked', 'child.respawn_inhibited')
 """
-_forked = near(FORKED)
+_forked = index_by_time(FORKED)
 
 
 class Failure(NamedTuple):

@@ -28,7 +28,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -75,14 +75,14 @@ PARENTLESS = """
 select id, node, ended as ts from life
 where role in ('messaging', 'mcp') and how in ('killed', 'lost', 'exited', 'failed')
 """
-_parentless = near(PARENTLESS)
+_parentless = index_by_time(PARENTLESS)
 LOST = Query(
     requires="pacemaker.messaging_lost | pacemakerd.lost_messaging",
     sql="""
 select id, node, ts from event where kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
 """,
 )
-_lost = near(LOST)
+_lost = index_by_time(LOST)
 UNSEEN = Query(
     requires=["life:lost", "life:adopted"],
     sql="""

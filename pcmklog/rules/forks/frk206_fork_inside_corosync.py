@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -63,7 +63,7 @@ select id, node, ts from event
 where kind in ('corosync.started', 'corosync.exited', 'corosync.unloading', 'plugin.stopping', 'child.fork_failed',
   'system.booted')
 """
-_ended = near(ENDED)
+_ended = index_by_time(ENDED)
 
 
 @rule("FRK206", "fork-inside-corosync", "warning", reads=("child.forked", "corosync.started"))

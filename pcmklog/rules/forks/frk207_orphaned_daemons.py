@@ -27,7 +27,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -152,7 +152,7 @@ def _is_helper(store: Store, event: Event, name: str) -> bool:
     return bool(pids) and event.fields["pid"] not in pids
 
 
-_stopped = near("select id, node, ended as ts, role, pid from life where how = 'stopped'")
+_stopped = index_by_time("select id, node, ended as ts, role, pid from life where how = 'stopped'")
 
 
 def _heard(store: Store) -> Iterator[tuple[str, Orphan]]:

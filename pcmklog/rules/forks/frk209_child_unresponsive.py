@@ -26,7 +26,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -81,7 +81,7 @@ def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
     return bool(own) and own[-1].kind == "daemon.started"
 
 
-_progress = once(lambda store: Near(store.events("daemon.started", "daemon.ready", "controller.operational")))
+_progress = once(lambda store: TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational")))
 
 
 def _in_a_loop(store: Store, node: str, role: str, group: list[Event]) -> bool:

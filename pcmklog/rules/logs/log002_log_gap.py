@@ -25,7 +25,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -110,7 +110,7 @@ def log_gap(store: Store) -> Iterator[Finding]:
             until=group[-1].ts if len(group) > 1 else None,
             evidence=tuple(event.id for event in group[:20]),
         )
-    lacks = any(sum(row.n for row in rows) >= FEW for rows in grouped(store.rows(LACKING), "source").values())
+    lacks = any(sum(row.n for row in rows) >= FEW for rows in group_rows(store.rows(LACKING), "source").values())
     for row in store.rows(SILENT, FEW, KNOWN, SHORT) if lacks else ():
         if any(node == row.node and row.began < last + 60 and row.until > first - 60 for node, first, last in dropped):
             continue

@@ -20,7 +20,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import combinations
 
-from pcmklog.database.rows import grouped, record
+from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.store import Row, Store
@@ -50,10 +50,10 @@ def _spans(store: Store) -> Iterator[Row]:
     """From when to when the logs of each node go."""
     logs = (row for row in store.table("source") if row.role == "log" and row.classified)
     timed = (row for row in logs if None not in (row.node, row.first_ts, row.last_ts, row.format))
-    for node, own in sorted(grouped(timed, "node").items()):
+    for node, own in sorted(group_rows(timed, "node").items()):
         begin, source = min((min(row.first_ts, row.last_ts), row.id) for row in own)
         finish, last, line = max(
             (row.last_ts, row.id, row.lines) if row.last_ts >= row.first_ts else (row.first_ts, row.id, 1)
             for row in own
         )  # a log may have its newest line first
-        yield record(node=node, begin=begin, finish=finish, source=source, last_source=last, last_line=line)
+        yield make_row(node=node, begin=begin, finish=finish, source=source, last_source=last, last_line=line)

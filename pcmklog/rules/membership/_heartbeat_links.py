@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
@@ -28,7 +28,7 @@ def _link(event: Event) -> str:
 def dead_links(store: Store) -> Iterator[Finding]:
     """Links that failed while both ends were to run."""
     logged = {node.name for node in store.table("node") if node.has_logs}
-    cards = Near(store.events("kernel.link_down"))
+    cards = TimeIndex(store.events("kernel.link_down"))
     for node, lines in group_episodes(store.events("heartbeat.link_dead"), TAKEOVER_S):
         links = []
         for event in lines:

@@ -26,7 +26,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.member_losses import list_member_losses, select_losses
@@ -43,9 +43,9 @@ where (kind = 'totem.membership_formed' and contains(text, 'formed. Members') an
   or (kind = 'plugin.membership_stable' and fields->>'left' = '0')
 order by ts, id
 """
-_complete = near(COMPLETE)
+_complete = index_by_time(COMPLETE)
 LATE = "select id, node, ts from event where kind = 'totem.token_late' order by ts, id"
-_late = near(LATE)
+_late = index_by_time(LATE)
 BEFORE = 10.0  # seconds before a loss in which the token was late
 
 

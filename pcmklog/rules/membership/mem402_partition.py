@@ -28,8 +28,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -71,8 +71,8 @@ def partition(store: Store) -> Iterator[Finding]:
 def _unnoticed(store: Store) -> Iterator[Finding]:
     """A partition that shows only in what the members say of each other when it is over."""
     # A node that was restarted joins without being a DC.
-    returns = Near(
-        record(id=0, node=f"{loss.observer} {loss.peer}", ts=loss.back) for loss in list_unexpected_losses(store)
+    returns = TimeIndex(
+        make_row(id=0, node=f"{loss.observer} {loss.peer}", ts=loss.back) for loss in list_unexpected_losses(store)
     )
     said = (
         event
@@ -103,7 +103,7 @@ def _unnoticed(store: Store) -> Iterator[Finding]:
         )
 
 
-def _just_back(returns: Near, event: Event) -> bool:
+def _just_back(returns: TimeIndex, event: Event) -> bool:
     return event.ts is not None and returns.has(f"{event.node} {event.fields.get('node')}", event.ts - 5, event.ts + 1)
 
 

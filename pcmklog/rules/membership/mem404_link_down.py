@@ -31,8 +31,8 @@ from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 
-from pcmklog.database.near import Near, near, within
-from pcmklog.database.rows import record
+from pcmklog.database.near import TimeIndex, has_time_between, index_by_time
+from pcmklog.database.rows import make_row
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -60,15 +60,15 @@ select id, node, ts, regexp_split_to_array(coalesce(fields->>'left', fields->>'n
 from event where kind = 'corosync.stopped_by_admin'
   or (kind = 'totem.membership_formed' and coalesce(fields->>'left', '') <> '')
 """
-_left = near(LEFT)
-_lost = near("select id, node, ts from event where kind in ('totem.left_without_leave', 'totem.token_lost')")
+_left = index_by_time(LEFT)
+_lost = index_by_time("select id, node, ts from event where kind in ('totem.left_without_leave', 'totem.token_lost')")
 # Cards that the kernel says are down, and links for which no packet size fits.
-_cards = near("""
+_cards = index_by_time("""
 select id, node, ts, fields->>'interface' as name,
   if(kind = 'kernel.link_down', 'gone down', 'lost its DHCP address') as how
 from event where kind in ('kernel.link_down', 'system.address_lost')
 """)
-_interface_steps = near("""
+_interface_steps = index_by_time("""
 select id, node, ts, kind from event where kind in ('corosync.started', 'totem.interface_down', 'totem.interface_up')
 """)
 BINDS = 5.0  # seconds from the start of Corosync to its first look at the interface
@@ -275,7 +275,7 @@ class _Story:
         ts = event.ts or 0.0
         started = self._started[event.node]
         begun = bisect_right(started, ts)
-        return begun > 0 and not within(self._up.get(_ends(event), ()), started[begun - 1], ts)
+        return begun > 0 and not has_time_between(self._up.get(_ends(event), ()), started[begun - 1], ts)
 
     def back(self, event: Event, until: float) -> bool:
         """Whether the link was up again by then."""
@@ -353,9 +353,11 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
 
 
 @once
-def _fencing(store: Store) -> Near:
+def _fencing(store: Store) -> TimeIndex:
     """The beginnings of fencing that did not fail, by its target."""
-    return Near(record(id=0, node=one.target, ts=one.began) for one in list_fencing_episodes(store) if not one.failures)
+    return TimeIndex(
+        make_row(id=0, node=one.target, ts=one.began) for one in list_fencing_episodes(store) if not one.failures
+    )
 
 
 def _peer(event: Event, known: dict[str, str]) -> str:

@@ -29,7 +29,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
@@ -54,14 +54,14 @@ where node <> fields->>'node' and (kind = 'plugin.member_lost'
   or kind in ('cpg.left', 'node.peer_left', 'dc.left'))
 order by ts, id
 """
-_echoes = near(ECHOES)
+_echoes = index_by_time(ECHOES)
 MOST_ECHOES = 20
 KNOWN = """
 select id, node, ts from event
 where kind in ('quorum.sync_left', 'quorum.members', 'plugin.membership_transitional') and node is not null
 order by ts, id
 """
-_lists = near(KNOWN)
+_lists = index_by_time(KNOWN)
 MISSED = """
 select id, ts, node, fields->>'target' as target from event s
 where kind = 'fencing.scheduled' and regexp_matches(text, 'no longer part of the cluster|un-?expectedly (?:down|lost)')

@@ -26,8 +26,8 @@ from collections.abc import Iterator
 from itertools import combinations
 from math import inf
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, ordered, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, make_row, sort_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.members import map_node_ids, resolve_node_ids
@@ -75,7 +75,7 @@ limit 30
 @rule("MEM408", "cannot-form", "error", reads=("totem.membership_formed", "totem.cannot_form"))
 def cannot_form(store: Store) -> Iterator[Finding]:
     """Nodes that ran side by side and never saw each other; what Totem itself says."""
-    runs = ordered(_logged(store), "began", "node")
+    runs = sort_rows(_logged(store), "began", "node")
     lonely = _lonely(store, runs)
     if lonely:
         nodes, begin, end = lonely
@@ -175,10 +175,10 @@ def _met(store: Store) -> bool:
 def _logged(store: Store) -> Iterator[Row]:
     """The lives of Corosync; one whose beginning is not in the logs is known from its first membership on."""
     ends = {node.name: node.last_ts for node in store.table("node") if node.has_logs and node.last_ts is not None}
-    formed = Near(store.events("totem.membership_formed", "quorum.members", "plugin.membership_stable"))
+    formed = TimeIndex(store.events("totem.membership_formed", "quorum.members", "plugin.membership_stable"))
     for run in list_started_runs(store, "messaging"):
         if run.node in ends:
             ended = coalesce(run.ended, ends[run.node])
             first = formed.first(run.node, -inf, ended)
             if (began := coalesce(run.began, first and first.ts)) is not None:
-                yield record(node=run.node, began=began, ended=min(coalesce(run.stopping, ended), ends[run.node]))
+                yield make_row(node=run.node, began=began, ended=min(coalesce(run.stopping, ended), ends[run.node]))

@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import within
+from pcmklog.database.near import has_time_between
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -85,7 +85,8 @@ def _ending(stops: PlannedStops, ends: Row | None, event: Event) -> bool:
     if stops.was_stopping(event.node or "", ts, after=AROUND):
         return True
     return ends is not None and (
-        within(ends.ended or (), ts - AROUND, ts + AROUND) or within(ends.stopping or (), ts - ORDERED, ts + AROUND)
+        has_time_between(ends.ended or (), ts - AROUND, ts + AROUND)
+        or has_time_between(ends.stopping or (), ts - ORDERED, ts + AROUND)
     )
 
 

@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -56,21 +56,21 @@ where e.kind in ('resource.timed_out', 'resource.failed', 'resource.result')
   or (e.kind in ('node.state', 'node.status') and e.fields->>'node' = g.node and e.fields->>'state' = 'lost')
 order by e.ts, e.id
 """
-_around = near(AROUND)
+_around = index_by_time(AROUND)
 MOST_AROUND = 12
 BACK = """
 select id, ts, fields->>'node' as node from event
 where kind = 'remote.announced' or (kind in ('node.state', 'node.status') and fields->>'state' = 'member')
 order by ts, id
 """
-_backs = near(BACK)
+_backs = index_by_time(BACK)
 SERVICES = """
 select row_number() over (order by resource, began) as id, source as node, coalesce(noticed, began) as ts, resource
 from outage
 where cause = 'node lost' and form <> 'connection'
 order by id
 """
-_services = near(SERVICES)
+_services = index_by_time(SERVICES)
 
 
 @rule(

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, grouped, hole, ordered, record
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
+from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers import daemons
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts
@@ -47,8 +47,8 @@ def nodes(store: Store) -> list[Break]:
     """Nodes that came back without having been stopped, and those that their peers lost."""
     found = []
     lost = (run for run in read_runs(store) if run.role in ("mcp", "messaging") and run.how == "lost")
-    stops = Near(extended(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
-    for (last, node), rows in sorted(grouped(_broken(store), "last", "node").items()):
+    stops = TimeIndex(add_columns(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
+    for (last, node), rows in sorted(group_rows(_broken(store), "last", "node").items()):
         stop, back = stops.first(node, last - LONGEST_STOP, last), rows[0].ts  # one that was under way
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
         found.append(
@@ -56,7 +56,7 @@ def nodes(store: Store) -> list[Break]:
                 store, Break(node, f"Node {node}", last, back, "", proofs, ended=_ended(stop and stop.stopping))
             )
         )
-    for (last, node), rows in sorted(grouped(_vanished(store), "last", "node").items()):
+    for (last, node), rows in sorted(group_rows(_vanished(store), "last", "node").items()):
         how = f"the other nodes lost it at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
         found.append(_date_break(store, Break(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
@@ -64,8 +64,10 @@ def nodes(store: Store) -> list[Break]:
 
 
 @once
-def _index_losses(store: Store) -> Near:
-    return Near(record(id=0, node=one.node, ts=one.since, loss=one) for one in find_node_losses(store) if one.onset)
+def _index_losses(store: Store) -> TimeIndex:
+    return TimeIndex(
+        make_row(id=0, node=one.node, ts=one.since, loss=one) for one in find_node_losses(store) if one.onset
+    )
 
 
 def _date_break(store: Store, found: Break) -> Break:
@@ -114,7 +116,7 @@ def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
             yield Break(
                 row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when, _ended(stopping)
             )
-    for row in ordered(_speechless(store), "moment"):
+    for row in sort_rows(_speechless(store), "moment"):
         if not any(n.node == row.node and n.since <= row.moment + 5 for n in gone):
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
@@ -124,7 +126,7 @@ def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
 
 def _last_word(store: Store, node: str, before: float = inf) -> float | None:
     """When a daemon of the cluster logged last."""
-    own = stamps(store)[node]
+    own = load_event_times(store)[node]
     return own.last(own.roles.keys() - OUTSIDE, before)
 
 
@@ -132,16 +134,16 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
     """Boots, and starts of a Corosync whose predecessor was not seen to end: time, node and event."""
     events = store.known([boot.event for boot in store.table("boot")])
     users = {event.id for event in events.values() if event.kind == "system.booted" and event.pid not in (None, 1)}
-    boots = [extended(boot, id=boot.event) for boot in store.table("boot") if boot.event not in users]
-    begun, booted = Near(store.events("corosync.started")), Near(boots)
+    boots = [add_columns(boot, id=boot.event) for boot in store.table("boot") if boot.event not in users]
+    begun, booted = TimeIndex(store.events("corosync.started")), TimeIndex(boots)
     for boot in (boot for boot in boots if boot.ts is not None):
-        said = stamps(store)[boot.node].first(["messaging"], boot.ts)
+        said = load_event_times(store)[boot.node].first(["messaging"], boot.ts)
         if said is None or begun.has(boot.node, boot.ts, said + 1):  # its first word comes with a start of it
             yield boot.ts, boot.node, boot.event
     runs = read_runs(store)
     lost = {run.id: run for run in runs if run.role == "messaging" and run.how == "lost"}
     # Where Pacemaker was stopped in order after Corosync's last word, the lines of Corosync's own stop are missing.
-    stopped = Near(extended(run, ts=run.ended) for run in runs if run.role == "mcp" and run.how == "stopped")
+    stopped = TimeIndex(add_columns(run, ts=run.ended) for run in runs if run.role == "mcp" and run.how == "stopped")
     for run in runs:
         if run.parent in lost and run.role == "messaging" and run.began is not None and run.how != "refused":
             gap = run.node, coalesce(lost[run.parent].last, inf), run.began
@@ -152,31 +154,31 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
 def _broken(store: Store) -> Iterator[Row]:
     """The restarts before which the cluster ran and nobody shut the node down, each with the `last` line before it."""
     runs = (run for run in read_runs(store) if run.role in PARENTS and run.how in ("running", "lost"))
-    unended, shutdowns = grouped(runs, "node"), Near(store.events("system.shutting_down", "syslog.stopped"))
+    unended, shutdowns = group_rows(runs, "node"), TimeIndex(store.events("system.shutting_down", "syslog.stopped"))
     for ts, node, event in sorted({*_restarts(store)}):
         if (last := _last_word(store, node, ts)) is not None:
-            last = max(last, stamps(store)[node].last(["kernel"], ts - BOOTING) or last)
+            last = max(last, load_event_times(store)[node].last(["kernel"], ts - BOOTING) or last)
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             if ran and not shutdowns.has(node, last - 60, ts):
-                yield record(node=node, last=last, ts=ts, id=event)
+                yield make_row(node=node, last=last, ts=ts, id=event)
 
 
-def _means(event: Row, node: Row, tokens: Near) -> bool:
+def _means(event: Row, node: Row, tokens: TimeIndex) -> bool:
     """Whether a peer's line says that this node went without a word."""
     if event.kind == "totem.left_without_leave":
-        return node.nodeid in (hole(event, "nodes") or "").replace(",", " ").split()
+        return node.nodeid in (get_first_field(event, "nodes") or "").replace(",", " ").split()
     if event.kind == "fencing.succeeded":
-        return bool(hole(event, "target") == node.name)
-    return bool(hole(event, "node") == node.name) and tokens.has(event.node, event.ts - 15, event.ts + 1)
+        return bool(get_first_field(event, "target") == node.name)
+    return bool(get_first_field(event, "node") == node.name) and tokens.has(event.node, event.ts - 15, event.ts + 1)
 
 
 def _vanished(store: Store) -> Iterator[Row]:
     """What peers whose logs go on say of a node whose log has ended, each with the `last` line of that node."""
-    told = Near(store.events("totem.left_without_leave", "fencing.succeeded", "plugin.member_lost"))
-    tokens = Near(store.events("totem.token_lost"))
-    aware = Near(store.events("totem.token_lost", "totem.left_without_leave", "corosync.unloading"))
+    told = TimeIndex(store.events("totem.left_without_leave", "fencing.succeeded", "plugin.member_lost"))
+    tokens = TimeIndex(store.events("totem.token_lost"))
+    aware = TimeIndex(store.events("totem.token_lost", "totem.left_without_leave", "corosync.unloading"))
     running = {(run.node, run.role) for run in read_runs(store) if run.how == "running"}
-    ends = {node: own.last() or -inf for node, own in stamps(store).items()}
+    ends = {node: own.last() or -inf for node, own in load_event_times(store).items()}
     for node in store.table("node"):
         name, last = node.name, _last_word(store, node.name)
         if last is None or not node.has_logs or running.isdisjoint((name, role) for role in PARENTS):
@@ -185,28 +187,28 @@ def _vanished(store: Store) -> Iterator[Row]:
             unaware = (name, "messaging") in running and not aware.has(name, event.ts - 5, event.ts + 5)
             goes_on = ends[event.node] > max(last, event.ts) + 5
             if goes_on and (unaware or event.kind == "fencing.succeeded") and _means(event, node, tokens):
-                yield record(node=name, last=last, ts=event.ts, id=event.id)
+                yield make_row(node=name, last=last, ts=event.ts, id=event.id)
 
 
 def _killed(store: Store) -> Iterator[Row]:
     """The lives of pacemakerd that SIGKILL ended, or that are followed by another without having ended."""
     runs = [run for run in read_runs(store) if run.role == "mcp"]
     later = index_starts(run for run in runs if run.how not in ("refused", "unknown"))
-    forks, twice = Near(store.events("child.fork_failed")), Near(store.events("pacemakerd.duplicate"))
-    for run in ordered(runs, "ended", "node"):
+    forks, twice = TimeIndex(store.events("child.fork_failed")), TimeIndex(store.events("pacemakerd.duplicate"))
+    for run in sort_rows(runs, "ended", "node"):
         heir, ended = None if run.began is None else later.after(run.node, run.began), coalesce(run.ended, inf)
         killed = run.how == "killed" and run.signal in (None, 9) and not forks.has(run.node, ended - 2, ended + 1)
         if killed or (run.how == "lost" and heir and not twice.has(run.node, ended - 1, heir.began + 5)):
             events = run.ended_event, heir and heir.began_event, run.last_event, run.stopping_event
-            yield extended(run, moment=run.ended, back=heir and heir.began, events=events)
+            yield add_columns(run, moment=run.ended, back=heir and heir.began, events=events)
 
 
 def _speechless(store: Store) -> Iterator[Row]:
     """The lives of pacemakerd that said nothing when their children lost Corosync, although the log goes on."""
-    losses = Near(store.events("pacemaker.messaging_lost"))
+    losses = TimeIndex(store.events("pacemaker.messaging_lost"))
     for run in read_runs(store):
         if run.role == "mcp" and run.how == "running" and run.version is not None and run.last is not None:
-            own = stamps(store)[run.node]
+            own = load_event_times(store)[run.node]
             since, until = max(run.last, own.last(["mcp"]) or -inf) + 1, (own.last() or -inf) - 3
             if lost := [event for event in losses.between([run.node], since, until) if since < event.ts < until]:
-                yield extended(run, moment=lost[0].ts, events=sorted(event.id for event in lost))
+                yield add_columns(run, moment=lost[0].ts, events=sorted(event.id for event in lost))

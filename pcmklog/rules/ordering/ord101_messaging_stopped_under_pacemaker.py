@@ -26,9 +26,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import Near, near
-from pcmklog.database.rows import coalesce, extended
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -41,7 +41,7 @@ select id, node, ts, role, kind = 'pacemaker.messaging_lost' as by_client from e
 where kind in ('pacemaker.messaging_lost', 'pacemakerd.lost_messaging') and node is not null
 order by ts, id
 """
-_losses = near(LOSS)
+_losses = index_by_time(LOSS)
 ORDERED = """
 select node, stopping_event, coalesce(ended, stopping + 1800) as until from life
 where role = 'mcp' and stopping_event is not null
@@ -53,7 +53,7 @@ where kind in ('corosync.stopped_by_signal', 'corosync.stopped_by_admin', 'coros
     'unit.main_exited', 'child.respawn_delayed', 'pacemakerd.cfg_failed') and node is not null
 order by ts, id
 """
-_echoes = near(ECHOES)
+_echoes = index_by_time(ECHOES)
 BEFORE, BEHIND, ECHO = 1.5, 5.0, 4.0  # seconds around the end of Corosync in which others tell of it
 MOST_ECHOES = 15
 NEVER = float("-inf")
@@ -109,7 +109,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
 def _only_clients(store: Store) -> Iterator[Finding]:
     """What Pacemaker's daemons say where Corosync's own log is missing."""
     last: dict[str, float] = {}
-    unheard = any(own.roles and "messaging" not in own.roles for own in stamps(store).values())
+    unheard = any(own.roles and "messaging" not in own.roles for own in load_event_times(store).values())
     for row in store.rows(ONLY_CLIENTS) if unheard else ():
         if row.ts is not None and row.ts - last.get(row.node, float("-inf")) < EPISODE:
             continue
@@ -142,10 +142,10 @@ def _ending(run: Row) -> str:
 
 def _ended(store: Store) -> Iterator[Row]:
     """The lives of Corosync that ended by themselves, each with when the plugin last `refused` that."""
-    boots, refusals = {boot.event for boot in store.table("boot")}, Near(store.events("plugin.refused"))
+    boots, refusals = {boot.event for boot in store.table("boot")}, TimeIndex(store.events("plugin.refused"))
     runs = (run for run in list_started_runs(store, "messaging") if run.how not in ("running", "unknown"))
     ended = (run for run in runs if run.ended is not None and run.ended_event not in boots)
     for run in sorted(ended, key=lambda run: (coalesce(run.stopping, run.ended), run.node)):
         if run.ended is not None and (run.stack, run.how) != ("plugin-v0", "stopped"):
             refused = refusals.between([run.node], coalesce(run.stopping, inf) - 1, run.ended)
-            yield extended(run, refused=refused[-1].ts if refused else None)
+            yield add_columns(run, refused=refused[-1].ts if refused else None)

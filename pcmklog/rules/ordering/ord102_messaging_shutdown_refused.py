@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -38,7 +38,7 @@ UNLOADING = Query(
 select id, node, ts from event where kind = 'corosync.unloading'
 """,
 )
-_unloading = near(UNLOADING)
+_unloading = index_by_time(UNLOADING)
 MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the same question
 
 

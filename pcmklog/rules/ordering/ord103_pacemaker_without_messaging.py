@@ -24,7 +24,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import unserved
@@ -44,7 +44,7 @@ select id, node, began as ts, pid, coalesce(ended, 'infinity'::double) as ended 
 where role = 'mcp' and how not in ('refused', 'failed', 'unknown')
 order by id
 """
-_running = near(RUNNING)
+_running = index_by_time(RUNNING)
 NEVER = float("-inf")
 STARTED = Query(
     requires="pacemakerd.started",
@@ -52,7 +52,7 @@ STARTED = Query(
 select id, node, ts, pid from event where daemon = 'pacemakerd' and kind = 'pacemakerd.started'
 """,
 )
-_started = near(STARTED)
+_started = index_by_time(STARTED)
 SOON = 10.0  # seconds after its last vain try in which it says that it started
 SILENT = Query(
     requires="life:unknown",
@@ -75,7 +75,7 @@ select id, node, ts from event
 where daemon = 'pacemakerd' and kind in ('pacemakerd.invoked', 'daemon.core_directory', 'daemon.log_file')
 order by ts, id
 """
-_attempts = near(ATTEMPT)
+_attempts = index_by_time(ATTEMPT)
 MOST_ATTEMPTS = 6
 LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 

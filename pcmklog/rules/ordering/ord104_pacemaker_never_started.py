@@ -24,8 +24,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import near
-from pcmklog.database.rows import coalesce, extended, record
+from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
@@ -70,7 +70,7 @@ where node <> fields->>'node'
     'plugin.member_new')
 """,
 )
-_seen = near(SEEN)
+_seen = index_by_time(SEEN)
 SIGNS = Query(
     requires="plugin.mcp_mode | plugin.send_failed | join.offer_skipped",
     sql="""
@@ -79,7 +79,7 @@ select id, if(kind = 'join.offer_skipped', fields->>'node', node) as node, ts,
 from event where kind in ('plugin.mcp_mode', 'plugin.send_failed', 'join.offer_skipped')
 """,
 )
-_signs = near(SIGNS)
+_signs = index_by_time(SIGNS)
 
 
 # Where the logs of no peer are there, the messages of a peer's Pacemaker tell, which nobody takes from the plugin.
@@ -150,7 +150,7 @@ def _waiting(store: Store) -> Iterator[Row]:
     """The lives of a Corosync that does not start Pacemaker itself, with when `pacemaker` first ran beside each."""
     last = max((node.last_ts for node in store.table("node") if node.last_ts is not None), default=None)
     daemons = RunIndex(
-        record(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, 0.0))
+        make_row(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, 0.0))
         for run in read_runs(store)
         if run.role in PACEMAKER and (ended := coalesce(run.ended, run.last, run.began)) is not None
     )
@@ -158,4 +158,4 @@ def _waiting(store: Store) -> Iterator[Row]:
         if run.began is not None and run.stack in ("plugin-v1", "cman", "corosync"):
             beside = daemons.list_running(run.node, run.began - 1, coalesce(run.ended, inf))
             first = min((one.first for one in beside), default=None)
-            yield extended(run, up=coalesce(run.ready, run.began), until=coalesce(run.ended, last), pacemaker=first)
+            yield add_columns(run, up=coalesce(run.ready, run.began), until=coalesce(run.ended, last), pacemaker=first)

@@ -34,9 +34,9 @@ from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import Near, near
-from pcmklog.database.rows import coalesce, grouped, hole, ordered, record
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row, sort_rows
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -97,7 +97,7 @@ AROUND = """
 select id, node, ts from event
 where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed', 'child.exited', 'child.signalled')
 """
-_around = near(AROUND)
+_around = index_by_time(AROUND)
 
 
 UNIT = """1. Read what the daemon itself said:
@@ -168,7 +168,7 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
 
 
 def _unjoined(store: Store) -> Iterator[Start]:
-    for row in ordered(_controllers(store), "began", "node"):
+    for row in sort_rows(_controllers(store), "began", "node"):
         why = _why(row)
         if why is not None:
             proofs = (*row.proofs[:40], *([row.began_event] if row.began_event is not None else []))
@@ -215,31 +215,31 @@ def _timed_out(store: Store) -> Iterator[Start]:
 
 def _controllers(store: Store) -> Iterator[Row]:
     """The lives of controllers that did not join, up to their end or to the shutdown, with what they said."""
-    told = Near(event for event in store.events(*JOINING) if daemons.role(event.daemon) == "controller")
+    told = TimeIndex(event for event in store.events(*JOINING) if daemons.role(event.daemon) == "controller")
     stops = {run.id: run.stopping for run in read_runs(store) if run.stopping is not None}
     ends = {node.name: node.last_ts for node in store.table("node")}
     for run in (run for run in read_runs(store) if run.role == "controller"):
-        began = coalesce(run.began, stamps(store)[run.node].first(["controller"]), inf)
+        began = coalesce(run.began, load_event_times(store)[run.node].first(["controller"]), inf)
         stop = inf if run.parent is None else stops.get(run.parent, inf)
         until = min(coalesce(run.ended, inf), stop if stop >= began else inf, coalesce(ends.get(run.node), inf))
         said = told.between([run.node], began, until)
-        kinds = grouped(said, "kind")
+        kinds = group_rows(said, "kind")
         states, cib = kinds["controller.state"], kinds["controller.cib_failed"]
-        if said and not kinds["join.synced"] and not any(hole(event, "to") in JOINED for event in states):
-            yield record(
+        if said and not kinds["join.synced"] and not any(get_first_field(event, "to") in JOINED for event in states):
+            yield make_row(
                 node=run.node, began=began, began_event=run.began_event, until=until, daemon=run.daemon,
                 cib=_tries(cib), executor=_tries(kinds["controller.executor_failed"]),
                 gave_up=sum(event.text.endswith("hard error") for event in cib),
                 timeouts=[event.ts for event in kinds["dc.timeout"] if "Input I_DC_TIMEOUT" in event.text],
                 timeout=next((event.ts for event in kinds["dc.timeout"]), None),
                 delayed=next((event.ts for event in kinds["controller.start_delayed"]), None),
-                pending=next((event.ts for event in states if hole(event, "to") == "S_PENDING"), None),
+                pending=next((event.ts for event in states if get_first_field(event, "to") == "S_PENDING"), None),
                 states=len(states), proofs=[event.id for event in said],
             )  # fmt: skip
 
 
 def _tries(events: list[Row]) -> int:
-    return len({hole(event, "tries") for event in events} - {None})
+    return len({get_first_field(event, "tries") for event in events} - {None})
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

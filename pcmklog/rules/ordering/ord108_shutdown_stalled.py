@@ -29,7 +29,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -77,7 +77,7 @@ select id, node, ts from event
 where kind in ('pacemakerd.signalled', 'pacemakerd.stopping', 'plugin.stopping', 'child.stopping',
   'controller.stop_requested', 'corosync.unloading')
 """
-_steps = near(STEPS)
+_steps = index_by_time(STEPS)
 MOST_STEPS = 15
 
 

@@ -24,7 +24,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store, once
@@ -116,10 +116,10 @@ def _told(store: Store) -> Iterator[Finding]:
 
 
 @once
-def _requests(store: Store) -> Near:
+def _requests(store: Store) -> TimeIndex:
     """Return the requests to shut down by the node that is to stop; the value of the attribute is their time."""
     events = (event for event in store.events("attrd.set", "attrd.sent") if event.fields.get("name") == "shutdown")
-    return Near(
+    return TimeIndex(
         event._replace(node=event.fields.get("node") or event.node)
         for event in events
         if event.fields.get("new", "").lstrip("0").isdigit()

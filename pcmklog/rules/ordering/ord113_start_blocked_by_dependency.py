@@ -25,7 +25,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -43,7 +43,7 @@ select id, node, ts, kind, fields->>'unit' as unit from event
 where kind in ('unit.start_failed', 'unit.failed', 'unit.timed_out', 'unit.main_exited', 'unit.control_exited',
   'unit.job_failed', 'corosync.config_error', 'corosync.start_failed', 'corosync.failed', 'sbd.start_failed')
 """
-_failures = near(FAILURES)
+_failures = index_by_time(FAILURES)
 
 
 @rule(

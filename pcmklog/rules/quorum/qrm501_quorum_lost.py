@@ -23,8 +23,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.database.near import near
-from pcmklog.database.rows import coalesce, record
+from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.daemons import family
 from pcmklog.rule import rule
@@ -45,16 +45,16 @@ STOPPED = "Without quorum Pacemaker starts nothing on this node, and by default 
 GROWN = ", until the members of a changed configuration had joined"
 JOINING = 30.0  # seconds
 BLINK = 1.0  # seconds: several daemons tell of one change in the same moment, each in its turn
-_reloads = near(
+_reloads = index_by_time(
     Query(
         "select id, node, ts from event where kind = 'corosync.reload_requested'", requires="corosync.reload_requested"
     )
 )
-_left = near("""
+_left = index_by_time("""
 select id, node, ts from event
 where kind = 'totem.token_lost' or (kind = 'totem.membership_formed' and (fields->>'left') <> '')
 """)
-_members = near("select id, node, ts from event where kind in ('quorum.members', 'totem.membership_formed')")
+_members = index_by_time("select id, node, ts from event where kind in ('quorum.members', 'totem.membership_formed')")
 
 
 @rule("QRM501", "quorum-lost", "critical", reads=("quorum.gained", "quorum.lost", "quorum.retained"))
@@ -143,7 +143,7 @@ def _under_pacemaker(store: Store) -> Iterator[Row]:
         if run.role == "messaging" and run.ended is not None and not (run.stack or "").startswith("plugin"):
             ran = controllers.list_running(run.node, run.ended - 0.5, run.ended)
             if any(one.began != run.ended and coalesce(one.stopping, inf) >= run.ended - 0.5 for one in ran):
-                yield record(node=run.node, ts=run.ended)
+                yield make_row(node=run.node, ts=run.ended)
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

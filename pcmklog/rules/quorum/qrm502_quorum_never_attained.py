@@ -26,9 +26,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near, near
-from pcmklog.database.rows import coalesce, extended, ordered
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.rows import add_columns, coalesce, sort_rows
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -88,7 +88,7 @@ select id, node, ts, kind, fields->>'votes' as votes, fields->>'expected' as exp
 where kind in ('quorum.still_lost', 'quorum.waiting_for_all', 'quorum.lost', 'scheduler.no_quorum', 'pve.no_quorum')
 """,
 )
-_words = near(WORDS)
+_words = index_by_time(WORDS)
 
 
 @rule(
@@ -109,7 +109,7 @@ _words = near(WORDS)
 def quorum_never_attained(store: Store) -> Iterator[Finding]:
     """Startups without quorum; those of one node that follow each other are one."""
     waiting: dict[str, list[tuple[Row, list[Row]]]] = {}
-    for run in ordered(_inquorate(store), "node", "began"):
+    for run in sort_rows(_inquorate(store), "node", "began"):
         words = _words(store).between([run.node], run.began - 0.5, run.ended + 0.5)
         if words and (run.seen or words[0].kind not in ANY_TIME):
             waiting.setdefault(run.node, []).append((run, words))
@@ -211,13 +211,13 @@ def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Fi
 def _inquorate(store: Store) -> Iterator[Row]:
     """The lives of Corosync that never had quorum, as far as the log goes; `seen`: their start is in it."""
     nodes = {node.name: node for node in store.table("node") if node.last_ts is not None}
-    gains = Near(store.events("quorum.gained", "quorum.retained"))
+    gains = TimeIndex(store.events("quorum.gained", "quorum.retained"))
     ends: dict[str, float] = {}  # of the previous run on each node
-    for run in ordered(list_started_runs(store, "messaging"), "id"):
+    for run in sort_rows(list_started_runs(store, "messaging"), "id"):
         if node := nodes.get(run.node):
-            heard = stamps(store)[run.node].first(["messaging"], ends[run.node]) if run.node in ends else None
+            heard = load_event_times(store)[run.node].first(["messaging"], ends[run.node]) if run.node in ends else None
             began, ended = coalesce(run.began, heard, node.first_ts), coalesce(run.ended, node.last_ts)
             ends[run.node] = ended
             if not gains.has(run.node, began - 0.5, ended + 0.5):
                 logged = run._replace(began=began, ended=min(coalesce(run.stopping, ended), node.last_ts))
-                yield extended(logged, seen=run.began is not None)
+                yield add_columns(logged, seen=run.began is not None)

@@ -26,7 +26,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -63,7 +63,7 @@ def qdevice_lost(store: Store) -> Iterator[Finding]:
     yield from _silent(store)
     said = store.events(*(kind for kind in LOST if kind != EVICTED), "unit.main_exited")
     lost = (event for event in said if _lost(stops, event) and not _stopped(store, event))
-    errors = Near(
+    errors = TimeIndex(
         event for event in store.events("qdevice.failed", "qdisk.heuristic_failed") if event.daemon in DEVICES
     )
     for node, group in group_episodes(lost, EPISODE):
@@ -125,8 +125,8 @@ def _lost(stops: PlannedStops, event: Event) -> bool:
 
 
 @once
-def _unit_stops(store: Store) -> Near:
-    return Near.with_undated(e for e in store.events("unit.stopping") if "Corosync Cluster" in e.text)
+def _unit_stops(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(e for e in store.events("unit.stopping") if "Corosync Cluster" in e.text)
 
 
 def _stopped(store: Store, event: Event) -> bool:

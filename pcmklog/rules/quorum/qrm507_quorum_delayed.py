@@ -20,8 +20,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import Near, near
-from pcmklog.database.rows import coalesce, extended
+from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -35,7 +35,7 @@ SAID = Query(
 select id, node, ts from event where kind in ('quorum.waiting_for_all', 'quorum.still_lost')
 """,
 )
-_said = near(SAID)
+_said = index_by_time(SAID)
 
 
 @rule("QRM507", "quorum-delayed", "info", reads=("quorum.waiting_for_all", "quorum.still_lost", "quorum.gained"))
@@ -55,11 +55,11 @@ def quorum_delayed(store: Store) -> Iterator[Finding]:
 def _waits(store: Store) -> Iterator[Row]:
     """The lives of Corosync that said that they waited, with when they `gained` quorum."""
     gains, waits = (
-        Near(store.events("quorum.gained")),
-        Near(store.events("quorum.waiting_for_all", "quorum.still_lost")),
+        TimeIndex(store.events("quorum.gained")),
+        TimeIndex(store.events("quorum.waiting_for_all", "quorum.still_lost")),
     )
     for run in list_started_runs(store, "messaging"):
         if run.began is not None:
             gain, wait = (told.first(run.node, run.began, coalesce(run.ended, inf)) for told in (gains, waits))
             if gain and wait and wait.ts < gain.ts and gain.ts - run.began >= LATE:
-                yield extended(run, gained=gain.ts, event=gain.id)
+                yield add_columns(run, gained=gain.ts, event=gain.id)

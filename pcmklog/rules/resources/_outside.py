@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.resource_units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
@@ -26,7 +26,7 @@ select id, node, ts, kind, fields->>'duration' as duration from event
 where kind = 'kernel.booted' or kind = 'system.booted' and coalesce(pid, 1) = 1
 """
 TOTAL = re.compile(r"(?:(\d+)min )?(\d+(?:\.\d+)?)(m?s)\.?$")  # `2.1s (kernel) + 1min 3s (userspace) = 1min 5.1s`
-_requests, _boots = near(REQUESTS), near(BOOTS)
+_requests, _boots = index_by_time(REQUESTS), index_by_time(BOOTS)
 
 
 class Outside(NamedTuple):

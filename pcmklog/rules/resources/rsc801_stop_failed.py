@@ -24,8 +24,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -46,7 +46,7 @@ def stop_failed(store: Store) -> Iterator[Finding]:
         for one in list_fencing_episodes(store)
         if not (one.successes or one.failures or one.select_lines(ATTEMPT_KINDS))
     )
-    planned = Near.with_undated(record(id=0, node=one.target, ts=one.began) for one in waiting)
+    planned = TimeIndex.with_undated(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in episodes(store, lambda failure: failure.task == "stop"):
         found, at = episode.finding(), episode.at or 0.0
         if planned.has(episode.node, at, at + SOON):

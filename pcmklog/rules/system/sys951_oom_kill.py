@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -54,7 +54,7 @@ def oom_kill(store: Store) -> Iterator[Finding]:
 
 def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
     each: dict[str | int, list[Event]] = {}  # the kernel tells of one process in up to three lines
-    kernel = Near(event for event in killed if event.kind == "kernel.oom_killed")
+    kernel = TimeIndex(event for event in killed if event.kind == "kernel.oom_killed")
     echoes = {e.id: e.fields.get("unit", "") for e in killed if _is_echo(kernel, e)}
     for event in (event for event in killed if event.id not in echoes):
         each.setdefault(event.fields.get("pid") or event.id, []).append(event)
@@ -86,7 +86,7 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
     )
 
 
-def _is_echo(kernel: Near, event: Event) -> bool:
+def _is_echo(kernel: TimeIndex, event: Event) -> bool:
     """Whether systemd names the unit of a process that the kernel has just killed."""
     at = event.ts or 0.0
     return event.kind == "unit.oom_killed" and kernel.has(event.node or "", at - 2, at + 2)

@@ -25,7 +25,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -131,8 +131,8 @@ def _at_shutdown(store: Store, row: Row) -> bool:
 
 
 @once
-def _shutdowns(store: Store) -> Near:
-    return Near.with_undated(store.events("system.shutting_down", "pve.watchdog_closed"))
+def _shutdowns(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(store.events("system.shutting_down", "pve.watchdog_closed"))
 
 
 def _near(store: Store) -> Iterator[Finding]:

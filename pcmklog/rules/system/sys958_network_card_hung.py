@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -39,7 +39,7 @@ select id, node, ts from event
 where kind in ('knet.link_down', 'totem.token_lost', 'rrp.ring_faulty', 'totem.interface_down', 'totem.retransmit')
 """,
 )
-_noticed = near(NOTICED)
+_noticed = index_by_time(NOTICED)
 
 
 @rule("SYS958", "network-card-hung", "error", reads=("kernel.nic_hung", "kernel.booted"))

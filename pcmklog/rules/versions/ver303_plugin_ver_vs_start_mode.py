@@ -23,7 +23,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -59,7 +59,7 @@ select id, node, ts, kind = 'child.forked' as forked from event
 where kind = 'plugin.mcp_mode' or (kind = 'plugin.option' and fields->>'option' = 'ver')
   or (kind = 'child.forked' and role = 'messaging')
 """
-_around = near(AROUND)
+_around = index_by_time(AROUND)
 
 
 @rule("VER303", "plugin-ver-vs-start-mode", "error", reads=("pacemakerd.needs_plugin_v1", "plugin.mcp_mode"))

@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -45,7 +45,7 @@ select id, node, ts from event
 where kind in ('join.refused', 'child.fatal', 'pacemakerd.respawn_inhibited', 'daemon.respawn_inhibited',
   'child.respawn_inhibited')
 """
-_echoes = near(ECHOES)
+_echoes = index_by_time(ECHOES)
 
 
 @rule("VER306", "feature-set-refused", "error", reads=(*KINDS, "dc.set", "join.refused", "executor.version_refused"))

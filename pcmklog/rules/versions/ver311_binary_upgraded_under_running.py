@@ -30,7 +30,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.nodes.run_index import index_messaging_runs
@@ -52,7 +52,7 @@ where e.kind = 'corosync.engine_loaded' and e.text like '%Pacemaker Cluster Mana
   and e.ts is not null and e.node is not null
 """,
 )
-_plugins = near(PLUGINS)
+_plugins = index_by_time(PLUGINS)
 INSTALLED = Query(
     requires="setting:packages",
     sql="""

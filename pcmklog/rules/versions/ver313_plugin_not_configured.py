@@ -22,7 +22,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import near
+from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -58,7 +58,7 @@ select id, node, ts, kind from event
 where kind in ('stack.detected', 'stack.reading', 'stack.connecting', 'stack.unsupported', 'stack.no_plugin',
   'stack.mismatch', 'pacemakerd.started')
 """
-_pacemaker = near(PACEMAKER)
+_pacemaker = index_by_time(PACEMAKER)
 REFUSED = ("stack.unsupported", "stack.no_plugin", "stack.mismatch")
 PEERS = "select name from node where name <> ? and stack in ('plugin-v0', 'plugin-v1', 'cman') order by name"
 

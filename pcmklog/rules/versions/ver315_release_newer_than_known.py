@@ -19,7 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.rows import extended, grouped, ordered
+from pcmklog.database.rows import add_columns, group_rows, sort_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
@@ -33,8 +33,8 @@ NAMES = {"pacemaker": "Pacemaker", "corosync": "Corosync"}
 def release_newer_than_known(store: Store) -> Iterator[Finding]:
     """One finding for each release."""
     told = (row for row in store.table("release") if row.product in KNOWN and None not in (row.exact, row.event))
-    for same in grouped(ordered(told, "product", "exact", "node"), "product", "exact").values():
-        row = extended(same[0], nodes=[one.node for one in same], events=[one.event for one in same])
+    for same in group_rows(sort_rows(told, "product", "exact", "node"), "product", "exact").values():
+        row = add_columns(same[0], nodes=[one.node for one in same], events=[one.event for one in same])
         known = KNOWN[row.product]
         if version_key(row.exact)[:2] > known:
             yield Finding(

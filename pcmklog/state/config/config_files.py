@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 
@@ -63,8 +63,8 @@ def read_files(store: Store, kind: str) -> list[ConfigFile]:
 def _read_files(store: Store, kind: str) -> list[ConfigFile]:
     paths = {source.id: f"/{source.path}" for source in store.table("source")}
     found = []
-    for node, rows in grouped(store.settings(kind), "node").items():
-        best = max(grouped(rows, "source").values(), key=lambda own: ("/etc/" in paths[own[0].source], len(own)))
+    for node, rows in group_rows(store.settings(kind), "node").items():
+        best = max(group_rows(rows, "source").values(), key=lambda own: ("/etc/" in paths[own[0].source], len(own)))
         found.append(ConfigFile(node, best[0].source, {row.path: row for row in best}))
     return found
 

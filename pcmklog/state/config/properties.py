@@ -11,7 +11,7 @@ from itertools import takewhile
 from math import inf
 from operator import attrgetter
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import list_property_names, parse_bool
 from pcmklog.state.config.property_changes import PropertyChange, list_changes
@@ -110,10 +110,10 @@ def _read_disabling_lines(store: Store) -> tuple[tuple[int, ...], list[Line]]:
 
 
 @once
-def _index_fencing_plans(store: Store) -> Near:
+def _index_fencing_plans(store: Store) -> TimeIndex:
     """Index the lines that only a scheduler with fencing enabled logs; guest nodes are fenced without it too."""
     plans = store.events("fencing.scheduled")
-    return Near(
+    return TimeIndex(
         event._replace(node="")
         for event in plans
         if not event.text.startswith("Guest") and "container" not in event.text

@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, hole
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, get_first_field
 from pcmklog.model import Event
 from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.store import Store
@@ -58,7 +58,7 @@ def read_fencing_lines(store: Store, results: Collection[str]) -> list[FencingLi
         (event if target in ended else _take_as_result(store, event), target, why) for event, target, why in events
     ]
     for event in store.events("ha.service_recovered", "ha.recovery_failed"):
-        if (target := hole(event, "source")) not in ended:
+        if (target := get_first_field(event, "source")) not in ended:
             events.append((event._replace(kind="fenced.succeeded", fields={}), target, None))
     rows = [
         row for one in events if (row := _normalize(*one)).action not in HARMLESS and "unfenc" not in row.text.lower()
@@ -68,21 +68,25 @@ def read_fencing_lines(store: Store, results: Collection[str]) -> list[FencingLi
 
 def _list_fencer_events(store: Store) -> Iterator[_Targeted]:
     """Yield the events of fencers; a node without a device may use its watchdog, which is no failure."""
-    watchdogs = Near(event._replace(node=hole(event, "target")) for event in store.events("fencing.self"))
+    watchdogs = TimeIndex(
+        event._replace(node=get_first_field(event, "target")) for event in store.events("fencing.self")
+    )
     for event in store.events("fencing.*", "fenced.*"):
-        target, ts = hole(event, "target"), coalesce(event.ts, inf)
+        target, ts = get_first_field(event, "target"), coalesce(event.ts, inf)
         if target is not None and not (event.kind == "fencing.no_device" and watchdogs.has(target, ts, ts + 5)):
             by_hand = event.kind == "fenced.needs_operator"
-            yield event, target, "an operator has to reset it by hand" if by_hand else hole(event, "reason")
+            yield event, target, "an operator has to reset it by hand" if by_hand else get_first_field(event, "reason")
 
 
 def _list_dlm_events(store: Store) -> Iterator[_Targeted]:
     """Yield the events of dlm_controld, which knows nodes by id and logs the exit status of its agent."""
     known = map_node_ids(store)
     # Pacemaker, which is then asked for it, names the node.
-    named = store.has("dlm.fence_requested") and any(hole(event, "target") for event in store.events("fencing.*"))
+    named = store.has("dlm.fence_requested") and any(
+        get_first_field(event, "target") for event in store.events("fencing.*")
+    )
     for event in store.events("dlm.fence_requested", "dlm.fence_result", "dlm.fence_no_actor"):
-        nodeid, status = hole(event, "nodeid"), hole(event, "status")
+        nodeid, status = get_first_field(event, "nodeid"), get_first_field(event, "status")
         target = known.get(nodeid, f"node {nodeid}")
         if event.kind == "dlm.fence_no_actor":
             yield event._replace(kind="fenced.failed"), target, "DLM found no node that may fence it"
@@ -96,9 +100,9 @@ def _list_dlm_events(store: Store) -> Iterator[_Targeted]:
 def _take_as_result(store: Store, event: Event) -> Event:
     """Take what a device returned as the result, unless its agent logged more about it (FEN608)."""
     returned = event.kind in ("fencing.device_result", "fencing.device_failed")
-    if not returned or hole(event, "action") not in ("reboot", "off", "poweroff"):
+    if not returned or get_first_field(event, "action") not in ("reboot", "off", "poweroff"):
         return event
-    if event.kind == "fencing.device_result" and hole(event, "rc") == "0":
+    if event.kind == "fencing.device_result" and get_first_field(event, "rc") == "0":
         return event._replace(kind="fencing.succeeded")
     return event if store.has("fencing.agent_said", "fencing.agent_failed") else event._replace(kind="fencing.failed")
 
@@ -108,12 +112,12 @@ def _normalize(event: Event, target: str, reason: str | None) -> FencingLine:
     assumed = kind == "fencing.self" and "assumed complete" in event.text
     worked = assumed or (kind == "fencing.failed" and WORKED.match(reason or ""))
     device = None if event.daemon == "dlm_controld" else field("device")
-    operation = OPERATION.search(hole(event, "id", "more") or "") or OF_CLIENT.match(field("client") or "")
+    operation = OPERATION.search(get_first_field(event, "id", "more") or "") or OF_CLIENT.match(field("client") or "")
     return FencingLine(
         id=event.id, ts=event.ts, node=event.node, text=event.text, target=target, reason=reason, daemon=event.daemon,
         kind="fencing.succeeded" if worked else kind,
         action=field("action"), rc=field("rc"), result=field("result"), origin=field("origin"),
         device=field("agent") if kind == "fenced.agent_result" else device,
-        client=hole(event, "client", "origin"),
+        client=get_first_field(event, "client", "origin"),
         operation=operation[1] if operation and kind in WITH_ID else "",
     )  # fmt: skip

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -214,7 +214,7 @@ def _date_returns(store: Store, found: list[Request]) -> None:
     signs = [(row.node, row.back, row.back_event) for row in store.table("departure")]
     signs += [(boot.node, boot.ts, boot.event) for boot in store.table("boot")]
     signs += [(one.node, one.began, one.began_event) for one in read_runs(store) if one.role in ("messaging", "mcp")]
-    seen = Near(record(id=place, node=node, ts=ts, event=event) for place, (node, ts, event) in enumerate(signs))
+    seen = TimeIndex(make_row(id=place, node=node, ts=ts, event=event) for place, (node, ts, event) in enumerate(signs))
     for request in found:
         tried = request.select_lines(ATTEMPT_KINDS)
         since = (tried[0] if tried else request.rows[0]).ts

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import extended, hole, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, get_first_field, make_row
 from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -45,15 +45,15 @@ def _get_views(store: Store) -> dict[str, list[Row]]:
 
 
 @once
-def _index_controllers(store: Store) -> Near:
-    return Near(extended(run, ts=run.began) for run in read_runs(store) if run.role == "controller")
+def _index_controllers(store: Store) -> TimeIndex:
+    return TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == "controller")
 
 
 @once
-def _index_sightings(store: Store) -> Near:
+def _index_sightings(store: Store) -> TimeIndex:
     """Index the times at which a node counted a peer as a member, by the two names."""
     views = (view for own in _get_views(store).values() for view in own)
     seen = [(view.node, peer, view.since) for view in views for peer in view.value.split(", ")]
-    states = (event for event in store.events("node.state") if hole(event, "state") == "member")
-    seen += [(event.node, hole(event, "node"), event.ts) for event in states]
-    return Near(record(id=0, node=f"{node} {peer}", ts=ts) for node, peer, ts in seen)
+    states = (event for event in store.events("node.state") if get_first_field(event, "state") == "member")
+    seen += [(event.node, get_first_field(event, "node"), event.ts) for event in states]
+    return TimeIndex(make_row(id=0, node=f"{node} {peer}", ts=ts) for node, peer, ts in seen)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.database.rows import grouped
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activity import Activity
@@ -54,7 +54,7 @@ def read_logged_activities(store: Store, since: float, until: float) -> Iterator
     system = [
         chunk for chunk in find_chunks(store, since, until) if not (chunk.format or "").startswith(DAEMON_FORMATS)
     ]
-    for chunks in grouped(system, "source").values():
+    for chunks in group_rows(system, "source").values():
         for chunk in chunks[-MAX_CHUNKS:]:
             yield from _search_once(store, chunk, search_system_logs(store, [chunk], MARKS))
     for log in select_service_logs(store, OTHER_LOGS):

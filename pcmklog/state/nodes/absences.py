@@ -11,8 +11,8 @@ from itertools import count
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, grouped, hole, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
@@ -60,9 +60,9 @@ class _Leave(NamedTuple):
 
 def fill_absences(store: Store) -> None:
     """Fill the table `absence`."""
-    leaves = grouped(sorted(_list_leaves(store), key=lambda leave: leave.ts), "node")
+    leaves = group_rows(sorted(_list_leaves(store), key=lambda leave: leave.ts), "node")
     if leaves:
-        joins, boots = Near(_list_joins(store)), Near(_list_boots(store))
+        joins, boots = TimeIndex(_list_joins(store)), TimeIndex(_list_boots(store))
         found = [absence for own in leaves.values() for absence in _follow_node(own, joins, boots)]
         found.sort(key=lambda absence: (absence.left, absence.node))
         for begin in range(0, len(found), BATCH_ROWS):
@@ -100,9 +100,11 @@ def list_absences(store: Store, nodes: Iterable[str], since: float, until: float
 
 
 @once
-def _index_absences(store: Store) -> Near:
+def _index_absences(store: Store) -> TimeIndex:
     absences = enumerate(read_absences(store))
-    return Near(record(id=n, node=one.node, ts=ts, absence=one) for n, one in absences for ts in (one.left, one.fenced))
+    return TimeIndex(
+        make_row(id=n, node=one.node, ts=ts, absence=one) for n, one in absences for ts in (one.left, one.fenced)
+    )
 
 
 def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
@@ -111,10 +113,10 @@ def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
     return row.absence if row else None
 
 
-def _follow_node(leaves: Sequence[_Leave], joins: Near, boots: Near) -> Iterator[Absence]:
+def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, boots: TimeIndex) -> Iterator[Absence]:
     """Yield the absences of one node: each lasts from a sign that it left to the next join."""
-    node, own = leaves[0].node, Near(leaves)
-    fencings = Near(leave for leave in leaves if leave.fencing is not None)
+    node, own = leaves[0].node, TimeIndex(leaves)
+    fencings = TimeIndex(leave for leave in leaves if leave.fencing is not None)
     first: _Leave | None = leaves[0]
     while first is not None:
         left = first.ts
@@ -143,7 +145,7 @@ def _judge_kind(lost: float | None, fenced: float | None, *, is_orderly: bool) -
     return "failed" if fenced is None else "fenced"
 
 
-def _find_lasting_join(node: str, left: float, joins: Near, leaves: Near, fencings: Near) -> Row | None:
+def _find_lasting_join(node: str, left: float, joins: TimeIndex, leaves: TimeIndex, fencings: TimeIndex) -> Row | None:
     """Return the first join after a time, unless the news of the node's own fencing made it leave again."""
     join = joins.after(node, left)
     while join and (fencing := fencings.first(node, join.ts, join.ts + REJECTED_S)):
@@ -193,15 +195,19 @@ def _list_joins(store: Store) -> Iterator[Row]:
     for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
         signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
     for event in store.events("node.state", "node.status"):
-        if event.node not in views and hole(event, "state") == "member" and hole(event, "node") != event.node:
-            signs.append((hole(event, "node"), event.ts))
-    return (record(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
+        if (
+            event.node not in views
+            and get_first_field(event, "state") == "member"
+            and get_first_field(event, "node") != event.node
+        ):
+            signs.append((get_first_field(event, "node"), event.ts))
+    return (make_row(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
 
 
 def _list_boots(store: Store) -> Iterator[Row]:
-    yield from (record(id=boot.event, node=boot.node, ts=boot.ts) for boot in store.table("boot"))
+    yield from (make_row(id=boot.event, node=boot.node, ts=boot.ts) for boot in store.table("boot"))
     for event in store.events("kernel.booted", "system.booted", "syslog.started"):
-        yield record(id=event.id, node=event.node, ts=event.ts)
+        yield make_row(id=event.id, node=event.node, ts=event.ts)
 
 
 def describe_return(absence: Absence, *, is_plural: bool = False) -> str:

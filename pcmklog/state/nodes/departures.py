@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import Any, NamedTuple
 
-from pcmklog.database.near import Near, within
-from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.database.near import TimeIndex, has_time_between
+from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
 from pcmklog.state.nodes.member_losses import list_unexpected_losses
@@ -61,7 +61,7 @@ def fill_departures(store: Store) -> None:
                 rows.append(gone[peer])
     for row, is_heeded in zip(rows, judge_losses(store, [(row["observer"], row["ts"]) for row in rows]), strict=True):
         row["heeded"] = is_heeded
-    store.add("departure", [record(**row) for row in rows])
+    store.add("departure", [make_row(**row) for row in rows])
 
 
 def judge_losses(store: Store, losses: Sequence[tuple[str, float]]) -> list[bool]:
@@ -73,7 +73,7 @@ def judge_losses(store: Store, losses: Sequence[tuple[str, float]]) -> list[bool
     quorate = [get_value_at(quorum[observer], ts + QUORUM_DELAY_S) == "yes" for observer, ts in losses]
     sure = sorted(ts for (_, ts), has_quorum in zip(losses, quorate, strict=True) if has_quorum)
     return [
-        has or not within(sure, ts - SAME_LOSS_S, ts + SAME_LOSS_S)
+        has or not has_time_between(sure, ts - SAME_LOSS_S, ts + SAME_LOSS_S)
         for (_, ts), has in zip(losses, quorate, strict=True)
     ]
 
@@ -85,7 +85,7 @@ def list_departures(store: Store) -> list[Departure]:
     found = [*_mark_planned(store, listed), *_list_logged_losses(store)]
     ends = [(row.target, row.notified) for row in read_fencings(store) if row.is_done]
     ends += [(boot.node, boot.last) for boot in store.table("boot")]
-    resets = Near(record(id=0, node=node, ts=ts) for node, ts in ends)
+    resets = TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in ends)
     found = [row for row in found if row.is_planned or not _is_seen_by_loser(row, resets)]
     return sorted([*found, *_list_remote_losses(store)], key=lambda row: (row.ts, row.observer))
 
@@ -106,7 +106,7 @@ def _list_logged_losses(store: Store) -> Iterator[Departure]:
     An observer that loses several peers at once, and does not log that it keeps quorum, was probably cut off itself.
     """
     rows = store.table("departure")
-    listed = Near(record(id=row.event, node=f"{row.observer} {row.node}", ts=row.ts) for row in rows)
+    listed = TimeIndex(make_row(id=row.event, node=f"{row.observer} {row.node}", ts=row.ts) for row in rows)
     losses = [
         loss
         for loss in list_unexpected_losses(store)
@@ -125,14 +125,16 @@ def _list_logged_losses(store: Store) -> Iterator[Departure]:
 
 
 def _list_remote_losses(store: Store) -> Iterator[Departure]:
-    returns = Near(event._replace(node=hole(event, "node")) for event in store.events("remote.announced"))
+    returns = TimeIndex(
+        event._replace(node=get_first_field(event, "node")) for event in store.events("remote.announced")
+    )
     for event in store.events("controller.remote_lost"):
         if event.ts is not None:
-            back = returns.after(node := hole(event, "node"), event.ts)
+            back = returns.after(node := get_first_field(event, "node"), event.ts)
             yield Departure(node, event.node or "", event.ts, event.id, back and back.ts, is_reported=True)
 
 
-def _is_seen_by_loser(departure: Departure, resets: Near) -> bool:
+def _is_seen_by_loser(departure: Departure, resets: TimeIndex) -> bool:
     """Return whether the loser of a fence race missed the winner, which never left."""
     ts, back = departure.ts, coalesce(departure.back, inf)
     is_reset = resets.has(departure.node, ts - FENCING_S, min(back, ts + FENCING_S))
@@ -153,7 +155,9 @@ def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Dep
 def _list_shutdowns(store: Store) -> Iterator[tuple[str, float, float]]:
     """Yield the nodes that were being shut down, from when to when; a stop that ended in a fencing is none."""
     done = (row for row in read_fencings(store) if row.is_done)
-    fencings = Near(record(id=row.id, node=row.target, ts=ts) for row in done for ts in (row.wanted, row.notified))
+    fencings = TimeIndex(
+        make_row(id=row.id, node=row.target, ts=ts) for row in done for ts in (row.wanted, row.notified)
+    )
     for row in store.table("sequence"):
         is_dated_stop = row.kind == "shutdown" and row.began is not None
         if is_dated_stop and not fencings.has(row.node, row.began - LATE_STOP_S, row.began + STALLED_S):
@@ -164,4 +168,8 @@ def _list_shutdowns(store: Store) -> Iterator[tuple[str, float, float]]:
     known = map_node_ids(store)
     for event in store.events("corosync.stopped_by_admin", "node.shutdown_scheduled"):
         if event.ts is not None:
-            yield coalesce(hole(event, "node"), known.get(hole(event, "nodeid"))), event.ts - 3, event.ts
+            yield (
+                coalesce(get_first_field(event, "node"), known.get(get_first_field(event, "nodeid"))),
+                event.ts - 3,
+                event.ts,
+            )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.store import Store, once
 
 TAKEOVER_S = 60.0
@@ -25,7 +25,7 @@ def find_ping_nodes(store: Store) -> set[str]:
 
 
 @once
-def _index_events(store: Store) -> dict[str, Near]:
+def _index_events(store: Store) -> dict[str, TimeIndex]:
     """Index startups, signs of life, deaths and takeovers by the node that each is about."""
     kinds = {
         "started": ("heartbeat.started",),
@@ -34,7 +34,7 @@ def _index_events(store: Store) -> dict[str, Near]:
         "taken": ("heartbeat.group_taken_over",),
     }
     return {
-        what: Near(e._replace(node=e.fields.get("node", e.node)) for e in store.events(*own))
+        what: TimeIndex(e._replace(node=e.fields.get("node", e.node)) for e in store.events(*own))
         for what, own in kinds.items()
     }
 

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from itertools import groupby
 from operator import attrgetter
 
-from pcmklog.database.rows import coalesce, grouped, row_type
+from pcmklog.database.rows import coalesce, group_rows, make_row_type
 from pcmklog.store import Row, Store
 
 NO_VALUE = ("none", "unknown")
@@ -17,7 +17,7 @@ CHANGES = """
 select * from state_change where node is not null and ts is not null and (aspect = 'fencing') = ?
 order by node, aspect, ts, n desc, rowid
 """
-StateInterval = row_type(("node", "aspect", "value", "since", "until", "proof"))
+StateInterval = make_row_type(("node", "aspect", "value", "since", "until", "proof"))
 
 
 def fill_state_intervals(store: Store, *, fencing: bool) -> None:
@@ -39,7 +39,7 @@ def fill_state_intervals(store: Store, *, fencing: bool) -> None:
 
 def group_intervals(store: Store, aspect: str) -> defaultdict[str, list[Row]]:
     """Return the intervals of one aspect by node, in order of time."""
-    return grouped((row for row in store.table("state") if row.aspect == aspect), "node")
+    return group_rows((row for row in store.table("state") if row.aspect == aspect), "node")
 
 
 def select_intervals(own: Sequence[Row], since: float, until: float) -> list[Row]:

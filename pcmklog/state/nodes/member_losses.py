@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.database.near import within
+from pcmklog.database.near import has_time_between
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.state.nodes.heartbeat import find_ping_nodes
@@ -97,7 +97,7 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
     found += [
         MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), gone.back, gone.unexpected, is_reported=True)
         for gone in list_reported_losses(store, known, formed, abrupt)
-        if not within(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
+        if not has_time_between(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
         and not _never_joined(store, gone.observer, gone.peer, gone.ts)
     ]
     return sorted(found, key=lambda loss: (loss.ts, loss.observer, loss.peer))
@@ -310,7 +310,7 @@ class PlannedStops:
 
     def was_stopping(self, node: str, ts: float, before: float = STOP_S, after: float = 3.0) -> bool:
         """Return whether the node was being stopped at this time, or had just been."""
-        return within(self.times.get(node, ()), ts - before, ts + after)
+        return has_time_between(self.times.get(node, ()), ts - before, ts + after)
 
     def list_stopping(self, ts: float, before: float, after: float = 3.0) -> list[str]:
         """Return the nodes that were being stopped at this time, or had just been."""

@@ -7,8 +7,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, hole
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, get_first_field
 from pcmklog.store import Query, Row, Store, once
 
 LOGGED = """
@@ -88,7 +88,11 @@ def _list_candidates(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[A
         yield from store.rows(query)
     yield from ((node.nodeid, node.name, 3, 1) for node in store.table("node"))
     # A member that is alone is the node itself, which counts as two witnesses.
-    alone = [(hole(e, "members"), e.node) for e in store.events("quorum.members") if hole(e, "count") == "1"]
+    alone = [
+        (get_first_field(e, "members"), e.node)
+        for e in store.events("quorum.members")
+        if get_first_field(e, "count") == "1"
+    ]
     for trust, pairs in ((1, alone), (1, alone), (2, _list_configured(store, alias)), (0, _list_sole_losses(store))):
         yield from ((nodeid, name, trust, n) for (nodeid, name), n in Counter(pairs).items())
 
@@ -104,10 +108,12 @@ def _list_configured(store: Store, alias: Mapping[str, str]) -> Iterator[tuple[A
 
 def _list_sole_losses(store: Store) -> Iterator[tuple[Any, Any]]:
     """Yield an id and a name where one member left and one node is called lost."""
-    lost = Near(event for event in store.events("node.state") if hole(event, "state") == "lost")
+    lost = TimeIndex(event for event in store.events("node.state") if get_first_field(event, "state") == "lost")
     for ring in store.events("totem.membership_formed"):
-        if (left := hole(ring, "left")) and left.isdigit() and ring.node is not None and ring.ts is not None:
-            yield from ((left, hole(event, "node")) for event in lost.between([ring.node], ring.ts, ring.ts + 2))
+        if (left := get_first_field(ring, "left")) and left.isdigit() and ring.node is not None and ring.ts is not None:
+            yield from (
+                (left, get_first_field(event, "node")) for event in lost.between([ring.node], ring.ts, ring.ts + 2)
+            )
 
 
 def _split_ids(text: str | None) -> list[str]:
@@ -117,14 +123,16 @@ def _split_ids(text: str | None) -> list[str]:
 def _infer_names(store: Store, logged: Mapping[str, str]) -> dict[str, str]:
     """Return the names that follow by elimination: the only id and the only name that are left belong together."""
     known = dict(logged)
-    left = [event for event in store.events("totem.membership_formed") if hole(event, "left")]
+    left = [event for event in store.events("totem.membership_formed") if get_first_field(event, "left")]
     for gone, named in _match_ids_and_names(store, left):
         ids, names_left = gone - set(known), named - set(known.values())
         if len(ids) == len(names_left) == 1:
             known[ids.pop()] = names_left.pop()
-    lists = [event for event in store.events("quorum.members", "quorum.sync_members") if hole(event, "members")]
+    lists = [
+        event for event in store.events("quorum.members", "quorum.sync_members") if get_first_field(event, "members")
+    ]
     for event in lists:
-        if hole(event, "count") == "1" and event.node:
+        if get_first_field(event, "count") == "1" and event.node:
             known.setdefault(event.fields["members"].strip(), event.node)
     member_lists = {event.fields["members"] for event in lists} | {event.fields["left"] for event in left}
     nameless = {word for members in member_lists for word in _split_ids(members)} - set(known)
@@ -146,18 +154,24 @@ def _list_addresses(store: Store) -> Iterator[tuple[str, str]]:
     yield from ((address, node.name) for node in store.table("node") for address in node.addresses or ())
     yield from store.rows(NODELIST_ADDRESSES)
     for event in store.events("node.updated"):
-        if (name := hole(event, "node")) and name not in NAMELESS:
-            yield from ((address, name) for address in re.findall(r"ip\(([^)]+)", hole(event, "addresses") or ""))
+        if (name := get_first_field(event, "node")) and name not in NAMELESS:
+            yield from (
+                (address, name) for address in re.findall(r"ip\(([^)]+)", get_first_field(event, "addresses") or "")
+            )
 
 
 def _match_ids_and_names(store: Store, rings: Iterable[Row]) -> Iterator[tuple[set[str], set[str]]]:
     """Yield the ids that left each ring according to Corosync, with the names that Pacemaker logged then."""
-    lost = (event for event in store.events("node.state", "node.status") if hole(event, "state") in ("lost", "offline"))
-    reported = Near([*lost, *store.events("dc.left", "node.unclean", "fencing.scheduled")])
+    lost = (
+        event
+        for event in store.events("node.state", "node.status")
+        if get_first_field(event, "state") in ("lost", "offline")
+    )
+    reported = TimeIndex([*lost, *store.events("dc.left", "node.unclean", "fencing.scheduled")])
     # Proxmox HA looks every ten seconds.
-    missed = Near(event for event in store.events("ha.node_state") if hole(event, "to") == "unknown")
+    missed = TimeIndex(event for event in store.events("ha.node_state") if get_first_field(event, "to") == "unknown")
     for ring in rings:
         if ring.ts is not None and all(map(str.isdigit, ids := ring.fields["left"].split())):
             near = reported.between([ring.node], ring.ts - 1, ring.ts + 3)
             near += missed.between([ring.node], ring.ts, ring.ts + 15)
-            yield {*ids}, {name for event in near if (name := hole(event, "node", "target")) is not None}
+            yield {*ids}, {name for event in near if (name := get_first_field(event, "node", "target")) is not None}

@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.database.rows import grouped, record
+from pcmklog.database.rows import group_rows, make_row
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.store import Row, Store
 
@@ -21,7 +21,7 @@ def fill_memberships(store: Store) -> None:
     events = [event for event in store.events(FORMED, STABLE) if event.ts is not None and event.node is not None]
     events.sort(key=lambda event: (event.ts, event.id))
     known = group_intervals(store, "members")
-    views = [view for node, own in grouped(events, "node").items() for view in _list_views(own, known[node])]
+    views = [view for node, own in group_rows(events, "node").items() for view in _list_views(own, known[node])]
     found: list[list[Row]] = []
     latest: dict[tuple[str | None, ...], list[Row]] = {}
     for view in sorted(views, key=lambda view: (view.ts, view.id)):
@@ -50,7 +50,9 @@ def _list_views(rings: list[Row], lists: Sequence[Row]) -> Iterator[Row]:
             at = came
         members = [ring.node] if ring.kind == STABLE and ring.fields.get("count") == "1" else _get_members(lists, at)
         before = _get_members(lists, at - 1) if members and at >= 0 and times[at] >= ring.ts - 1 else members
-        yield record(id=ring.id, ts=ring.ts, node=ring.node, ring=ring.fields.get("ring"), members=members, was=before)
+        yield make_row(
+            id=ring.id, ts=ring.ts, node=ring.node, ring=ring.fields.get("ring"), members=members, was=before
+        )
 
 
 def _get_members(lists: Sequence[Row], place: int) -> list[str]:
@@ -59,7 +61,7 @@ def _get_members(lists: Sequence[Row], place: int) -> list[str]:
 
 def _build_row(views: list[Row]) -> Row:
     first, members = views[0], {*views[0].members}
-    return record(
+    return make_row(
         ring=first.ring or None,
         ts=first.ts,
         members=sorted(members or {view.node for view in views}),

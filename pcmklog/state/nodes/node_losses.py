@@ -12,9 +12,9 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, hole, record
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, get_first_field, make_row
+from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences, select_departures
@@ -110,8 +110,8 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
 def _collect_signs(store: Store) -> Iterator[_Signs]:
     """Yield the departure, the fencing and the boot of each absence; a node may be fenced or reset again in one."""
     fencings = {row.id: row for row in read_fencings(store) if row.is_done and row.ended}
-    boots = {row.event: extended(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
-    near_boots = Near(boots.values())
+    boots = {row.event: add_columns(row, id=row.event) for row in store.table("boot") if None not in (row.last, row.ts)}
+    near_boots = TimeIndex(boots.values())
 
     def take_boot(node: str, since: float, until: float) -> Row | None:
         boot = near_boots.first(node, since)
@@ -135,16 +135,18 @@ class _LossDater:
     def __init__(self, store: Store) -> None:
         self._store = store
         self._nodes = [node.name for node in store.table("node")]
-        self._tokens = Near(store.events("totem.token_lost"))
-        self._warnings = Near(store.events("totem.token_late"))
-        self._rings = Near(store.events("totem.membership_formed", "plugin.membership_stable"))
-        self._startups = Near(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
-        self._survivals = Near(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
+        self._tokens = TimeIndex(store.events("totem.token_lost"))
+        self._warnings = TimeIndex(store.events("totem.token_late"))
+        self._rings = TimeIndex(store.events("totem.membership_formed", "plugin.membership_stable"))
+        self._startups = TimeIndex(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
+        self._survivals = TimeIndex(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
         runs = [run for run in read_runs(store) if run.role in MANAGER_ROLES]
-        self._minders = Near(extended(run, ts=run.last) for run in runs)
+        self._minders = TimeIndex(add_columns(run, ts=run.last) for run in runs)
         states = store.events("node.state", "node.status")
         lost = (e for e in states if e.fields.get("state") == "lost" and "cache_refresh" not in e.text)
-        self._reports = Near(record(id=event.id, node=hole(event, "node"), ts=event.ts) for event in lost)
+        self._reports = TimeIndex(
+            make_row(id=event.id, node=get_first_field(event, "node"), ts=event.ts) for event in lost
+        )
         self._errors = {row.node: row.error_s or 0.0 for row in store.table("clock")}
         self._precise = {row.node for row in store.rows(DIGITS) if row.digits > 0}
 
@@ -230,7 +232,7 @@ class _LossDater:
         since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
         if since is not None and (startup := self._startups.after(signs.node, since)):
             until = min(until, startup.ts - parse_boot_duration(startup.fields.get("duration", "")) - SLACK_S)
-        last = stamps(self._store)[signs.node].last(before=until)
+        last = load_event_times(self._store)[signs.node].last(before=until)
         last = max(last or -inf, signs.boot.last) if signs.boot else last
         if last is not None and search_from is not None and (begin := max(last, search_from - SLACK_S)) < until:
             from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was lost
@@ -274,7 +276,9 @@ class _LossDater:
     def _date_reset(self, signs: _Signs, off: float, last: float | None) -> Onset:
         """Date the end of a machine that ran until it was fenced or reset."""
         earliest = last
-        if signs.fencing and "sbd" not in stamps(self._store)[signs.node].roles:  # a watchdog does not wait for it
+        if (
+            signs.fencing and "sbd" not in load_event_times(self._store)[signs.node].roles
+        ):  # a watchdog does not wait for it
             earliest = max(last or -inf, coalesce(signs.fencing.tried, signs.fencing.wanted, off))
         earliest = min(coalesce(earliest, off), off)
         if off - earliest <= SLACK_S and signs.fencing:

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, ordered
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, sort_rows
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
@@ -72,24 +72,24 @@ def _append(columns: dict[str, list[object]], row: dict[str, object]) -> None:
 def _collect_operations(store: Store) -> list[_Operation]:
     """Return shutdowns, losses, fencing and standby; what belongs together is one operation."""
     exits = []
-    starts = Near(extended(run, ts=run.began) for run in read_runs(store) if run.role == "mcp")
-    for row in ordered(store.table("sequence"), "began", "id"):
+    starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == "mcp")
+    for row in sort_rows(store.table("sequence"), "began", "id"):
         if row.kind == "shutdown" and row.began is not None:
             ended, again = row.ended or row.began, starts.after(row.node, row.began)
             until = min(ended + 30, again.ts if again else inf)
             exits.append(_Operation("shutdown", row.node, row.began, ended, row.outcome, until))
     for absence in read_absences(store):
         if departures := select_departures(store, absence):
-            _add_absence(exits, ordered(departures, "ts", "event"))
+            _add_absence(exits, sort_rows(departures, "ts", "event"))
     tries: dict[str, list[float]] = {}
-    for row in ordered((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
+    for row in sort_rows((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
         tries[row.target] = [first if row.wanted - last <= TRAIL_S else row.wanted, row.ended or row.wanted]
         if row.is_done:
             _add_fencing(exits, row, tries[row.target][0])
     exits.extend(
         _Operation("standby", row.node, row.since, row.since, until=row.until, events=[row.proof])
-        for row in ordered((row for row in store.table("state") if row.aspect == "standby"), "since", "node")
+        for row in sort_rows((row for row in store.table("state") if row.aspect == "standby"), "since", "node")
         if row.value == "yes"
     )
     return exits

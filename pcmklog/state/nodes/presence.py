@@ -8,7 +8,7 @@ from __future__ import annotations
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.rows import coalesce, grouped
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
@@ -32,7 +32,7 @@ class NodeState(NamedTuple):
 def find_node_states(store: Store) -> dict[str, NodeState]:
     """Return the states of the nodes that left the cluster at some time, or whose Pacemaker is down."""
     absences = {absence.node: absence for absence in read_absences(store)}
-    runs = grouped((run for run in read_runs(store) if run.how not in NO_START), "node", "role")
+    runs = group_rows((run for run in read_runs(store) if run.how not in NO_START), "node", "role")
     shown = {fact.name: fact for fact in stated(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import hole, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.store import Store, once
 
 HANDSHAKE_S = 2.0  # from the line of pacemaker-remoted to that of the controller
@@ -12,16 +12,18 @@ HANDSHAKE_S = 2.0  # from the line of pacemaker-remoted to that of the controlle
 @once
 def map_remote_hosts(store: Store) -> dict[str, str]:
     """Return the hosts with logs by the names of remote nodes: each accepted a connection as only that node came up."""
-    accepted = Near(event._replace(node="") for event in store.events("remote.client_accepted"))
+    accepted = TimeIndex(event._replace(node="") for event in store.events("remote.client_accepted"))
     hosts = {event.id: event.node for event in store.events("remote.client_accepted")}
     if not hosts:
         return {}
     # The announcement is logged at level info; a syslog has the start of the connection.
-    names = {hole(event, "node") for event in store.events("remote.announced", "resource.ok", "resource.failed")}
-    starts = (event for event in store.events("resource.ok") if hole(event, "task") == "start")
-    ups = [(event, hole(event, "rsc")) for event in starts if hole(event, "rsc") in names]
-    ups += [(event, hole(event, "node")) for event in store.events("remote.announced")]
-    every = Near(record(id=event.id, node="", ts=event.ts, remote=name) for event, name in ups)
+    names = {
+        get_first_field(event, "node") for event in store.events("remote.announced", "resource.ok", "resource.failed")
+    }
+    starts = (event for event in store.events("resource.ok") if get_first_field(event, "task") == "start")
+    ups = [(event, get_first_field(event, "rsc")) for event in starts if get_first_field(event, "rsc") in names]
+    ups += [(event, get_first_field(event, "node")) for event in store.events("remote.announced")]
+    every = TimeIndex(make_row(id=event.id, node="", ts=event.ts, remote=name) for event, name in ups)
     found = {}
     for event, name in ups:
         if event.ts is not None:

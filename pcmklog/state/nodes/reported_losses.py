@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from pcmklog.database.near import Near, within
-from pcmklog.database.rows import hole, ordered, record
+from pcmklog.database.near import TimeIndex, has_time_between
+from pcmklog.database.rows import get_first_field, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.virtual_time import VIRTUAL_EPOCH
 from pcmklog.store import Row, Store
@@ -56,11 +56,11 @@ def list_reported_losses(
     planned = {known.get(row.peer, row.peer) for row in store.rows(PLANNED)} if chosen else set()
     planned |= _find_disconnected(store) if chosen else set()
     nameless = any(peer.isdigit() for peer in planned)  # whoever that is: it may be the one that is gone
-    for gone in _merge_reports(ordered(_list_reports(store), "ts", "id"), known):
-        is_in_corosync_log = within(
+    for gone in _merge_reports(sort_rows(_list_reports(store), "ts", "id"), known):
+        is_in_corosync_log = has_time_between(
             formed.get(gone.observer, ()), gone.ts - COROSYNC_LINES_S, gone.ts + COROSYNC_LINES_S
         )
-        gone.unexpected |= within(abrupt.get(gone.observer, ()), gone.ts - SAME_LOSS_S, gone.ts + SAME_LOSS_S)
+        gone.unexpected |= has_time_between(abrupt.get(gone.observer, ()), gone.ts - SAME_LOSS_S, gone.ts + SAME_LOSS_S)
         unplanned = chosen and not is_in_corosync_log and not nameless and gone.peer not in planned
         if unplanned or (gone.unexpected and (chosen or not is_in_corosync_log)):
             yield gone
@@ -68,8 +68,12 @@ def list_reported_losses(
 
 def _find_disconnected(store: Store) -> set[str]:
     """Return the resources that stopped without a failure: a remote node is named after its connection."""
-    stopped = {hole(event, "rsc") for event in store.events("resource.ok") if hole(event, "task") == "stop"}
-    return stopped - {hole(event, "rsc") for event in store.events("resource.failed", "resource.timed_out")}
+    stopped = {
+        get_first_field(event, "rsc")
+        for event in store.events("resource.ok")
+        if get_first_field(event, "task") == "stop"
+    }
+    return stopped - {get_first_field(event, "rsc") for event in store.events("resource.failed", "resource.timed_out")}
 
 
 def _merge_reports(rows: Iterable[Row], known: Mapping[str, str]) -> list[ReportedLoss]:
@@ -99,29 +103,35 @@ def _list_reports(store: Store) -> Iterator[Row]:
     What counts as unexpected is written neither after a shutdown in order, nor if only Pacemaker went; that the DC left
     the cluster is written after both.
     """
-    absent = [e._replace(node=hole(e, "target")) for e in store.events("fencing.scheduled") if NO_PART in e.text]
-    scheduled, missed = {event.node for event in absent}, Near(absent)
-    present = {hole(event, "target") for event in store.events("fencing.scheduled") if MEMBER_FAILED.search(event.text)}
+    absent = [
+        e._replace(node=get_first_field(e, "target")) for e in store.events("fencing.scheduled") if NO_PART in e.text
+    ]
+    scheduled, missed = {event.node for event in absent}, TimeIndex(absent)
+    present = {
+        get_first_field(event, "target")
+        for event in store.events("fencing.scheduled")
+        if MEMBER_FAILED.search(event.text)
+    }
     never_came = any(AT_START in event.text for event in store.events("fenced.victim"))  # such a node is fenced as well
     # Proxmox HA waits a minute before it fences a node that it misses.
-    changes = Near(event._replace(node=hole(event, "node")) for event in store.events("ha.node_state"))
+    changes = TimeIndex(event._replace(node=get_first_field(event, "node")) for event in store.events("ha.node_state"))
     for event in store.events(*STATE_KINDS, *VICTIM_KINDS, "dc.left", "cpg.left", "node.unclean"):
-        kind, state, peer = event.kind, hole(event, "state"), hole(event, "node", "target") or ""
+        kind, state, peer = event.kind, get_first_field(event, "state"), get_first_field(event, "node", "target") or ""
         other_state = kind in STATE_KINDS and state not in ("lost", "member", "DOWN", "UP")
         if other_state or AT_START in event.text or (kind == "fenced.fencing" and never_came):
             continue
         unexpected = (
             kind in VICTIM_KINDS
             or (state == "lost" and event.ts is not None and missed.has(peer, event.ts, event.ts + SAME_LOSS_S))
-            or (kind == "cpg.left" and "cluster exit" in (hole(event, "reason") or ""))
+            or (kind == "cpg.left" and "cluster exit" in (get_first_field(event, "reason") or ""))
             or (kind == "node.unclean" and (NO_PART in event.text or peer in scheduled))
         )
         if kind == "node.unclean" and peer in present and not unexpected:
             continue
         seen = changes.last(peer, event.ts) if kind == "fenced.fencing" and event.ts is not None else None
-        lines = [seen, event] if seen and hole(seen, "to") == "unknown" else [event]
+        lines = [seen, event] if seen and get_first_field(seen, "to") == "unknown" else [event]
         back = state in ("member", "UP")
         for line in lines:
-            yield record(
+            yield make_row(
                 id=line.id, ts=lines[0].ts, observer=event.node or "", peer=peer, back=back, unexpected=unexpected
             )

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import accumulate
 from math import inf
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import extended, ordered
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, sort_rows
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
@@ -57,12 +57,12 @@ def make_run_lookup(query: str) -> Callable[[Store], RunIndex]:
 def list_started_runs(store: Store, *roles: str) -> list[DaemonRunRow]:
     """Return the runs of some roles that were not refused and did not fail to start, in order of start."""
     mine = (run for run in read_runs(store) if run.role in roles and run.how not in ("refused", "failed"))
-    return ordered(mine, "began", "node", "id")
+    return sort_rows(mine, "began", "node", "id")
 
 
-def index_starts(rows: Iterable[DaemonRunRow]) -> Near:
+def index_starts(rows: Iterable[DaemonRunRow]) -> TimeIndex:
     """Index runs by their node and start."""
-    return Near(extended(run, ts=run.began) for run in rows)
+    return TimeIndex(add_columns(run, ts=run.began) for run in rows)
 
 
 index_messaging_runs = once(lambda store: RunIndex(list_started_runs(store, "messaging")))

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce, hole, record
+from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.nodes.members import NAMELESS, map_node_ids, resolve_node_ids
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Query, Row, Store
@@ -114,11 +114,13 @@ def _list_member_changes(store: Store) -> list[StateChange]:
     placed = (row for row in events if row.ts is not None and row.node is not None)
     for row in sorted(placed, key=attrgetter("node", "ts", "id")):
         if row.kind == "quorum.members":
-            found.append(_make_member_change(row.node, resolve_node_ids(hole(row, "members"), known), row.ts, row.id))
+            found.append(
+                _make_member_change(row.node, resolve_node_ids(get_first_field(row, "members"), known), row.ts, row.id)
+            )
         elif row.kind == "plugin.membership_stable":
             stable, seen = row, set()
         elif stable is not None and stable.node == row.node and row.ts - stable.ts <= MEMBER_LIST_DELAY_S:
-            name, nodeid = hole(row, "node"), hole(row, "nodeid")
+            name, nodeid = get_first_field(row, "node"), get_first_field(row, "nodeid")
             seen.add(known.get(nodeid, name if name and name not in NAMELESS else f"node {nodeid}"))
             if found and found[-1].ts == stable.ts and found[-1].node == row.node and len(seen) > 1:
                 found.pop()
@@ -178,4 +180,4 @@ def _list_boot_changes(store: Store) -> Iterator[Row]:
     for boot in store.table("boot"):
         for aspect in VIEW_ASPECTS if boot.last is not None else ():
             for value, ts, event in (("unknown", boot.last, boot.last_event), ("none", boot.ts, boot.event)):
-                yield record(node=boot.node, aspect=aspect, value=value, ts=ts, event=event, n=boot.event)
+                yield make_row(node=boot.node, aspect=aspect, value=value, ts=ts, event=event, n=boot.event)

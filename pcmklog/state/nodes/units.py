@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from pcmklog.database.near import Near, near
+from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.model import Event
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -44,7 +44,7 @@ where kind in ('corosync.config_error', 'corosync.duplicate', 'corosync.failed',
     'sbd.watchdog_refused')
   or kind = 'unit.main_exited' and fields->>'code' in ('killed', 'dumped')
 """
-_index_explanations = near(EXPLANATIONS)
+_index_explanations = index_by_time(EXPLANATIONS)
 
 
 @dataclass
@@ -99,7 +99,7 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         known[-1].events.append(event)
     starts = [event for event in store.events("unit.starting", "unit.started") if _name_service(event)]
     every = [failure for known in found.values() for failure in known]
-    database = Near(store.events("pmxcfs.database_failed"))
+    database = TimeIndex(store.events("pmxcfs.database_failed"))
     for failure in every:
         failure.starting = _was_starting(failure, starts)
         if failure.events[0].kind == "pmxcfs.failed" and failure.at is not None:

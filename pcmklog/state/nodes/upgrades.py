@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Line
 from pcmklog.state.host.packages import HISTORY, read_package_changes
 from pcmklog.store import Store, once
@@ -49,7 +49,7 @@ def find_upgrade_restarts(store: Store) -> list[UpgradeRestart]:
     if not changes:
         return []
     events = store.events(*STOPS, *STARTS, *ADOPTED)
-    index = Near(event for event in events if event.kind != "unit.stopping" or UNIT.search(event.text))
+    index = TimeIndex(event for event in events if event.kind != "unit.stopping" or UNIT.search(event.text))
     found: list[UpgradeRestart] = []
     reported_until: dict[str, float] = {}
     for change in changes:

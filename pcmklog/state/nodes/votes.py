@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import record
+from pcmklog.database.rows import make_row
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Row, Store
 
@@ -88,7 +88,7 @@ def _list_steady_intervals(store: Store) -> Iterator[Row]:
             for one in select_intervals(members[node], quorum.since, quorum.until):
                 ts = max(quorum.since, one.since)
                 if min(quorum.until, one.until) - ts >= STEADY_S:
-                    yield record(
+                    yield make_row(
                         node=node,
                         logged=quorum.value,
                         members=one.value,
@@ -107,7 +107,7 @@ def _read_vote_settings(store: Store, node: Row) -> Row:
     def most(*paths: str) -> int | None:
         return max((int(row.value) for row in rows if row.path in paths and NUMBER.fullmatch(row.value)), default=None)
 
-    return record(
+    return make_row(
         stack=node.stack,
         expected=most("quorum.expected_votes", "cluster.cman.expected_votes"),
         named=sum(1 for row in rows if NAMED.fullmatch(row.path) and ".fence." not in row.path),

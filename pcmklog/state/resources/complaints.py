@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import hole, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
@@ -126,14 +126,17 @@ def guess_task(text: str) -> str:
 
 
 @once
-def _index_errors(store: Store) -> Near:
-    return Near.with_undated(e for e in store.events("agent.complained") if e.level != "warning")
+def _index_errors(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(e for e in store.events("agent.complained") if e.level != "warning")
 
 
 def find_task(store: Store, row: Row) -> str:
     """Return the operation that a complaint, or the agent's line just before it, speaks of; "" if none."""
     near = _index_errors(store).between([row.node], (row.ts or 0.0) - SAME_MOMENT_S, row.ts or 0.0)
-    texts = (row.text, *(e.text for e in reversed(near) if e.id < row.id and hole(e, "rsc", "agent") == row.rsc))
+    texts = (
+        row.text,
+        *(e.text for e in reversed(near) if e.id < row.id and get_first_field(e, "rsc", "agent") == row.rsc),
+    )
     return next((guess_task(text) for text in texts if any(words.search(text) for words in TASK_PATTERNS.values())), "")
 
 
@@ -159,14 +162,14 @@ def is_from_success(store: Store, said: Event) -> bool:
 
 
 @once
-def _index_results(store: Store) -> Near:
+def _index_results(store: Store) -> TimeIndex:
     """Index the results of operations; an unmounted file system counts as that of its stop."""
     unmounts = (
-        record(id=event.id, ts=event.ts, node=event.node, resource=_get_resource(event), task="stop", result="ok")
+        make_row(id=event.id, ts=event.ts, node=event.node, resource=_get_resource(event), task="stop", result="ok")
         for event in store.events("agent.unmounted")
     )
     results = (row._replace(node=row.observer) for row in select_operations(store, RESULTS, is_placed=False))
-    return Near.with_undated((*results, *unmounts))
+    return TimeIndex.with_undated((*results, *unmounts))
 
 
 def _is_good(result: ResourceOperation) -> bool:
@@ -178,7 +181,9 @@ def _find_operation(store: Store, event: Event) -> tuple[str, str]:
     """Return the resource and the operation that an agent's line belongs to, as far as it names them."""
     if event.kind == "process.said" and (row := _index_output(store).get(event.id)):
         return row.resource, row.task
-    return _get_resource(event), "stop" if event.kind == "agent.signalled" else hole(event, "task", "action") or ""
+    return _get_resource(event), "stop" if event.kind == "agent.signalled" else get_first_field(
+        event, "task", "action"
+    ) or ""
 
 
 @once
@@ -187,4 +192,4 @@ def _index_output(store: Store) -> dict[int, ResourceOperation]:
 
 
 def _get_resource(event: Event) -> str:
-    return strip_instance(hole(event, "rsc") or event.daemon.partition("(")[2].removesuffix(")"))
+    return strip_instance(get_first_field(event, "rsc") or event.daemon.partition("(")[2].removesuffix(")"))

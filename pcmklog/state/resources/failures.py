@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import hole
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import get_first_field
 from pcmklog.state.resources.complaints import DEFAULT_TASK, find_task, list_complaints
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.reasons import CODE_NAME, find_reasons, find_undated_reason, shorten_message
@@ -124,7 +124,7 @@ def find_failures(store: Store) -> list[Failure]:
     """Return the failed operations in order of time."""
     remotes: dict[str, list[float]] = {node.name: [] for node in store.table("node") if node.stack == "remote"}
     for event in store.events("controller.remote_lost", "remote.announced"):
-        lost = remotes.setdefault(hole(event, "node"), [])
+        lost = remotes.setdefault(get_first_field(event, "node"), [])
         if event.kind == "controller.remote_lost" and event.ts is not None:
             lost.append(event.ts)
     zones = {row.node: row.utc_offset for row in store.table("node_zone") if row.utc_offset is not None}
@@ -240,8 +240,10 @@ def _map_clock_errors(store: Store) -> dict[str, float]:
 
 
 @once
-def _index_stopping(store: Store) -> Near:
-    return Near(event for event in store.events("controller.state") if hole(event, "to") == "S_STOPPING")
+def _index_stopping(store: Store) -> TimeIndex:
+    return TimeIndex(
+        event for event in store.events("controller.state") if get_first_field(event, "to") == "S_STOPPING"
+    )
 
 
 def _is_failure(row: ResourceOperation) -> bool:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from math import inf
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.resources.failures import SAME_FAILURE_S
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
@@ -73,5 +73,5 @@ def _find_interval(store: Store, result: ResourceOperation) -> float | None:
 
 
 @once
-def _index_failed_monitors(store: Store) -> Near:
-    return Near(select_operations(store, f"kind in {NAMING_KINDS} and task = 'monitor' and interval is not null"))
+def _index_failed_monitors(store: Store) -> TimeIndex:
+    return TimeIndex(select_operations(store, f"kind in {NAMING_KINDS} and task = 'monitor' and interval is not null"))

@@ -7,7 +7,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.database.stamps import stamps
+from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.status.status_facts import Stated, stated
@@ -71,7 +71,7 @@ def find_requested_stops(store: Store) -> dict[str, Row]:
 def find_end_of_logs(store: Store) -> float | None:
     """Return when the logs end."""
     ends = [
-        *(own.last() for own in stamps(store).values()),
+        *(own.last() for own in load_event_times(store).values()),
         *(row.last_ts for row in store.table("source") if row.role == "log"),
     ]
     return max(filter(None, ends), default=None)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.parsers import daemons
 from pcmklog.state.fencing import agents
 from pcmklog.store import Row, Store
@@ -163,7 +163,7 @@ def _find_device_reasons(store: Store, failures: Sequence[tuple[float, str, str,
 
 def _find_drbd_reasons(store: Store, failures: Sequence[tuple[float, str, str, str]]) -> dict[int, FailureReason]:
     """Return why the kernel refused a role of DRBD; its agent only gives the exit code of drbdadm."""
-    refused = Near(event for event in store.events("drbd.change_refused") if "failed: " in event.text)
+    refused = TimeIndex(event for event in store.events("drbd.change_refused") if "failed: " in event.text)
     return {
         n: FailureReason(shorten_message(event.text.partition("failed: ")[2]), (event.id,))
         for n, (ts, node, _, task) in enumerate(failures)
@@ -179,7 +179,7 @@ def _find_unit_reasons(store: Store, failures: Sequence[tuple[float, str, str, s
         if row.node and row.unit:
             by_node.setdefault((row.node, row.unit.removesuffix(".service")), []).append(row)
     found = {}
-    ours = Near(event for event in store.events("unit.start_failed") if CONTROLLED in event.text)
+    ours = TimeIndex(event for event in store.events("unit.start_failed") if CONTROLLED in event.text)
     for n, (ts, node, rsc, task) in enumerate(failures):
         started = ours.between([node], ts - 3, ts) if task == "start" else []
         unit = started[0].text.partition(CONTROLLED)[2].rstrip(".") if len(started) == 1 else rsc

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import hole, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import SEGMENT, list_ids
 from pcmklog.store import Row, Store, once
@@ -15,10 +15,10 @@ def find_removal(store: Store, resource: str, since: float, until: float) -> Row
 
 
 @once
-def _index_removals(store: Store) -> Near:
+def _index_removals(store: Store) -> TimeIndex:
     """Index by resource the updates that delete it, and the scheduler's lines about one that runs on."""
     signs: list[tuple[str | None, float | None, int | None]]
-    signs = [(hole(event, "rsc"), event.ts, event.id) for event in store.events("resource.removed_active")]
+    signs = [(get_first_field(event, "rsc"), event.ts, event.id) for event in store.events("resource.removed_active")]
     for update in list_updates(store):
         kept = {name for edit in update.edits for name in list_ids(edit)}  # moved into or out of a group
         for edit in (edit for edit in update.edits if edit.how == "removed"):
@@ -26,4 +26,4 @@ def _index_removals(store: Store) -> Near:
             signs += [
                 (name, update.ts, None) for tag, name in gone if tag in ("primitive", "bundle") and name not in kept
             ]
-    return Near(record(id=place, node=name, ts=ts, event=event) for place, (name, ts, event) in enumerate(signs))
+    return TimeIndex(make_row(id=place, node=name, ts=ts, event=event) for place, (name, ts, event) in enumerate(signs))

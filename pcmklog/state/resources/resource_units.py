@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.database.near import Near
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Line
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.store import Query, Row, Store, once
@@ -67,10 +67,10 @@ def map_units(store: Store) -> Mapping[str, tuple[str, ...]]:
 
 
 @once
-def index_unit_steps(store: Store) -> Near:
+def index_unit_steps(store: Store) -> TimeIndex:
     """Return the starts, stops and failures that systemd logged of these units."""
     units = sorted({unit for names in map_units(store).values() for unit in names})
-    return Near(store.rows(UNIT_STEPS, units) if units else ())
+    return TimeIndex(store.rows(UNIT_STEPS, units) if units else ())
 
 
 @once

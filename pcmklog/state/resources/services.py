@@ -17,8 +17,8 @@ from math import inf
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import coalesce, extended, record
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
@@ -160,7 +160,7 @@ class Service:
         if began := role.nodes.pop(node, None):
             since = None if node in role.found else began.ts
             self.runs.append(
-                record(
+                make_row(
                     resource=self.name, role=role.name, node=node, since=since, until=at and at.ts, ending=ending,
                     since_event=began.event, until_event=at and at.event,
                 )
@@ -175,17 +175,17 @@ class _Tracker:
         self._store = store
         self._quorum = group_intervals(store, "quorum")
         self._recovering_until = -inf
-        self._departures = Near(
-            record(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
+        self._departures = TimeIndex(
+            make_row(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
             for row in list_departures(store)
         )
         lives = (life for life in store.table("life") if life.role == "mcp")
-        self._shutdowns = Near(
-            record(id=life.id, node=life.node, ts=life.stopping, until=coalesce(life.ended, inf)) for life in lives
+        self._shutdowns = TimeIndex(
+            make_row(id=life.id, node=life.node, ts=life.stopping, until=coalesce(life.ended, inf)) for life in lives
         )
-        plans = (record(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
+        plans = (make_row(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
                  for e in (store.events(*PLANS) if find_node_losses(store) else ()))  # fmt: skip
-        self._plans = Near(extended(row, node=parse_move(row).source) for row in plans if row.resource)
+        self._plans = TimeIndex(add_columns(row, node=parse_move(row).source) for row in plans if row.resource)
 
     def follow(self) -> None:
         losses = find_node_losses(self._store)
@@ -364,7 +364,7 @@ def _list_unit_steps(store: Store) -> list[Row]:
     from pcmklog.state.resources.resource_units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
 
     steps = ((death.resource, row) for death in find_unmanaged_deaths(store) for row in (death.failed, death.restart))
-    return sorted((extended(row, resource=name) for name, row in steps if row), key=attrgetter("ts"))
+    return sorted((add_columns(row, resource=name) for name, row in steps if row), key=attrgetter("ts"))
 
 
 def _precedes(loss: NodeLoss, result: Row) -> bool:
@@ -380,7 +380,7 @@ def _write(store: Store, services: list[Service]) -> None:
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
     _date_by_last_words(store, services, config)
     done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
-    fencings = Near(record(id=row.id, node=row.target, ts=row.ended) for row in done)
+    fencings = TimeIndex(make_row(id=row.id, node=row.target, ts=row.ended) for row in done)
     unlogged = {node.name for node in store.table("node") if not node.has_logs}
     rows: list[Row] = []
     outages: list[Row] = []
@@ -403,9 +403,9 @@ def _write(store: Store, services: list[Service]) -> None:
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
         downtime = sum(one["seconds"] or 0.0 for one in own if one["role"] == "started" and one["is_end_seen"])
         rows.append(
-            record(resource=service.name, form=form, parent=parent, downtime=downtime, **_describe_end(service))
+            make_row(resource=service.name, form=form, parent=parent, downtime=downtime, **_describe_end(service))
         )
-        outages += (record(**one) for one in own)
+        outages += (make_row(**one) for one in own)
         for role in (service.running, service.promoted):
             for node in sorted(role.nodes):
                 service.end_run(role, node, None, None)
@@ -447,7 +447,7 @@ def _list_outages(service: Service) -> Iterator[Outage]:
             yield outage
 
 
-def _describe_outage(outage: Outage, fencings: Near) -> dict[str, Any]:
+def _describe_outage(outage: Outage, fencings: TimeIndex) -> dict[str, Any]:
     ended = outage.ended
     onset = outage.onset.no_later_than(ended.ts) if ended else outage.onset
     is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)

@@ -10,7 +10,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog.database.near import within
+from pcmklog.database.near import has_time_between
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import DaemonRun
@@ -61,4 +61,4 @@ class UnloggedChildren:
         """Return whether forks are logged in the run of a pacemakerd."""
         since = -inf if parent.began is None else parent.began - TIMESTAMP_S
         following = bisect_right(self._starts, parent.last or -inf)
-        return within(self._forks, since, self._starts[following] if following < len(self._starts) else inf)
+        return has_time_between(self._forks, since, self._starts[following] if following < len(self._starts) else inf)

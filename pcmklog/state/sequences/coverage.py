@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from pcmklog.database.stamps import stamps
+from pcmklog.database.stamps import load_event_times
 from pcmklog.store import Query, Store, once
 
 SLACK_S = 1.0  # seconds: timestamps of whole seconds
@@ -49,7 +49,7 @@ def find_coverage(store: Store) -> Coverage:
     gaps: dict[str, list[Span]] = {}
     for row in store.rows(LOG_GAPS):
         gaps.setdefault(row.node, []).append((row.began, row.until))
-    ends = {node: [own.first(), own.last()] for node, own in stamps(store).items()}
+    ends = {node: [own.first(), own.last()] for node, own in load_event_times(store).items()}
     # A log that goes on with the lines of other programs would show those of the cluster too.
     for row in store.table("source"):
         if row.role == "log" and row.classified and row.node is not None:

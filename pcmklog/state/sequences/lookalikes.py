@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.database.near import Near
-from pcmklog.database.rows import grouped
-from pcmklog.database.stamps import stamps
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
+from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.run_tracker import START_KINDS
@@ -60,10 +60,12 @@ def mark_lookalikes(store: Store) -> None:
 def _find_syslog_restarts(store: Store) -> Iterator[int]:
     """Yield the starts and stops of syslog daemons across which the machine kept running."""
     dated = [event for event in store.events(STARTED, STOPPED) if event.node and event.ts is not None]
-    restarts = [pair for events in grouped(dated, "node").values() for pair in _pair_with_stops(events)]
+    restarts = [pair for events in group_rows(dated, "node").values() for pair in _pair_with_stops(events)]
     roles = _list_cluster_roles()
     # Before the first line of a cluster daemon it makes no difference.
-    restarts = [pair for pair in restarts if stamps(store)[pair[1].node or ""].last(roles, _time(pair[1])) is not None]
+    restarts = [
+        pair for pair in restarts if load_event_times(store)[pair[1].node or ""].last(roles, _time(pair[1])) is not None
+    ]
     if not restarts:
         return
     signs = _BootDetector(store, roles, [start.id for _, start in restarts])
@@ -89,10 +91,10 @@ class _BootDetector:
     """What the other lines of the bundle say about the starts of syslog daemons."""
 
     def __init__(self, store: Store, roles: Sequence[str], starts: Sequence[int]) -> None:
-        self._daemon_starts = Near(store.events(*START_KINDS))
-        self._kernel_boots = Near(store.events("kernel.booted"))
-        self._losses = Near(store.events(*PEER_LOST))
-        self._nodes = {*stamps(store)}
+        self._daemon_starts = TimeIndex(store.events(*START_KINDS))
+        self._kernel_boots = TimeIndex(store.events("kernel.booted"))
+        self._losses = TimeIndex(store.events(*PEER_LOST))
+        self._nodes = {*load_event_times(store)}
         self._survivors = {row.id: row for row in store.rows(SURVIVORS, roles, starts)}
 
     def is_boot(self, stop: Event | None, start: Event) -> bool:

@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from pcmklog.database.rows import ordered
+from pcmklog.database.rows import sort_rows
 from pcmklog.model import Event
 from pcmklog.state.sequences import stack_detection
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRun
@@ -152,7 +152,7 @@ def _find_identity(known: NodeProfile, store: Store, node: str, events: Sequence
                 addresses[value] = None
         elif event.kind == "plugin.local_nodeid":
             known.nodeid = event.fields.get("nodeid")
-    listed = ordered(store.settings("corosync.conf", "nodelist.node[%"), "source", "line", "path")
+    listed = sort_rows(store.settings("corosync.conf", "nodelist.node[%"), "source", "line", "path")
     if own := next((row for row in listed if row.value == node and row.path.endswith("].name")), None):
         base = own.path.removesuffix("name")
         for more in (row for row in listed if row.path.startswith(base)):

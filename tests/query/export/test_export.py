@@ -102,7 +102,7 @@ def test_sarif_fits_its_schema_and_has_every_finding(run, kept, tmp_path):
 
 def test_parquet_has_a_file_for_each_view(run, kept, tmp_path):
     folder = exported(run, kept[0], "parquet", tmp_path / "tables")
-    assert {path.stem for path in folder.iterdir()} == {*views.scripts()}
+    assert {path.stem for path in folder.iterdir()} == {*views.load_view_scripts()}
     asked = answers([kept[0]])
     for path in folder.iterdir():
         (answer,) = asked.ask(f"from {path.stem}")

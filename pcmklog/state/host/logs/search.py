@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from pcmklog.database.rawtext import unpacked
-from pcmklog.database.rows import grouped
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import read_parts
@@ -74,11 +74,11 @@ def get_chunks(store: Store, source: int) -> Sequence[Row]:
 
 @once
 def _group_chunks(store: Store) -> dict[int, list[Row]]:
-    return dict(grouped(sorted(store.table("chunk"), key=lambda chunk: chunk.first_line), "source"))
+    return dict(group_rows(sorted(store.table("chunk"), key=lambda chunk: chunk.first_line), "source"))
 
 
 def _unpack(store: Store, chunk: Row) -> bytes:
-    return unpacked(store.frames.read(chunk.place, chunk.size))
+    return decompress_frame(store.frames.read(chunk.place, chunk.size))
 
 
 def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:
