@@ -26,8 +26,10 @@ CORE = (b"\4\0", b"\0\4")  # e_type, in either order of bytes
 def describe_file_type(path: str, head: bytes) -> str:
     r"""Return the type of a file, judging by its first bytes or its name; "" if neither shows it.
 
-    >>> describe_file_type("pengine/pe-input-3.bz2", b""), describe_file_type("cores/core.41", b"\x7fELF\2\1\1" + bytes(9) + b"\4\0")
-    ('scheduler input', 'core dump')
+    >>> describe_file_type("pengine/pe-input-3.bz2", b"")
+    'scheduler input'
+    >>> describe_file_type("cores/core.41", b"\x7fELF\2\1\1" + bytes(9) + b"\4\0")
+    'core dump'
     """
     if head.startswith(ELF):
         return "core dump" if head[16:18] in CORE else "program"

@@ -55,8 +55,8 @@ def is_first_part(name: str, head: bytes) -> bool:
 def parse_part_name(name: str) -> tuple[str, int] | None:
     """Parse the name of a part of a split archive into the archive's name and the part's number, or None.
 
-    >>> parse_part_name("case.tar.gz.part2"), parse_part_name("case.7z.001"), parse_part_name("case.tar.ab"), parse_part_name("xaa")
-    (('case.tar.gz', 2), ('case.7z', 1), ('case.tar', 1), ('x', 0))
+    >>> [parse_part_name(name) for name in ("case.tar.gz.part2", "case.7z.001", "case.tar.ab", "xaa")]
+    [('case.tar.gz', 2), ('case.7z', 1), ('case.tar', 1), ('x', 0)]
     >>> parse_part_name("case.z02")
     ('case.zip', 2)
     """

@@ -46,7 +46,7 @@ class ResourceOperation(NamedTuple):
 
     @property
     def id(self) -> int:
-        """The event, by which `Near` orders the rows of one moment."""
+        """The event, by which `TimeIndex` orders the rows of one moment."""
         return self.event
 
     @property
