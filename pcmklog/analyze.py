@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
-    from pcmklog.report.privacy.shown import Redactor
+    from pcmklog.report.privacy.redactor import Redactor
     from pcmklog.report.privacy.standins import StandIns
     from pcmklog.store import Store
 
@@ -259,7 +259,7 @@ def build_report(
 
 def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Redactor | None:
     """Return the filter that hides secrets and names in all output, or None if nothing is to be hidden."""
-    from pcmklog.report.privacy.shown import Redactor
+    from pcmklog.report.privacy.redactor import Redactor
 
     if redact is not None:
         from pcmklog.report.privacy.redaction import Redaction

@@ -30,8 +30,8 @@ from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.report.data import assemble
 from pcmklog.report.data.application_lines import mask_application_lines
 from pcmklog.report.data.types import Report
-from pcmklog.report.privacy.known import clear_unneeded_secret_flags
-from pcmklog.report.privacy.shown import Redactor
+from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags
+from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings

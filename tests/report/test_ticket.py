@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pcmklog.report.markdown import key_moments, ticket
+from pcmklog.report.markdown import key_events, ticket
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
@@ -82,7 +82,7 @@ def test_ticket_fits_into_a_field_of_any_tracker(make: Callable[[], Report]) -> 
     said = ticket.render(make())
     assert len(said) <= 32_767
     assert all(len(inside.splitlines()) <= 6 for inside in re.findall(r"(?ms)^```+text\n(.*?)\n```+$", said))
-    assert said.count("\n| 2026-") + said.count("\n| 0") <= key_moments.LINES
+    assert said.count("\n| 2026-") + said.count("\n| 0") <= key_events.LINES
 
 
 def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
@@ -140,8 +140,8 @@ def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
         finding(number, "SYS956", "warning", "pcmk-1", f"06:30:{number}.000", "The load was high")
         for number in range(10, 60)
     ]
-    told, left = key_moments.select_key_events(report)
-    assert len(told) == key_moments.LINES
+    told, left = key_events.select_key_events(report)
+    assert len(told) == key_events.LINES
     assert left > 30
     assert [moment.at for moment in told] == sorted(moment.at for moment in told)
     said = " | ".join(moment.what for moment in told)

@@ -76,7 +76,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         from pcmklog.incidents.baseline import load_baseline
         from pcmklog.ingest.time import display
         from pcmklog.ingest.time.dates import parse_clock_options
-        from pcmklog.query.timeline.moments import TimeContext, parse_time
+        from pcmklog.query.timeline.time_parser import TimeContext, parse_time
         from pcmklog.words import shown_in
 
         # Folders are left out: the state may be kept in one, and a file that is no state is refused when loaded.

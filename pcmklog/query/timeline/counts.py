@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline.moments import parse_duration
+from pcmklog.query.timeline.time_parser import parse_duration
 from pcmklog.report.wording import flatten_text
 from pcmklog.words import NODE_TIME, local, natural
 

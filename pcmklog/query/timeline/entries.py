@@ -215,20 +215,20 @@ def resolve_time_range(store: Store, findings: Sequence[Finding], wanted: Wanted
         raise PcmklogError("No event of this bundle has a time, so no time range can be chosen.")
     if not (wanted.since or wanted.until or wanted.around):
         return span.first, span.last
-    from pcmklog.query.timeline import moments
+    from pcmklog.query.timeline import time_parser
 
-    known = moments.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
+    known = time_parser.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
     since, until = known.first, known.last
     if wanted.around:
-        middle = moments.parse_time(wanted.around, known)
-        within = moments.parse_duration(wanted.within) if wanted.within else AROUND_S
+        middle = time_parser.parse_time(wanted.around, known)
+        within = time_parser.parse_duration(wanted.within) if wanted.within else AROUND_S
         since, until = middle - within, middle + within
-    since = moments.parse_time(wanted.since, known) if wanted.since else since
-    until = moments.parse_time(wanted.until, known) if wanted.until else until
+    since = time_parser.parse_time(wanted.since, known) if wanted.since else since
+    until = time_parser.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:
         raise PcmklogError(f"The time range ends before it begins: {wanted.since} is later than {wanted.until}.")
     if since > until or since > known.last or until < known.first:
-        first, last = moments.format_time(known.first, store.zone), moments.format_time(known.last, store.zone)
+        first, last = time_parser.format_time(known.first, store.zone), time_parser.format_time(known.last, store.zone)
         logs = f"{first} to {last} {store.zone.name}"
         raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}.")
     return since, until

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.timeline import moments
+from pcmklog.query.timeline import time_parser
 from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
@@ -31,8 +31,10 @@ def find_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> 
     if wanted.startswith("around "):
         span = store.one(SPAN)
         assert span is not None
-        known = moments.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
-        chosen = _around(found, moments.parse_time(wanted.removeprefix("around ").strip(), known))
+        known = time_parser.TimeContext(
+            span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone
+        )
+        chosen = _around(found, time_parser.parse_time(wanted.removeprefix("around ").strip(), known))
     else:
         chosen = match_transitions(found, wanted)
     return [replace(add_placement_reasons(store, plan), scores=simulate_scores(store, plan.source)) for plan in chosen]

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.timeline import moments
+from pcmklog.query.timeline import time_parser
 from pcmklog.query.why.chains import Chains, Json, format_time
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
@@ -78,11 +78,11 @@ def _parse_time(store: Store, findings: Sequence[Finding], text: str) -> float:
     times += [ts for row in store.rows(SPAN) for ts in (row.first, row.last) if ts]
     if not times:
         raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
-    known = moments.TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
-    ts = moments.parse_time(text, known)
+    known = time_parser.TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
+    ts = time_parser.parse_time(text, known)
     if ts < int(known.first):
         raise PcmklogError(
-            f"The bundle begins later, at {moments.format_time(known.first, store.zone)} {store.zone.name}."
+            f"The bundle begins later, at {time_parser.format_time(known.first, store.zone)} {store.zone.name}."
         )
     return ts
 
@@ -124,7 +124,7 @@ def _describe_services(store: Store, units: Sequence[str] | None) -> list[Json]:
     for row in store.table("service"):
         if row.nodes is None or (row.nodes if units is None else row.resource not in units):
             continue
-        since = f" since {moments.format_time(row.since, store.zone)}" if row.since else ""
+        since = f" since {time_parser.format_time(row.since, store.zone)}" if row.since else ""
         if row.nodes:
             state, summary = "running", f"At the end of the logs {row.resource} runs on {listing(row.nodes)}{since}."
         elif find_places(store)[row.resource].may_run:

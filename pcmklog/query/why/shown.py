@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.query.timeline import moments
+from pcmklog.query.timeline import time_parser
 from pcmklog.query.why.chains import Json
 from pcmklog.query.why.present import MAX_EXPLAINED, NODE_STATES
 from pcmklog.state.status.status_facts import Stated, by_snapshot, stated
@@ -74,7 +74,7 @@ def _explain(store: Store, name: str, facts: Sequence[Stated]) -> Json:
     first = facts[0]
     nodes = [fact for fact in facts if fact.subject == "node"]
     state, words = (nodes[0].state, NODE_STATES.get(nodes[0].state, nodes[0].state)) if nodes else _judge(facts)
-    when = f" at {moments.format_time(first.taken, store.zone)}" if first.taken else ""
+    when = f" at {time_parser.format_time(first.taken, store.zone)}" if first.taken else ""
     (place,) = store.evidence(first.proof)
     sentences = [f"{name} was {words}{when}, according to {first.tool} ({place.file}:{place.line})."]
     for fact in [fact for fact in facts if fact.subject == "operation"][-MAX_FAILURES:]:

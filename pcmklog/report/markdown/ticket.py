@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from pcmklog.report import actions, facts, order, status_output, wording
 from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.markdown import key_moments
+from pcmklog.report.markdown import key_events
 from pcmklog.report.markdown.markup import (
     escape_and_shorten,
     escape_markdown,
@@ -94,12 +94,12 @@ def _node(report: Report, node: Row) -> Iterator[str]:
 
 
 def _timeline(report: Report) -> Iterator[str]:
-    told, left = key_moments.select_key_events(report)
+    told, left = key_events.select_key_events(report)
     if not told:
         return
-    own, before = key_moments.format_local_times(report, told), ""
+    own, before = key_events.format_local_times(report, told), ""
     yield f"## Timeline of {wording.format_timestamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
-    if not own and in_utc() and key_moments.do_clocks_agree_in_utc(report):
+    if not own and in_utc() and key_events.do_clocks_agree_in_utc(report):
         zone = " and show UTC" if display_zone() == IN_UTC else ""
         yield f"All clocks agree{zone}: search the logs for these timestamps."
     rows = []
@@ -116,7 +116,7 @@ def _timeline(report: Report) -> Iterator[str]:
     yield from _more(left, "event")
 
 
-def _one_day(told: list[key_moments.KeyEvent]) -> bool:
+def _one_day(told: list[key_events.KeyEvent]) -> bool:
     return len({wording.format_timestamp(moment.at)[:10] for moment in told}) == 1
 
 

@@ -31,7 +31,7 @@ def _collect_secrets(cib: Cib) -> set[str]:
     found.update(secret for value in {value for _, value in pairs} for secret in extract_secrets(value))
     if not found:
         return found
-    from pcmklog.report.privacy.known import is_distinctive  # noqa: PLC0415 - it imports the store
+    from pcmklog.report.privacy.bundle_secrets import is_distinctive  # noqa: PLC0415 - it imports the store
 
     names = {name.lower() for name in (*cib.nodes, *cib.resources)}
     return {value for value in found if is_distinctive(value, names)}

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
-from pcmklog.report.privacy.known import load_vocabulary
+from pcmklog.report.privacy.bundle_secrets import load_vocabulary
 from pcmklog.report.privacy.ordinary import is_ordinary_word, is_system_user
 from pcmklog.report.privacy.parameters import extract_names, find_parameters
 from pcmklog.store import Store

@@ -6,8 +6,8 @@ import re
 from ipaddress import IPv4Address, IPv6Address
 from typing import Literal
 
+from pcmklog.report.privacy.bundle_secrets import collect_secrets
 from pcmklog.report.privacy.encodings import decode_audit_fields, rewrite_audit_fields
-from pcmklog.report.privacy.known import collect_secrets
 from pcmklog.report.privacy.masking import Masker
 from pcmklog.report.privacy.names import collect_names, find_bundle_labels
 from pcmklog.report.privacy.ordinary import is_ordinary_word

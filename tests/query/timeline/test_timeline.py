@@ -15,7 +15,7 @@ from pcmklog import analyze
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
 from pcmklog.query.timeline import Wanted, build_timeline, filters, render
-from pcmklog.query.timeline.moments import TimeContext, parse_duration, parse_time
+from pcmklog.query.timeline.time_parser import TimeContext, parse_duration, parse_time
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.text.cells import measure_width
 from pcmklog.words import Zone, shown_in

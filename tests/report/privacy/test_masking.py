@@ -10,7 +10,7 @@ import pytest
 from pcmklog.analyze import examine
 from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.shown import Redactor
+from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.paths import ROOT
 from tests.support.reports import unpack_lines, with_embedded_lines

@@ -1,4 +1,4 @@
-"""What outputs may show of a bundle."""
+"""Mask the secrets of a bundle in everything that is output."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import fields, is_dataclass, replace
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.report.privacy.known import collect_secrets
+from pcmklog.report.privacy.bundle_secrets import collect_secrets
 from pcmklog.report.privacy.masking import HIDDEN, Masker, is_secret
 from pcmklog.store import Store
 
