@@ -280,7 +280,8 @@ def _describe_place(place: Place, *, is_plural: bool) -> str:
         return words.get(place.state, f"{has} no later start in these logs")
     promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
     role = ", with no instance promoted" if place.state == "unpromoted" else promoted
-    source = f", according to {place.tool} at {clock(place.taken)}" if place.tool else ""
+    taken = "" if place.taken is None else f" at {clock(place.taken)}"
+    source = f", according to {place.tool}{taken}" if place.tool else ""
     return f"{runs} on {listing(place.nodes)}{role}{source}"
 
 

@@ -51,5 +51,8 @@ create table resource_run (
   since double,           -- null: its start is not in the logs
   until double,           -- null: to the end of the logs
   ending varchar,         -- as outage.cause; unknown: the node left the cluster without stopping it
-  since_event bigint, until_event bigint
+  since_event bigint, until_event bigint,
+  first_seen double,      -- `since`, or else when it was found running
+  stopped double,         -- when a stop had ended there, or a monitor found it stopped; `until` is when it went down
+  stopped_event bigint
 );

@@ -7,10 +7,12 @@ from math import inf
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline import time_parser
+from pcmklog.query.why.carried import add_later_places, carry_forward, describe_places
 from pcmklog.query.why.chains import Chains, Json, format_time
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
+from pcmklog.state.cluster_state import find_state
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import (
     CIB_FILE,
@@ -21,9 +23,8 @@ from pcmklog.state.placement.history import (
     list_inputs,
     load_placement,
 )
-from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
-from pcmklog.words import listing
 
 MAX_FINDINGS = 6
 MAX_TRIED = 8  # CIBs, where the newest are damaged or lack the name
@@ -52,25 +53,44 @@ def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: 
         raise PcmklogError(f"{refusal} {NO_GROUPS}") if placement is None and store.has("snapshot") else refusal
     units = [row.resource for row in services if subject and subject in (row.resource, row.parent)]
     if chosen and placement:
-        answer["input"] = _describe_input(store, chosen)
-        explain_present(answer, Chains(placement, store, chosen.ts if chosen.is_exact else None, store.zone))
         units = [*placement.cib.units(subject or "")] or units
-        if subject and subject not in list_names(placement):
-            answer["notes"].append(f"This CIB does not have {subject}; only the logs name it.")
+        _explain_cib(answer, store, chosen, placement, ts)
     elif not answer["notes"]:
         when = " of that time or before" if ts and list_inputs(store) else ""
         answer["notes"].append(NO_CIB.format(when=when) if store.has("event") or when else NEEDS_CIB)
-    if ts is None and not (placement and placement.cib.has_status):
-        answer["explanations"] += _describe_services(store, units if subject else None)
-        explain_shown(answer, store, units)
-    elif ts is None and chosen and chosen.is_exact:
-        answer["explanations"] += _describe_later_starts(store, answer["resources"], chosen.ts or 0)
-        if newer := [each for each in list_inputs(store) if each.version[:2] > chosen.version[:2]]:
-            answer["notes"].append(f"The configuration was changed after this input: {newer[-1].path} is newer.")
+    if not (placement and placement.cib.has_status):
+        _explain_without_status(answer, store, units, ts)
     node = subject if subject in nodes or (placement and subject in placement.nodes) else None
     explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
     answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
     return answer
+
+
+def _explain_cib(answer: Json, store: Store, chosen: Input, placement: Placement, ts: float | None) -> None:
+    """Add the explanations from a CIB; the newest one of that time is carried forward by the logs after it."""
+    answer["input"] = _describe_input(store, chosen)
+    state = find_state(store, ts) if placement.cib.has_status and chosen == find_input(store, ts) else None
+    carried, changed = carry_forward(store, chosen, placement, state) if state else (placement, [])
+    explain_present(answer, Chains(carried, store, chosen.ts if chosen.is_exact else None, store.zone))
+    if state and carried is not placement:
+        add_later_places(answer, store, carried, {name: state.resources[name] for name in changed}, ts)
+    if (subject := answer["subject"]) and subject not in list_names(placement):
+        answer["notes"].append(f"This CIB does not have {subject}; only the logs name it.")
+        if state and subject in state.resources:
+            answer["explanations"] += describe_places(store, {subject: state.resources[subject]}, ts)
+    newer = [each for each in list_inputs(store) if each.version[:2] > chosen.version[:2]]
+    if newer and ts is None and chosen.is_exact and placement.cib.has_status:
+        answer["notes"].append(f"The configuration was changed after this input: {newer[-1].path} is newer.")
+
+
+def _explain_without_status(answer: Json, store: Store, units: Sequence[str], ts: float | None) -> None:
+    """Add where the logs and status output have some resources; without a subject, those that run nowhere."""
+    places = find_state(store, ts).resources
+    names = [name for name, row in index_services(store).items() if row.nodes is not None]
+    names = [name for name in names if (name in units if answer["subject"] else not places[name].nodes)]
+    answer["explanations"] += describe_places(store, {name: places[name] for name in names}, ts)
+    if ts is None:
+        explain_shown(answer, store, units)
 
 
 def _parse_time(store: Store, findings: Sequence[Finding], text: str) -> float:
@@ -116,31 +136,6 @@ def _describe_input(store: Store, chosen: Input) -> Json:
         "time": format_time(chosen.ts, store.zone) if chosen.is_exact else None,
         "has_status": chosen.has_status,
     }
-
-
-def _describe_services(store: Store, units: Sequence[str] | None) -> list[Json]:
-    """Return where the logs leave some resources; without `units`, those that they leave stopped."""
-    found = []
-    for row in store.table("service"):
-        if row.nodes is None or (row.nodes if units is None else row.resource not in units):
-            continue
-        since = f" since {time_parser.format_time(row.since, store.zone)}" if row.since else ""
-        if row.nodes:
-            state, summary = "running", f"At the end of the logs {row.resource} runs on {listing(row.nodes)}{since}."
-        elif find_places(store)[row.resource].may_run:
-            state, summary = "unknown", f"These logs have no start of {row.resource}{since}, and may lack one."
-        else:
-            state, summary = "stopped", f"At the end of the logs {row.resource} runs nowhere{since}."
-        found.append({"name": row.resource, "state": state, "summary": summary, "chain": []})
-    return found
-
-
-def _describe_later_starts(store: Store, resources: Sequence[Json], since: float) -> list[Json]:
-    """Return the resources that the logs show elsewhere, or running again, after the last scheduler input."""
-    before = {each["id"]: set() if each["failed"] else set(each["running_on"]) for each in resources}
-    later = [row for row in store.table("service") if row.resource in before and (row.since or 0) >= since]
-    changed = [row.resource for row in later if row.nodes and not before[row.resource].issuperset(row.nodes)]
-    return _describe_services(store, changed)
 
 
 def _list_findings(

@@ -9,36 +9,32 @@ from pcmklog.incidents.downtime import merge_outages, split_into_parts
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.incidents.sentences import describe_length
 from pcmklog.model import Section
-from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources import tables
+from pcmklog.state.resources.places import Place, find_places
+from pcmklog.state.resources.tables import NO_SERVICES, Run, Service, index_services, list_runs
 from pcmklog.store import Row, Store
-from pcmklog.words import format_iso, natural
+from pcmklog.words import format_iso
 
-MOST = 500  # services; those that were down longest stand first
-SERVICES = """
-select * from service where form not in ('fencing', 'connection')
-order by coalesce(downtime, 0) desc, resource limit ?
-"""
-OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began nulls first, role"
+MAX_SERVICES = 500  # those that were down longest stand first
 
 
 def list_services(store: Store) -> list[Section]:
     """Return the report key `services`, starting with those that were down longest."""
     outages: dict[str, list[Section]] = {}
-    for row in store.rows(OUTAGES):
+    own = (row for row in tables.list_outages(store) if row.form not in NO_SERVICES)
+    for row in sorted(own, key=lambda row: (row.began, row.role)):
         outages.setdefault(row.resource, []).append(serialize_outage(row))
-    runs = group_rows(sorted(store.table("resource_run"), key=lambda run: run.since or 0.0), "resource")
-    rows = store.rows(SERVICES, MOST)
-    proofs = store.evidences([row.event for row in rows], most=1)
+    runs = group_rows(sorted(list_runs(store), key=lambda run: run.since or 0.0), "resource")
+    found = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
+    rows = sorted(found, key=lambda row: (-row.downtime, row.resource))[:MAX_SERVICES]
+    proofs = store.evidences([row.event or -1 for row in rows], most=1)
     return [
         {
             "resource": row.resource,
             "form": row.form,
             "parent": row.parent,
-            "may_run": find_places(store)[row.resource].may_run,
-            "nodes": _names(row.nodes),
-            "promoted": _names(row.promoted),
-            "since": format_iso(row.since),
-            "downtime_s": None if row.downtime is None else round(row.downtime, 3),
+            **_describe_place(row, find_places(store)[row.resource]),
+            "downtime_s": round(row.downtime, 3),
             "outages": outages.get(row.resource, []),
             "runs": [_describe_run(run) for run in runs[row.resource]],
             "evidence": [build_evidence_row(line) for line in lines[:1]],
@@ -47,7 +43,18 @@ def list_services(store: Store) -> list[Section]:
     ]
 
 
-def _describe_run(run: Row) -> Section:
+def _describe_place(service: Service, place: Place) -> Section:
+    """Return where a service runs in the end; the time is that of the logs, and missing where a later CIB differs."""
+    is_unseen = service.nodes is None and place.state == "unknown"
+    return {
+        "may_run": place.may_run,
+        "nodes": None if is_unseen else [*place.nodes],
+        "promoted": [*place.promoted] if place.promoted or service.promoted is not None else None,
+        "since": format_iso(service.since if service.agrees_with(place.nodes) else None),
+    }
+
+
+def _describe_run(run: Run) -> Section:
     return {
         "node": run.node,
         "role": run.role,
@@ -81,7 +88,3 @@ def serialize_outage(row: Row) -> Section:
         "parts": [part._asdict() for part in split_into_parts(row)],
         "length": describe_length(row),
     }
-
-
-def _names(names: list[str] | None) -> list[str] | None:
-    return None if names is None else sorted(names, key=natural)

@@ -10,6 +10,7 @@ from typing import Literal, NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.model import Event, Finding, Line
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.fence_devices import name_agent
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.fencing.agents import is_fence_device
@@ -144,7 +145,7 @@ def _read_logs(
     for one in (
         one for one in find_failures(store) if one.sure and one.is_time_read and one.task in ("start", "monitor")
     ):
-        name = one.rsc.partition(":")[0]
+        name = strip_instance(one.rsc)
         is_after_agent = one.ts is not None and said.has(one.node, one.ts - AT_ONCE_S, one.ts + AT_ONCE_S)
         if is_wanted(name) or (is_after_agent and placement is None):
             named.add(one.node if is_after_agent else "")
@@ -171,7 +172,7 @@ def _name_device(placement: Placement | None, events: Sequence[Event], agent: st
 def _list_successes(store: Store) -> Iterator[tuple[str, float]]:
     """Yield when a resource was started, and when a device fenced a node."""
     for (resource, _), rows in Results(store).by_place.items():
-        yield from ((resource.partition(":")[0], row.ts) for row in rows if row.ok and row.task == "start")
+        yield from ((strip_instance(resource), row.ts) for row in rows if row.ok and row.task == "start")
     yield from ((row.device, row.ended) for row in store.table("fencing") if row.outcome == "succeeded" and row.ended)
 
 

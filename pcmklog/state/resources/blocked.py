@@ -17,8 +17,9 @@ from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services, list_outages
 from pcmklog.state.status.status_facts import by_snapshot, has_dated_logs
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
@@ -41,7 +42,6 @@ BY_DESIGN = frozenset({"ban", "rule", "opt-in", "node-kind", "anti-colocation", 
 FAILED = frozenset({"fail-count", "hard-error", "fatal-error", "on-fail"})
 CLUSTER_WIDE = frozenset({"quorum", "fencing"})
 UNSCORED = frozenset({"no-promotion-score", "not-running"})
-NO_SERVICES = ("fencing", "connection")
 
 
 class Blockage(NamedTuple):
@@ -121,8 +121,8 @@ class _Finder:
         self.store, self.has_logs = store, has_dated_logs(store)
         self.periods = _list_periods(store)
         self.starts = [period.since for period in self.periods]
-        self.services = {row.resource: row for row in store.table("service")}
-        self.outages = [row for row in store.table("outage") if row.form not in NO_SERVICES and row.began is not None]
+        self.services = index_services(store)
+        self.outages = [row for row in list_outages(store) if row.form not in NO_SERVICES]
 
     def find_present(self, newest: Input) -> Iterator[Blockage]:
         """Yield what the newest CIB blocks, unless the logs show that it runs or that the CIB is out of date."""
@@ -220,7 +220,7 @@ class _Finder:
         later = tuple(reason for reason in blockage.roots if _identify(reason) not in shared)
         return blockage._replace(at=max(blockage.at or -inf, periods[first].since), later=later)
 
-    def _judge(self, placement: Placement, name: str, role: str, outage: Row | None, at: float | None) -> Intent:
+    def _judge(self, placement: Placement, name: str, role: str, outage: Outage | None, at: float | None) -> Intent:
         """Return what the root reasons say about intent."""
         roots = [reason for reason in placement.chain(name, role) if not reason.after]
         kinds = {reason.kind for reason in roots}
@@ -241,7 +241,7 @@ class _Finder:
             return "absence"
         return "fault"
 
-    def _is_new_failure(self, placement: Placement, reason: Reason, outage: Row | None) -> bool:
+    def _is_new_failure(self, placement: Placement, reason: Reason, outage: Outage | None) -> bool:
         """Return whether a reason is a failed operation of that time, and not one that was never cleaned up."""
         if reason.kind not in FAILED and not (reason.kind == "standby" and reason.subject):
             return False
@@ -298,7 +298,7 @@ def _list_periods(store: Store) -> list[_Period]:
     return periods
 
 
-def _measure_wait(period: _Period, outage: Row, results: Sequence[float]) -> float:
+def _measure_wait(period: _Period, outage: Outage, results: Sequence[float]) -> float:
     """Return for how long in a period the service was down after the last start or stop of anything."""
     since, until = max(period.since, outage.began), min(period.until, outage.ended or inf)
     last = bisect_left(results, until - SLACK_S)

@@ -14,7 +14,8 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
+from pcmklog.state.resources.operations import ResourceOperation, select_operations
+from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.store import Query, Store
 
@@ -27,10 +28,7 @@ with named as (
 select rsc from named
 where not contains(rsc, ':') and rsc not in (select split_part(rsc, ':', 1) from named where contains(rsc, ':'))
 """
-RESULTS = f"""
-stage = 'result' and kind <> 'resource.cancelled'
-and (task in {CHANGING_TASKS} or task in ('probe', 'monitor') and result = 'not running')
-"""
+RESULTS = "stage = 'result' and (task in ('start', 'migrate_from', 'stop') or result = 'not running')"
 # A controller that ends says what it leaves running: that goes on until the machine goes down.
 LEFT_RUNNING = Query(
     requires="controller.resource_active_at_stop",
@@ -43,7 +41,6 @@ order by ts, id
 # seconds that a side without quorum may take to stop its resources: a log that ends before leaves it open
 STOPPING_S = 15.0
 MANAGING_ROLES = ("messaging", "mcp", "controller", "executor")
-ENDING_TASKS = ("stop", "migrate_to", "probe", "monitor")
 
 
 class DoubleStart(NamedTuple):
@@ -70,27 +67,25 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
             down.setdefault(node, []).append(ts)
     left = {(row.rsc, row.node): row for row in store.rows(LEFT_RUNNING)}
     errors = {row.node: row.error_s or 0.0 for row in store.table("clock")}
-    running: dict[str, dict[str, ResourceOperation]] = {}
+    results = {row.event: row for row in select_operations(store, RESULTS) if row.name in single}
+    starts = {event for event, row in results.items() if row.ok and row.task != "stop"}
+    running: dict[str, dict[str, Run]] = {}
     found: list[DoubleStart] = []
-    compared = 0
-    for row in select_operations(store, RESULTS):
-        if row.name not in single or row.task in ("promote", "demote"):
-            continue
-        places = running.setdefault(row.name, {})
-        if row.task in ENDING_TASKS:
-            places.pop(row.node, None)
-            _note_stop(found, row, errors)
-        elif row.ok:
-            compared += 1
-            for node, began in places.items():
-                mark = left.get((row.name, node))
-                stays = mark is not None and began.ts <= mark.ts <= row.ts + SLACK_S
-                if node != row.node and not _was_lost((down if stays else gone).get(node, []), began.ts, row.ts):
-                    events = [began.id, row.id, *([mark.id] if stays and mark is not None else [])]
-                    found.append(DoubleStart(row.name, node, row.node, began.ts, row.ts, None, events, stays))
-            places[row.node] = row
+    for run in (run for run in list_runs(store) if run.role == "started" and run.since_event in starts):
+        places, start = running.setdefault(run.resource, {}), results[run.since_event or 0]
+        for node, first in places.items() if start.task == "start" else ():  # a migration ends the run at its source
+            mark = left.get((run.resource, node))
+            stays = mark is not None and first.first_seen <= mark.ts <= start.ts + SLACK_S
+            is_over = first.stopped is not None and first.stopped <= start.ts
+            ends = (down if stays else gone).get(node, [])
+            if node != run.node and not is_over and not _was_lost(ends, first.first_seen, start.ts):
+                events = [first.since_event or 0, start.event, *([mark.id] if stays and mark else [])]
+                twice = DoubleStart(run.resource, node, run.node, first.first_seen, start.ts, None, events, stays)
+                stops = (results.get(one.stopped_event or -1) for one in ((first, run) if stays else (first,)))
+                found.append(_add_stop(twice, min(filter(None, stops), key=lambda row: row.ts, default=None), errors))
+        places[run.node] = run
     covered = find_coverage(store)
-    return [twice for twice in found if _is_certain(twice, covered)], compared
+    return [twice for twice in found if _is_certain(twice, covered)], len(starts)
 
 
 def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:
@@ -100,21 +95,13 @@ def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:
     return twice.left or covered.covers(twice.ts, STOPPING_S, twice.node)
 
 
-def _note_stop(found: list[DoubleStart], stop: ResourceOperation, errors: Mapping[str, float]) -> None:
-    """End the double runs on a node; a stop in the same moment as the start elsewhere may have come first."""
-    for n, twice in enumerate(found):
-        if twice.resource != stop.name or twice.until is not None:
-            continue
-        if twice.left and twice.peer == stop.node:  # the second copy went first
-            found[n] = twice._replace(until=stop.ts, events=[*twice.events, stop.id])
-        elif twice.node == stop.node:
-            slack = (
-                PRECISE_SLACK_S + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0)
-                if not stop.is_coarse
-                else SLACK_S
-            )
-            until = stop.ts if stop.ts - twice.ts > slack else twice.ts
-            found[n] = twice._replace(until=until, events=[*twice.events, stop.id])
+def _add_stop(twice: DoubleStart, stop: ResourceOperation | None, errors: Mapping[str, float]) -> DoubleStart:
+    """Add the stop that left one instance; one in the same moment as the start elsewhere may have come first."""
+    if stop is None:
+        return twice
+    slack = SLACK_S if stop.is_coarse else PRECISE_SLACK_S + errors.get(twice.node, 0.0) + errors.get(twice.peer, 0.0)
+    is_later = stop.node == twice.peer or stop.ts - twice.ts > slack
+    return twice._replace(until=stop.ts if is_later else twice.ts, events=[*twice.events, stop.event])
 
 
 def _was_lost(ends: list[float], began: float, ts: float) -> bool:

@@ -1,4 +1,7 @@
-"""Where each resource runs at the end of the logs, and whether the logs show that at all."""
+"""Where each resource runs at a time, and whether the bundle shows that at all.
+
+The newest CIB or status output that lists a resource is carried forward, node by node, by what was logged after it.
+"""
 
 from __future__ import annotations
 
@@ -6,22 +9,27 @@ from collections.abc import Iterable, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.rows import coalesce
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.database.stamps import load_event_times
-from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.status.status_facts import Stated, stated
-from pcmklog.store import Row, Store, once
+from pcmklog.state.online import find_node_statuses
+from pcmklog.state.resources.operations import CHANGING_TASKS, select_operations
+from pcmklog.state.resources.tables import Outage, Run, index_services, list_outages, list_runs
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.status.observations import CIB, RUNNING, SLACK_S, Instance, Observation, list_observations
+from pcmklog.store import Store, once
 from pcmklog.words import natural
 
-RUNNING, NOT_RUNNING = ("started", "unmanaged"), ("stopped", "failed", "blocked", "disabled")
-PROMOTED, UNPROMOTED = ("Promoted", "Master"), ("Unpromoted", "Slave")
+CHANGES = f"""
+stage in ('result', 'confirmation') and ts > ?
+and (task in {CHANGING_TASKS} or task = 'monitor' and result in ('not running', 'failed'))
+"""
 REACTION_S = 30.0  # a log that ends sooner after a stop leaves open whether a start followed
 State = Literal["running", "unpromoted", "down", "stopped", "removed", "unknown"]
 
 
 class Place(NamedTuple):
-    """Where a resource runs; `tool` and `taken` name the status output that shows it, where the logs do not."""
+    """Where a resource runs; `tool` and `taken` name the status output or CIB that shows it, where the logs do not."""
 
     state: State
     nodes: tuple[str, ...] = ()
@@ -37,35 +45,41 @@ class Place(NamedTuple):
 
 @once
 def find_places(store: Store) -> dict[str, Place]:
-    """Return where resources run: by the latest status output that lists them, unless the logs have later results."""
-    if not store.table("service"):
-        return {}
-    open_outages, shown = _index_open_outages(store), _index_latest_status(store)
-    is_complete, settled = _has_logs_of_all_members(store), _find_settled(store)
-    places = {}
-    for service in store.table("service"):
-        name, down = service.resource, open_outages.get((service.resource, "started"))
-        if service.nodes:
-            is_unpromoted = (name, "promoted") in open_outages
-            place = Place("unpromoted" if is_unpromoted else "running", _sort(service.nodes), _sort(service.promoted))
-        elif down and down.is_removed:
-            place = Place("removed")
-        else:
-            place = Place("down" if down and is_complete and _is_settled(down, settled) else "unknown")
-        facts = shown.get(name, [])
-        is_shown_later = facts and coalesce(facts[0].taken, -inf) >= coalesce(service.since, -inf)
-        places[name] = _read_place(facts, place) if is_shown_later else place
-    return places
+    """Return where the resources run at the end of the bundle."""
+    return find_places_at(store, inf, list_observations(store))
 
 
-def find_requested_stops(store: Store) -> dict[str, Row]:
+def find_places_at(store: Store, at: float, observations: Sequence[Observation]) -> dict[str, Place]:
+    """Return where the resources ran at a time, from the logs and the observations up to that time."""
+    places = {name: _load_history(store).find_place(name, at) for name in index_services(store)}
+    if newest := {name: one for one in observations for name in one.resources}:
+        changes = _Changes(store, min(one.ts for one in newest.values()) - SLACK_S, at)
+        for name, one in newest.items():
+            places[name] = _carry_forward(name, one, places.get(name, Place("unknown")), changes)
+    return places | {name: Place("unknown") for name in _list_changing(store, at)}
+
+
+def _list_changing(store: Store, at: float) -> list[str]:
+    """Return the resources that an operation was starting or stopping at a time; it may take effect at any moment."""
+    return [] if at == inf else [name for name, since, until in _list_operations(store) if since <= at < until]
+
+
+@once
+def _list_operations(store: Store) -> list[tuple[str, float, float]]:
+    """Return the resource, the last request and the result of each operation that changes a place."""
+    found, requests = [], {}
+    for row in select_operations(store, f"task in {CHANGING_TASKS} and stage in ('request', 'result', 'confirmation')"):
+        if row.stage == "request":
+            requests[row.resource, row.node, row.task] = row.ts
+        elif (since := requests.pop((row.resource, row.node, row.task), None)) is not None:
+            found.append((row.resource, since, row.ts))
+    return found
+
+
+def find_requested_stops(store: Store) -> dict[str, Outage]:
     """Return the open outage of each resource that was stopped cleanly and is not seen running since."""
-    places = find_places(store)
-    return {
-        name: outage
-        for (name, role), outage in _index_open_outages(store).items()
-        if role == "started" and outage.cause == "stopped" and not outage.is_removed and not places[name].nodes
-    }
+    stops = (one for one in list_outages(store) if (one.role, one.cause, one.ended) == ("started", "stopped", None))
+    return {one.resource: one for one in stops if not one.is_removed and not find_places(store)[one.resource].nodes}
 
 
 def find_end_of_logs(store: Store) -> float | None:
@@ -77,18 +91,117 @@ def find_end_of_logs(store: Store) -> float | None:
     return max(filter(None, ends), default=None)
 
 
-def _index_open_outages(store: Store) -> dict[tuple[str, str], Row]:
-    return {(row.resource, row.role): row for row in store.table("outage") if row.ended is None}
+class _History:
+    """The runs and outages that the logs show, by resource."""
+
+    def __init__(self, store: Store) -> None:
+        self.runs: dict[str, list[Run]] = group_rows(list_runs(store), "resource")
+        self._outages: dict[str, list[Outage]] = group_rows(list_outages(store), "resource")
+        self._is_complete, self._settled = _has_logs_of_all_members(store), _find_settled(store)
+
+    def find_place(self, name: str, at: float) -> Place:
+        """Return where a resource ran at a time by the logs alone."""
+        runs = [run for run in self.runs[name] if run.covers(at)]
+        outages = {one.role: one for one in self._outages[name] if one.covers(at)}
+        if nodes := _sort(run.node for run in runs if run.role == "started"):
+            promoted = _sort(run.node for run in runs if run.role == "promoted")
+            return Place("unpromoted" if "promoted" in outages else "running", nodes, promoted)
+        down = outages.get("started")
+        if down and down.is_removed:
+            return Place("removed")
+        return Place("down" if down and self._is_complete and _is_settled(down, self._settled) else "unknown")
 
 
-def _index_latest_status(store: Store) -> dict[str, list[Stated]]:
-    """Return for each resource what the last status output that lists it says."""
-    shown: dict[str, list[Stated]] = {}
-    for fact in stated(store):
-        if fact.subject == "resource" and fact.taken is not None and fact.state in (*RUNNING, *NOT_RUNNING):
-            facts = shown.setdefault(strip_instance(fact.name), [])
-            facts[:] = [*(one for one in facts if one.snapshot == fact.snapshot), fact]
-    return shown
+_load_history = once(_History)
+
+
+class _Changes:
+    """What the logs show between an observation and a later time."""
+
+    def __init__(self, store: Store, since: float, until: float) -> None:
+        self._store, self._until = store, until
+        self._nodes = find_node_statuses(store, until, ())
+        rows = select_operations(store, CHANGES, since)
+        self._results = {(row.resource, row.node): row.ts for row in rows if row.ts <= until}  # the last of each
+
+    def has_changed(self, name: str, node: str, since: float) -> bool:
+        """Return whether a resource was started, stopped or lost on a node, or changed its role there."""
+        runs = (run for run in _load_history(self._store).runs[name] if run.node == node)
+        times = [ts for run in runs for ts in (run.since, run.until) if ts is not None]
+        return self._results.get((name, node), -inf) >= since or any(since <= ts <= self._until for ts in times)
+
+    def has_left(self, node: str, since: float) -> bool:
+        """Return whether a node went offline."""
+        return node in self._nodes and self._nodes[node].status == "offline" and self._nodes[node].since >= since
+
+    def is_logged(self, node: str, ts: float) -> bool:
+        """Return whether the log of a node reaches a time."""
+        return find_coverage(self._store).covers(ts, 0.0, node)
+
+    def was_found(self, name: str, node: str, since: float) -> bool:
+        """Return whether a resource was started on a node, or found running there."""
+        runs = _load_history(self._store).runs[name]
+        return any(run.node == node and since <= run.first_seen <= self._until for run in runs)
+
+    def has_run(self, name: str, since: float) -> bool:
+        """Return whether a resource was started anywhere, or found running."""
+        return any(since <= run.first_seen <= self._until for run in _load_history(self._store).runs[name])
+
+    def is_cloned(self, name: str) -> bool:
+        """Return whether a resource is known to have several instances."""
+        service = index_services(self._store).get(name)
+        return service is not None and service.form in ("clone", "promotable")
+
+
+def _carry_forward(name: str, seen: Observation, logged: Place, changes: _Changes) -> Place:
+    """Return the place that an observation shows, with the later changes in the logs.
+
+    The cluster does not know what runs on an unclean node, and does not watch an unmanaged resource: there, too, the
+    logs decide.
+    """
+    instances, since = seen.resources[name], seen.ts - SLACK_S
+    shown = {one.node: one for one in instances if one.node and one.state in RUNNING}
+    added = {node for node in logged.nodes if node not in shown and changes.was_found(name, node, since)}
+    has_moved = bool(added) and len(instances) == 1 and not changes.is_cloned(name)
+    if not shown or changes.is_cloned(name):
+        added |= {node for node in logged.nodes if node not in shown and _is_hidden(name, node, seen, changes)}
+    outdated = {
+        node
+        for node, one in shown.items()
+        if has_moved
+        or changes.has_changed(name, node, since)
+        or changes.has_left(node, since)
+        or seen.nodes.get(node) == "unclean"
+        or (one.state == "unmanaged" and logged.state == "down")
+    }
+    kept = shown.keys() - outdated
+    later = {*added, *outdated}
+    nodes = _sort([*kept, *later.intersection(logged.nodes)])
+    if not nodes:
+        is_doubtful = seen.tool == CIB and "unclean" in seen.nodes.values()  # it may run there
+        return _judge_stopped(instances, logged, is_open=is_doubtful or bool(outdated) or changes.has_run(name, since))
+    promoted = _sort([*(node for node in kept if shown[node].is_promoted), *later.intersection(logged.promoted)])
+    is_promotable = any(one.is_promoted or one.is_unpromoted for one in instances) or logged.state == "unpromoted"
+    place = Place("unpromoted" if is_promotable and not promoted else "running", nodes, promoted)
+    is_logged = (nodes, promoted) == (logged.nodes, logged.promoted)
+    return place if is_logged else place._replace(tool=seen.tool, taken=seen.taken)
+
+
+def _is_hidden(name: str, node: str, seen: Observation, changes: _Changes) -> bool:
+    """Return whether an observation cannot show what the logs have on a node.
+
+    If it has the node offline, and the node's log breaks off before, the stop is rather missing in the log.
+    """
+    if seen.nodes.get(node) == "offline":
+        return changes.has_left(node, -inf) or changes.is_logged(node, seen.ts)
+    return seen.nodes.get(node) == "unclean" or seen.is_blind(name, node)
+
+
+def _judge_stopped(instances: Sequence[Instance], logged: Place, *, is_open: bool) -> Place:
+    """Return the place of a resource that is shown on no node; if that `is_open` to doubt, the logs decide."""
+    if is_open or any(one.is_about_to_start for one in instances):
+        return Place("unknown") if logged.nodes else logged
+    return Place("stopped" if all(one.state == "disabled" for one in instances) else "down")
 
 
 def _has_logs_of_all_members(store: Store) -> bool:
@@ -103,22 +216,13 @@ def _find_settled(store: Store) -> float:
     return max(filter(None, (*idle, coalesce(find_end_of_logs(store), -inf) - REACTION_S)), default=-inf)
 
 
-def _is_settled(outage: Row, settled: float) -> bool:
+def _is_settled(outage: Outage, settled: float) -> bool:
     """Return whether a start would be in the logs; none follows a death that the cluster did not notice."""
+    if outage.ended is not None:
+        return outage.is_end_seen
     is_unnoticed = outage.sign == "last words" and outage.noticed is None
     return is_unnoticed or coalesce(outage.stopped, outage.latest) <= settled
 
 
-def _read_place(facts: Sequence[Stated], logged: Place) -> Place:
-    """Return the place that status output shows; it is named as the source where the logs show another."""
-    nodes = _sort(fact.node for fact in facts if fact.node and fact.state in RUNNING)
-    promoted = _sort(fact.node for fact in facts if fact.node and fact.said.startswith(PROMOTED))
-    if not nodes:
-        return Place("stopped" if all(fact.state == "disabled" for fact in facts) else "down", (), promoted)
-    is_unpromoted = not promoted and any(fact.said.startswith(UNPROMOTED) for fact in facts)
-    place = Place("unpromoted" if is_unpromoted else "running", nodes, promoted)
-    return place if place == logged else place._replace(tool=facts[0].tool, taken=facts[0].taken)
-
-
-def _sort(nodes: Iterable[str] | None) -> tuple[str, ...]:
-    return tuple(sorted({*(nodes or ())}, key=natural))
+def _sort(nodes: Iterable[str]) -> tuple[str, ...]:
+    return tuple(sorted({*nodes}, key=natural))

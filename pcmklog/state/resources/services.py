@@ -27,12 +27,13 @@ from pcmklog.state.onset import Onset
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.removals import find_removal
+from pcmklog.state.resources.tables import Outage, Run, Service
 from pcmklog.state.resources.transitions import parse_move
 from pcmklog.state.status.status_facts import stated
 from pcmklog.store import Query, Row, Store
 
 # Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
-STEPS = """
+OPERATIONS = """
 kind in ('resource.action_sent', 'resource.execution_requested') or stage = 'result'
 or stage = 'confirmation' and node not in (
   select node from resource_operation
@@ -63,7 +64,7 @@ IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are n
 WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
 INCONCLUSIVE = ("cancelled", "pending", "not installed")
 WRAPPERS = ("master", "clone", "bundle")
-MOVE_SECONDS = 120  # a start that follows a stop so soon belongs to the same move or restart
+MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart
 REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
 PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
 MAX_SEARCHED = 20
@@ -76,7 +77,7 @@ Config = dict[str, dict[str, str]]
 """Class, type and the wrappers of each primitive in the CIB."""
 
 
-class Moment(NamedTuple):
+class _Step(NamedTuple):
     """When something happened, and the event that says so."""
 
     ts: float
@@ -88,7 +89,7 @@ class Moment(NamedTuple):
 
 
 @dataclass
-class Outage:
+class _Downtime:
     """A time in which no copy had a role; `stopped` is when the stop of the last copy had ended or failed."""
 
     role: str
@@ -97,39 +98,40 @@ class Outage:
     cause: str
     stopped: float | None = None
     requested: float | None = None  # the first request to start or promote it again
-    ended: Moment | None = None
+    ended: _Step | None = None
     target: str | None = None
     is_end_seen: bool = True
     is_removed: bool = False
 
 
 @dataclass
-class Role:
+class _Role:
     """Where copies of a service have one role, and since when none has."""
 
     name: str
-    nodes: dict[str, Moment] = field(default_factory=dict)
+    nodes: dict[str, _Step] = field(default_factory=dict)
     known: bool = False
-    down: Outage | None = None
-    changed: Moment | None = None
+    down: _Downtime | None = None
+    changed: _Step | None = None
     found: set[str] = field(default_factory=set)  # the nodes where it began to have the role at an unknown time
 
 
 @dataclass
-class Service:
+class _History:
     """One resource, all its copies together."""
 
     name: str
-    running: Role = field(default_factory=lambda: Role("started"))
-    promoted: Role = field(default_factory=lambda: Role("promoted"))
-    stopping: dict[str, tuple[Moment, str]] = field(default_factory=dict)  # when its stop on a node began, and why
+    running: _Role = field(default_factory=lambda: _Role("started"))
+    promoted: _Role = field(default_factory=lambda: _Role("promoted"))
+    stopping: dict[str, tuple[_Step, str]] = field(default_factory=dict)  # when its stop on a node began, and why
     failed: dict[str, Onset] = field(default_factory=dict)  # by the node where a monitor failed
     monitors: dict[str, Monitors] = field(default_factory=lambda: defaultdict(Monitors))  # by node
-    outages: list[Outage] = field(default_factory=list)
-    runs: list[Row] = field(default_factory=list)
+    outages: list[_Downtime] = field(default_factory=list)
+    runs: list[Run] = field(default_factory=list)
+    unconfirmed: dict[str, int] = field(default_factory=dict)  # by node: the run that ended without a stop so far
     configured: float = -inf  # its last start or probe, which a deleted resource does not get
 
-    def up(self, role: Role, node: str, at: Moment, *, is_found: bool = False) -> None:
+    def up(self, role: _Role, node: str, at: _Step, *, is_found: bool = False) -> None:
         """Note that a copy got the role there, or `is_found` to have it since an unknown time."""
         if down := role.down:
             down.ended, down.target, down.is_end_seen = at, node, not is_found
@@ -141,37 +143,41 @@ class Service:
             (role.found.add if is_found else role.found.discard)(node)
         role.known = True
 
-    def off(self, role: Role, node: str, onset: Onset, cause: str) -> None:
+    def off(self, role: _Role, node: str, onset: Onset, cause: str) -> None:
         """Note that no copy has the role there any more, or that it should and could not get it."""
         had = role.nodes.get(node)
         if had is not None or not role.known:
-            at = Moment(max(onset.ts, had.ts if had else -inf), onset.event)
-            others = [run.until for run in self.runs[-MAX_COPIES:] if run.role == role.name and run.node != node]
+            at = _Step(max(onset.ts, had.ts if had else -inf), onset.event)
+            recent = (run for run in self.runs[-MAX_COPIES:] if run.role == role.name and run.node != node)
+            others = [run.until for run in recent if run.until is not None]
             self.end_run(role, node, at, cause)
             if not role.nodes and role.down is None:
                 onset = onset.no_earlier_than(max(others)) if others and had else onset  # it was the last copy
-                role.down = Outage(role.name, onset, node, cause)
+                role.down = _Downtime(role.name, onset, node, cause)
                 self.outages.append(role.down)
         role.known = True
 
-    def end_run(self, role: Role, node: str, at: Moment | None, ending: str | None) -> None:
+    def end_run(self, role: _Role, node: str, at: _Step | None, ending: str | None) -> None:
         """Close the run of a copy on a node, if there is one; without `at` it lasts to the end of the logs."""
         role.changed = at or role.changed
         if began := role.nodes.pop(node, None):
             since = None if node in role.found else began.ts
-            self.runs.append(
-                make_row(
-                    resource=self.name, role=role.name, node=node, since=since, until=at and at.ts, ending=ending,
-                    since_event=began.event, until_event=at and at.event,
-                )
-            )  # fmt: skip
+            if role is self.running:
+                self.unconfirmed[node] = len(self.runs)
+            until, event = (at.ts, at.event) if at else (None, None)
+            self.runs.append(Run(self.name, role.name, node, since, until, ending, began.event, event, began.ts))
+
+    def confirm_stop(self, result: ResourceOperation) -> None:
+        """Note the first result that shows the last run on a node to be over."""
+        if (place := self.unconfirmed.pop(result.node, None)) is not None:
+            self.runs[place] = self.runs[place]._replace(stopped=result.ts, stopped_event=result.event)
 
 
 class _Tracker:
     """Follows all services through the results of operations and the losses of nodes, in order of time."""
 
     def __init__(self, store: Store) -> None:
-        self.services: dict[str, Service] = {}
+        self.services: dict[str, _History] = {}
         self._store = store
         self._quorum = group_intervals(store, "quorum")
         self._recovering_until = -inf
@@ -192,7 +198,7 @@ class _Tracker:
         reactions = [row.notified for row in self._store.table("fencing") if row.notified]
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
-        rows = merge(select_operations(self._store, STEPS), _list_unit_steps(self._store), key=attrgetter("ts"))
+        rows = merge(select_operations(self._store, OPERATIONS), _list_unit_steps(self._store), key=attrgetter("ts"))
         for row in rows:
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])
@@ -206,24 +212,24 @@ class _Tracker:
         for service in self.services.values():
             self._end_if_removed(service, inf)
 
-    def _end_if_removed(self, service: Service, now: float) -> None:
+    def _end_if_removed(self, service: _History, now: float) -> None:
         """End the outage of a resource that was deleted and not replaced at once; one that ran until then had none."""
         for role in (service.promoted, service.running):
-            if (down := role.down) is None or now - down.onset.ts < MOVE_SECONDS:
+            if (down := role.down) is None or now - down.onset.ts < MOVE_S:
                 continue
-            since = max(down.onset.ts - MOVE_SECONDS, service.configured)
-            if removal := find_removal(self._store, service.name, since, now - MOVE_SECONDS):
-                grace = {"stopped": MOVE_SECONDS, "recovery": REACTION_S}.get(down.cause, -inf)
+            since = max(down.onset.ts - MOVE_S, service.configured)
+            if removal := find_removal(self._store, service.name, since, now - MOVE_S):
+                grace = {"stopped": MOVE_S, "recovery": REACTION_S}.get(down.cause, -inf)
                 down.is_removed, down.cause = True, "removed" if removal.ts <= down.onset.ts + grace else down.cause
                 if now < inf:
-                    down.ended = Moment(max(removal.ts, down.onset.ts), removal.event)
+                    down.ended = _Step(max(removal.ts, down.onset.ts), removal.event)
                     role.down, role.known = None, False
 
-    def _get_service(self, rsc: str) -> Service:
+    def _get_service(self, rsc: str) -> _History:
         """Return the service of a resource: the copies of a clone are one, and so are the containers of a bundle."""
         replica = REPLICA.fullmatch(rsc)
         name = replica["bundle"] if replica else strip_instance(rsc)
-        return self.services.get(name) or self.services.setdefault(name, Service(name))
+        return self.services.get(name) or self.services.setdefault(name, _History(name))
 
     def _recover_from(self, ts: float) -> None:
         self._recovering_until = max(self._recovering_until, ts + REACTION_S)
@@ -235,7 +241,7 @@ class _Tracker:
             stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
             for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
                 if loss.onset is None:
-                    service.end_run(role, loss.node, Moment(loss.since, loss.event), "unknown")
+                    service.end_run(role, loss.node, _Step(loss.since, loss.event), "unknown")
                 else:  # a stop that never ended, or a monitor that hung, came first
                     service.off(
                         role, loss.node, failed or (stopping[0].to_onset() if stopping else loss.onset), "node lost"
@@ -250,19 +256,19 @@ class _Tracker:
             for role in roles:
                 is_known_down = role.down is not None and role.down.source == loss.node
                 if not role.nodes and not is_known_down:
-                    service.up(role, loss.node, Moment(loss.since, plan.id), is_found=True)
+                    service.up(role, loss.node, _Step(loss.since, plan.id), is_found=True)
 
-    def _apply_unit(self, service: Service, row: Row) -> None:
+    def _apply_unit(self, service: _History, row: Row) -> None:
         """Apply the death of an unmanaged resource's unit, or its next start."""
-        at = Moment(row.ts, row.id, is_coarse=row.ts % 1 == 0)
+        at = _Step(row.ts, row.id, is_coarse=row.ts % 1 == 0)
         if row.kind == "unit.failed":
             service.off(service.running, row.node, at.to_onset()._replace(sign="last words"), "failed")
         elif service.running.down:
             service.up(service.running, row.node, at)
 
-    def _apply(self, service: Service, row: ResourceOperation) -> None:
+    def _apply(self, service: _History, row: ResourceOperation) -> None:
         """Apply one result, or the request for an operation."""
-        at = Moment(row.ts, row.id, row.is_coarse)
+        at = _Step(row.ts, row.id, row.is_coarse)
         service.monitors[row.node].see(row)
         if row.task in ("start", "migrate_from", "probe"):
             self._end_if_removed(service, row.ts)
@@ -281,11 +287,13 @@ class _Tracker:
             return
         match row.task:
             case "start" | "migrate_from" | "promote":
-                self._started(service, row, at, ok=row.ok)
+                self._apply_start(service, row, at, ok=row.ok)
             case "stop" | "demote":
-                self._stopped(service, row, at, ok=row.result in ("ok", "not running"))
+                self._apply_stop(service, row, at, ok=row.result in ("ok", "not running"))
             case "monitor" | "probe":
-                self._watched(service, row, at)
+                self._apply_monitor(service, row, at)
+        if row.task == "stop" or (row.task in ("monitor", "probe") and row.result == "not running"):
+            service.confirm_stop(row)
         service.monitors[row.node].paused.clear()
 
     def _explain_stop(self, row: ResourceOperation) -> str:
@@ -299,7 +307,7 @@ class _Tracker:
             return "stopped" if departure and departure.is_planned else "no quorum"
         return "recovery" if row.ts <= self._recovering_until else "stopped"
 
-    def _started(self, service: Service, row: ResourceOperation, at: Moment, *, ok: bool) -> None:
+    def _apply_start(self, service: _History, row: ResourceOperation, at: _Step, *, ok: bool) -> None:
         role = service.promoted if row.task == "promote" else service.running
         if ok:
             service.failed.pop(row.node, None)
@@ -309,11 +317,11 @@ class _Tracker:
         self._recover_from(row.ts)
         if not role.nodes and not (role is service.promoted and not role.known):
             service.off(role, row.node, at.to_onset(), "failed")
-            if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_SECONDS:
+            if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_S:
                 role.down.cause = "failed"  # a planned move that became an outage
 
-    def _stopped(self, service: Service, row: ResourceOperation, at: Moment, *, ok: bool) -> None:
-        """The service is down since its stop began, or since it failed."""
+    def _apply_stop(self, service: _History, row: ResourceOperation, at: _Step, *, ok: bool) -> None:
+        """Apply a stop or demotion: the service is down since that began, or since it failed."""
         asked, cause = service.stopping.get(row.node) or (at, self._explain_stop(row))
         failed = service.failed.get(row.node)
         cause = cause if ok and failed is None else "failed"
@@ -330,8 +338,8 @@ class _Tracker:
         if row.task == "stop" or failed is None:  # after a demotion it runs on
             service.stopping.pop(row.node, None)
 
-    def _watched(self, service: Service, row: ResourceOperation, at: Moment) -> None:
-        """A probe that finds nothing is no failure; after a monitor that timed out the service may still run."""
+    def _apply_monitor(self, service: _History, row: ResourceOperation, at: _Step) -> None:
+        """Apply a monitor; a probe that finds nothing is no failure, and after a timeout the service may still run."""
         if row.result in ("ok", "promoted"):
             service.failed.pop(row.node, None)
             service.stopping.pop(row.node, None)
@@ -372,7 +380,7 @@ def _precedes(loss: NodeLoss, result: Row) -> bool:
     return bool(loss.since < result.ts or (loss.since == result.ts and loss.node != result.node))
 
 
-def _write(store: Store, services: list[Service]) -> None:
+def _write(store: Store, services: list[_History]) -> None:
     config: Config = {}
     for row in store.rows(PRIMITIVES):
         config.setdefault(row.name, {})[row.key] = row.value
@@ -382,8 +390,8 @@ def _write(store: Store, services: list[Service]) -> None:
     done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     fencings = TimeIndex(make_row(id=row.id, node=row.target, ts=row.ended) for row in done)
     unlogged = {node.name for node in store.table("node") if not node.has_logs}
-    rows: list[Row] = []
-    outages: list[Row] = []
+    rows: list[Service] = []
+    outages: list[Outage] = []
     for service in services:
         keys = config.get(service.name, {})
         has_copies = any(key in keys for key in WRAPPERS) if keys else len(service.running.nodes) > 1
@@ -394,18 +402,18 @@ def _write(store: Store, services: list[Service]) -> None:
             unlogged - {run.node for run in service.runs} - {*service.running.nodes}
         )
         own = [
-            {"resource": service.name, "form": form, "parent": keys.get("group"), **_describe_outage(one, fencings),
-             "is_partial": is_partial and one.role == "started",
-             "is_removed": one.is_removed
-             or (one.ended is None and _is_removed(store, service.name, one.onset.latest, config))}
+            Outage(
+                resource=service.name, form=form, parent=keys.get("group"), **_describe_outage(one, fencings),
+                is_partial=is_partial and one.role == "started",
+                is_removed=one.is_removed
+                or (one.ended is None and _is_removed(store, service.name, one.onset.latest, config)),
+            )
             for one in _list_outages(service)
         ]  # fmt: skip
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
-        downtime = sum(one["seconds"] or 0.0 for one in own if one["role"] == "started" and one["is_end_seen"])
-        rows.append(
-            make_row(resource=service.name, form=form, parent=parent, downtime=downtime, **_describe_end(service))
-        )
-        outages += (make_row(**one) for one in own)
+        downtime = sum(one.seconds or 0.0 for one in own if one.role == "started" and one.is_end_seen)
+        rows.append(Service(service.name, form, parent, downtime=downtime, **_describe_end(service)))
+        outages += own
         for role in (service.running, service.promoted):
             for node in sorted(role.nodes):
                 service.end_run(role, node, None, None)
@@ -422,7 +430,7 @@ def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
     return bool(later) and not any(other.startswith(name) for other in later)
 
 
-def _date_by_last_words(store: Store, services: list[Service], config: Config) -> None:
+def _date_by_last_words(store: Store, services: list[_History], config: Config) -> None:
     """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
     found = [(one, service) for service in services for one in service.outages if one.onset.sign == "monitor"]
     for outage, service in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
@@ -440,14 +448,14 @@ def _date_by_last_words(store: Store, services: list[Service], config: Config) -
             outage.onset = seen._replace(noticed=noticed)
 
 
-def _list_outages(service: Service) -> Iterator[Outage]:
+def _list_outages(service: _History) -> Iterator[_Downtime]:
     """Yield the outages; that no copy is promoted at the end of the logs counts only where a copy may run."""
     for outage in service.outages:
         if outage.ended or outage.role == "started" or service.running.down is None:
             yield outage
 
 
-def _describe_outage(outage: Outage, fencings: TimeIndex) -> dict[str, Any]:
+def _describe_outage(outage: _Downtime, fencings: TimeIndex) -> dict[str, Any]:
     ended = outage.ended
     onset = outage.onset.no_later_than(ended.ts) if ended else outage.onset
     is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)
@@ -463,7 +471,7 @@ def _describe_outage(outage: Outage, fencings: TimeIndex) -> dict[str, Any]:
     }  # fmt: skip
 
 
-def _describe_end(service: Service) -> dict[str, Any]:
+def _describe_end(service: _History) -> dict[str, Any]:
     """Return where a service runs at the end of the logs, and since when."""
     running, promoted = service.running, service.promoted
     changed = max(filter(None, (running.changed, promoted.changed)), key=lambda moment: moment.ts, default=None)

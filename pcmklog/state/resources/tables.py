@@ -1,0 +1,101 @@
+"""Typed rows of the tables `service`, `outage` and `resource_run`; `services.sql` describes their fields."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from math import inf
+from typing import Literal, NamedTuple
+
+from pcmklog.state.onset import Sign
+from pcmklog.store import Store, once
+
+NO_SERVICES = ("fencing", "connection")
+"""The forms of the resources that serve only the cluster itself."""
+
+
+class Service(NamedTuple):
+    """A resource with all its instances, and where its logged operations leave it."""
+
+    resource: str
+    form: str
+    parent: str | None
+    nodes: list[str] | None
+    promoted: list[str] | None
+    since: float | None
+    event: int | None
+    downtime: float
+
+    def agrees_with(self, nodes: Iterable[str]) -> bool:
+        """Return whether the logs leave it on just these nodes."""
+        return {*(self.nodes or ())} == {*nodes}
+
+
+class Outage(NamedTuple):
+    """A time in which no instance of a resource ran, or none was promoted."""
+
+    resource: str
+    form: str
+    role: str
+    cause: str
+    began: float
+    ended: float | None
+    seconds: float | None
+    source: str
+    target: str | None
+    began_event: int | None
+    ended_event: int | None
+    parent: str | None
+    earliest: float | None
+    latest: float
+    basis: Literal["seen", "assumed"]
+    sign: Sign
+    noticed: float | None
+    stopped: float | None
+    requested: float | None
+    fenced: float | None
+    is_coarse: bool
+    is_end_seen: bool
+    is_removed: bool
+    is_partial: bool
+
+    def covers(self, ts: float) -> bool:
+        """Return whether the resource was down at a time."""
+        return self.began <= ts and (self.ended is None or ts < self.ended)
+
+
+class Run(NamedTuple):
+    """A time in which an instance of a resource had a role on a node."""
+
+    resource: str
+    role: str
+    node: str
+    since: float | None
+    until: float | None
+    ending: str | None
+    since_event: int | None
+    until_event: int | None
+    first_seen: float
+    stopped: float | None = None
+    stopped_event: int | None = None
+
+    def covers(self, ts: float = inf) -> bool:
+        """Return whether the instance is known to have had the role at a time."""
+        return self.first_seen <= ts and (self.until is None or ts < self.until)
+
+
+@once
+def index_services(store: Store) -> dict[str, Service]:
+    """Return the resources whose operations are logged, by name."""
+    return {row.resource: Service._make(row) for row in store.table("service")}
+
+
+@once
+def list_outages(store: Store) -> list[Outage]:
+    """Return the outages of all resources in order of time."""
+    return [*map(Outage._make, store.table("outage"))]
+
+
+@once
+def list_runs(store: Store) -> list[Run]:
+    """Return the runs of all resources in order of time."""
+    return sorted(map(Run._make, store.table("resource_run")), key=lambda run: (run.first_seen, run.since_event or 0))
