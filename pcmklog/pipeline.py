@@ -76,7 +76,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
 
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
     with shown_in(store.zone):
-        state.reword(store)
+        state.reword_invariants(store)
         # 3. Apply the rules, link causes and group the findings into incidents.
         saved_findings = load_saved_findings(store) if database and _is_standard(store, options) else None
         done = _find_incidents(Examined(store, bundle, checks, []), saved_findings, options, step)

@@ -81,9 +81,10 @@ class Store:
 
     def _create_tables(self) -> None:
         self.script("schema")
-        known = daemons.names()
+        known = daemons.get_roles()
         self.insert(
-            "daemon", {"name": [*known], "role": [*known.values()], "family": [daemons.family(name) for name in known]}
+            "daemon",
+            {"name": [*known], "role": [*known.values()], "family": [daemons.get_family(name) for name in known]},
         )
 
     def part(self, schema: str) -> Store:

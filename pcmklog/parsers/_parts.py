@@ -6,7 +6,7 @@ from pcmklog.parsers import daemons
 
 HOST = rb"(?P<host>[^\s:\[\]]+) "
 # The cluster's own programs, where nothing else tells whether a host stands before the program.
-CLUSTER = b"|".join(re.escape(name.encode()) for name in daemons.names() if daemons.family(name) != "system")
+CLUSTER = b"|".join(re.escape(name.encode()) for name in daemons.get_roles() if daemons.get_family(name) != "system")
 PROGRAM = rb"(?P<prog>(?P<dlm>dlm_controld)(?=[:\[])|[^\s\[\]:]+?)(?:\[(?P<pid>\d+)[^\]\n]*\])?:"
 # cluster-glue sets its pid apart: `crmd: [2306]: info: ...`.
 PID_BEHIND = rb"(?: \[(?P<pid2>\d+)\]:)?"

@@ -29,6 +29,6 @@ REPORTED = compile_lazily(
 )
 
 
-def explains(text: str) -> bool:
-    """Whether messages in the text are examples."""
+def has_only_examples(text: str) -> bool:
+    """Return whether the messages in a text are examples, as in a manual."""
     return (EXAMPLE.search(text) or MEANING.search(text)) is not None and REPORTED.search(text) is None

@@ -220,7 +220,7 @@ class Finder:
             return b"%s %s corosync: %s" % (time.text(self.today), bare["host"] or self.host, message)
         if not (found := BEHIND_TIME.match(text, time.end)):
             return None if time.rough else self._without_colon(text, time)
-        if time.rough and daemons.family(found["prog"].decode("utf-8", "replace")) in ("", "system"):
+        if time.rough and daemons.get_family(found["prog"].decode("utf-8", "replace")) in ("", "system"):
             return None  # `12/11/2026, 21:42 - Bob: thanks` is no record
         message = text[found.end() :]
         level = LEVELS.get(found["one"] or found["two"] or b"")
@@ -236,7 +236,7 @@ class Finder:
         if found is None or ANCHOR.match(text, time.end + 1):  # the time of who passed the line on
             return None
         program, number = found["prog"] or found["prog2"], found["pid"] or found["pid2"]
-        family = daemons.family(program.decode("utf-8", "replace"))
+        family = daemons.get_family(program.decode("utf-8", "replace"))
         if not family or (family == "system" and not number):
             return None
         header = Header(found["host"] or self.host, program, number, None)
@@ -272,7 +272,7 @@ class Finder:
 def _names_a_program(found: re.Match[bytes]) -> bool:
     """Return whether a match of UNDATED is a header, and not the beginning of a sentence."""
     program, number = found["prog"].decode("utf-8", "replace"), found["pid"] or found["pid2"]
-    known = daemons.family(program)
+    known = daemons.get_family(program)
     numbered = number and (known or found["host"] or "(" in program)
     kernel = program == "kernel" and found["host"] and not ARTICLE.fullmatch(found["host"])
     agent = program.endswith(")") and AGENT_SAYS.match(found.string, found.end())

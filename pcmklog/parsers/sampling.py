@@ -65,7 +65,7 @@ def beginning(text: bytes) -> bytes:
 
 @cache
 def _daemon_finder() -> Any:
-    names = (name.encode() for name in daemons.names() if daemons.family(name) != "system")
+    names = (name.encode() for name in daemons.get_roles() if daemons.get_family(name) != "system")
     return ahocorasick_rs.BytesAhoCorasick([*names, *SUBSYSTEMS])
 
 

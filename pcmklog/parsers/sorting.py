@@ -30,8 +30,8 @@ class Sorts(NamedTuple):
     headerless: list[int]
 
 
-def sort(block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, begun: bool) -> Sorts:
-    """The sorts of lines of a block; `begun` is whether a record stands before it.
+def classify_lines(block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, begun: bool) -> Sorts:
+    """Return the kind of each line of a block; `begun` is whether a record stands before it.
 
     A line without a known header belongs to the record before it, unless there is none or the line begins with a stamp.
     """

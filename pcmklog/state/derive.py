@@ -43,7 +43,7 @@ def derive(store: Store) -> None:
     check_invariants(store)
 
 
-def reword(store: Store) -> None:
+def reword_invariants(store: Store) -> None:
     """Write the texts that name times again in the display zone; texts in UTC are right already."""
     if not store.zone.is_utc:
         for table in ("invariant", "breach"):

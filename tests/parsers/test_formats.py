@@ -5,8 +5,8 @@
 
 import pytest
 
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.parsers import detect_layout, formats, unwrap_blocks
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.timestamps.stamps import FACES, parse_bsd, parse_ctime, parse_iso, parse_unix
@@ -66,7 +66,7 @@ def test_every_expected_reading_belongs_to_a_log():
 @pytest.mark.parametrize("log", logs(), ids=lambda log: f"{log.parent.name}/{log.name}")
 def test_lines_keep_their_numbers_and_their_raw_text(log):
     data = log.read_bytes().removesuffix(b"\n") + b"\n"
-    pairs = list(unwrap_blocks([data], plain))
+    pairs = list(unwrap_blocks([data], strip_terminal_codes))
     assert b"".join(raw for raw, _ in pairs) == data
     assert [text.count(b"\n") for _, text in pairs] == [raw.count(b"\n") for raw, _ in pairs]
 
@@ -79,19 +79,19 @@ def test_a_record_may_straddle_blocks(transform, size):
         blocks = [b"".join(lines[at : at + size]) for at in range(0, len(lines), size)]
         whole = transform.apply_to(b"".join(lines))
         assert b"".join(transform.apply(iter(blocks), Context())) == whole
-        assert transform.detect(plain(b"".join(lines)))
+        assert transform.detect(strip_terminal_codes(b"".join(lines)))
 
 
 def test_the_usual_logs_need_no_unwrapping():
     usual = [log for log in logs() if log.parent.name in {form.NAME for form in formats()}]
-    assert [log for log in usual if detect_layout(log.read_bytes(), plain).steps] == []
+    assert [log for log in usual if detect_layout(log.read_bytes(), strip_terminal_codes).steps] == []
 
 
 def test_no_line_is_of_two_formats():
     """The format that fitted last is tried first, so the order may not decide."""
     doubtful = []
     for log in logs():
-        for _, text in unwrap_blocks([log.read_bytes() + b"\n"], plain):
+        for _, text in unwrap_blocks([log.read_bytes() + b"\n"], strip_terminal_codes):
             for line in text.split(b"\n"):
                 found = [form.HEADER.match(line) for form in formats()]
                 says = {(f.end(), f.groupdict().get("host"), f.groupdict().get("prog")) for f in found if f}

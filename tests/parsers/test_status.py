@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.parsers import status
-from pcmklog.parsers.status._snapshot import moment
+from pcmklog.parsers.status._snapshot import find_time
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 from tests.support.paths import ROOT
 
@@ -219,10 +219,10 @@ def test_an_entry_that_was_copied_in_part_is_read(tmp_path):
 
 
 def test_times_are_read_in_both_spellings():
-    assert moment("Last updated: Wed Jan  7 09:00:00 2026 on birch").local == NINE
-    assert moment("2026-01-07 09:00:00 +01:00") == (NINE, 3600)
-    assert moment("Wed 2026-01-07 09:00:00 CET; 1min ago") == (NINE, 3600)
-    assert moment("99:99") is None
+    assert find_time("Last updated: Wed Jan  7 09:00:00 2026 on birch").local == NINE
+    assert find_time("2026-01-07 09:00:00 +01:00") == (NINE, 3600)
+    assert find_time("Wed 2026-01-07 09:00:00 CET; 1min ago") == (NINE, 3600)
+    assert find_time("99:99") is None
 
 
 def test_failures_keep_their_reason_their_time_and_their_code():

@@ -6,7 +6,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.parsers import status
-from pcmklog.parsers.status._snapshot import moment
+from pcmklog.parsers.status._snapshot import find_time
 
 
 def findings(path):
@@ -66,7 +66,7 @@ def test_an_entry_that_a_mail_or_a_terminal_wrapped_is_whole(width):
         textwrap.wrap(entry, width) if width < 80 else [entry[at : at + width] for at in range(0, len(entry), width)]
     )
     (fact,) = (fact for one in status.find(["Failed Resource Actions:", *wrapped]) for fact in one.facts)
-    assert (fact.reason, fact.at) == ("no such address on any interface of this node", moment("2026-01-07 09:00:00"))
+    assert (fact.reason, fact.at) == ("no such address on any interface of this node", find_time("2026-01-07 09:00:00"))
 
 
 @pytest.mark.parametrize(

@@ -81,7 +81,7 @@ def many(nodes: int = 16) -> Report:
                 "error",
                 name,
                 f"06:{number:02}:0{place - first}.000",
-                f"fault {place - first + 1} on {name}",
+                f"fault {place - first + 1} on {name}" if place > first else f"{name} was fenced at 06:{number:02}:08.",
                 caused_by=[f"f{place - 1}"] if place > first else [],
             )
             for place in range(first, first + 9)

@@ -13,9 +13,9 @@ from enum import IntEnum
 
 import numpy as np
 
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, LineReader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 
 HEAD = 1 << 16
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.
@@ -82,7 +82,7 @@ class RecentLines:
     def _weight(self, rows: Iterable[tuple[object, object, object]]) -> Urgency:
         matters = any(
             (kind in self._kinds and kind not in ORDINARY)
-            or (level in SEVERE_LEVELS and daemons.family(str(daemon)) not in ("", "system"))
+            or (level in SEVERE_LEVELS and daemons.get_family(str(daemon)) not in ("", "system"))
             for kind, level, daemon in rows
         )
         return Urgency.MATTERS if matters else Urgency.ROUTINE
@@ -90,5 +90,9 @@ class RecentLines:
     def _shown(self, text: bytes) -> bytes:
         """The text without colours, each record on a line with a header."""
         if self._rewritten is None:
-            self._rewritten = bool(detect_layout(text[:HEAD], plain).steps)
-        return b"".join(shown for _, shown in unwrap_blocks([text], plain)) if self._rewritten else plain(text)
+            self._rewritten = bool(detect_layout(text[:HEAD], strip_terminal_codes).steps)
+        return (
+            b"".join(shown for _, shown in unwrap_blocks([text], strip_terminal_codes))
+            if self._rewritten
+            else strip_terminal_codes(text)
+        )

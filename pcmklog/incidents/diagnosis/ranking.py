@@ -160,7 +160,7 @@ def _is_candidate(line: LogLine, subject: Subject) -> bool:
 
 
 def _is_of_cluster(line: LogLine) -> bool:
-    return daemons.family(line.program) in CLUSTER_FAMILIES and bool(daemons.role(line.program))
+    return daemons.get_family(line.program) in CLUSTER_FAMILIES and bool(daemons.get_role(line.program))
 
 
 def _is_on_its_node(line: LogLine, subject: Subject) -> bool:

@@ -5,10 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import IO, Protocol
 
-from pcmklog.parsers.cleanup.terminal import plain
-
-__all__ = ["BLOCK_BYTES", "MAX_LINE_BYTES", "StreamCounts", "plain", "read_blocks"]
-
 BLOCK_BYTES = 1 << 20
 MAX_LINE_BYTES = 1 << 20
 

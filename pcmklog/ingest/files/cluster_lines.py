@@ -31,7 +31,8 @@ def has_cluster_line(reader: LineReader, text: bytes) -> bool:
         columns = reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
         rows = zip(columns.get("daemon", ()), columns.get("kind", ()), strict=True)
         if any(
-            daemons.family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED) for name, kind in rows
+            daemons.get_family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED)
+            for name, kind in rows
         ):
             return True
     return _compile_daemon_with_pid().search(block) is not None
@@ -51,7 +52,7 @@ def _compile_daemon_header() -> re.Pattern[bytes]:
 def _compile_daemon_with_pid() -> re.Pattern[bytes]:
     """Return a cluster daemon with its process, in the header of a line: `node1 pacemaker-controld[85]: `."""
     names = sorted(
-        (name for name in daemons.names() if daemons.family(name) not in SYSTEM_FAMILIES), key=len, reverse=True
+        (name for name in daemons.get_roles() if daemons.get_family(name) not in SYSTEM_FAMILIES), key=len, reverse=True
     )
     spoken = b"|".join(re.escape(name.encode()) for name in names)
     return re.compile(rb"^(?:[^\n]{0,100}[ \t])?(?:" + spoken + rb")\[\d+\]: ", re.MULTILINE)

@@ -71,7 +71,7 @@ def _has_telling_header(line: bytes, *, is_of_service: bool) -> bool:
         if header := form.HEADER.match(line):
             return _is_telling(form, header) and not (is_of_service and form.NAME in ("kernel-ring", "kernel-iso"))
     named = PROGRAM.finditer(line, 0, HEADER_BYTES)
-    return any(found[2] or daemons.family(found[1].decode()) for found in named)
+    return any(found[2] or daemons.get_family(found[1].decode()) for found in named)
 
 
 def _is_telling(form: Format, header: re.Match[bytes]) -> bool:
@@ -81,7 +81,7 @@ def _is_telling(form: Format, header: re.Match[bytes]) -> bool:
         return APACHE_LEVEL.match(header.string, header.end()) is None
     parts = header.groupdict()
     host, program = parts.get("host") or b"", parts.get("prog") or b""
-    is_named = parts.get("pid") or parts.get("pid2") or daemons.family(program.decode(errors="replace"))
+    is_named = parts.get("pid") or parts.get("pid2") or daemons.get_family(program.decode(errors="replace"))
     if form.NAME == "syslog-iso" and b"T" not in parts["ts"] and not is_named:  # a time and two words
         return False
     is_chance = NO_NAME.fullmatch(host) or NO_NAME.fullmatch(program) or list_utc_offsets(host.decode(errors="replace"))

@@ -11,13 +11,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type
 from pcmklog.bundle.text import is_text
-from pcmklog.ingest.files.blocks import BLOCK_BYTES, plain
+from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
 from pcmklog.parsers import Layout, apply_layout, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.headers import may_have_records
 from pcmklog.parsers.pasted.cib import CibText, find_cib
 from pcmklog.parsers.transform import Context
@@ -97,7 +98,7 @@ class Source:
     @cached_property
     def layout(self) -> Layout:
         """How its lines are unwrapped; detected once, for the classifier and the scanner."""
-        return detect_layout(b"".join(take_lookahead(self._peek_blocks())), plain, self.member.mtime)
+        return detect_layout(b"".join(take_lookahead(self._peek_blocks())), strip_terminal_codes, self.member.mtime)
 
     @cached_property
     def begins_as_log(self) -> bool:
@@ -114,7 +115,7 @@ class Source:
     def begins_with_status(self) -> bool:
         from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 
-        return status.is_status(plain(self._peek_beside_cib(HEAD_BYTES)), by_hand=self.by_hand)
+        return status.is_status(strip_terminal_codes(self._peek_beside_cib(HEAD_BYTES)), by_hand=self.by_hand)
 
     @cached_property
     def has_status(self) -> bool:
@@ -123,7 +124,7 @@ class Source:
 
         longer = self.by_hand and len(self.head) == HEAD_BYTES
         return self.begins_with_status or (
-            longer and status.begins_output(plain(self._peek_beside_cib(MAX_TEXT_BYTES)))
+            longer and status.begins_output(strip_terminal_codes(self._peek_beside_cib(MAX_TEXT_BYTES)))
         )
 
     @cached_property
@@ -203,13 +204,18 @@ class Source:
         text = self._peek_beside_cib(PASTE_BYTES)
         if len(text) == PASTE_BYTES:
             text = config.excerpt(self._peek_beside_cib(MAX_TEXT_BYTES), PASTE_BYTES)
-        result = config.pasted(plain(text)) if text else None
+        result = config.pasted(strip_terminal_codes(text)) if text else None
         return None if result is None or result.errors else result  # lines of a log may look like pieces of a file
 
     @cached_property
     def quoted_messages(self) -> bytes | None:
         """The head with a line for each message that its sentences quote; None if it quotes none."""
-        if not self.is_text or self.has_whole_cib or config.pasted(plain(self.head)) or self._is_command_output():
+        if (
+            not self.is_text
+            or self.has_whole_cib
+            or config.pasted(strip_terminal_codes(self.head))
+            or self._is_command_output()
+        ):
             return None
         return self.scanner.quotes.split_messages(self.head)
 
@@ -235,7 +241,11 @@ class Source:
                 start = end
 
     def _unwrap(self, blocks: Iterable[bytes]) -> Iterator[bytes]:
-        return (text for _, text in apply_layout(self.layout, blocks, plain, Context(self.member.mtime)) if text)
+        return (
+            text
+            for _, text in apply_layout(self.layout, blocks, strip_terminal_codes, Context(self.member.mtime))
+            if text
+        )
 
     def _is_command_output(self) -> bool:
         """Return whether commands printed the text; they share some messages with the daemons."""
@@ -243,7 +253,7 @@ class Source:
 
         if not self.begins_with_status:
             return False
-        text = plain(self.head)
+        text = strip_terminal_codes(self.head)
         facts = sum(len(snapshot.facts) for snapshot in status.find(text.decode("utf-8", "replace").split("\n")))
         logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.parse_message(line)]
         return len(logged) <= 2 * max(facts, 1)

@@ -6,9 +6,9 @@ import re
 from collections import Counter
 
 from pcmklog.database.speakers import count_events_by_host
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import daemons, formats, unwrap_blocks
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.store import Store
 
 MAX_LINES = 400  # of one source
@@ -30,14 +30,16 @@ def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
 def _count_hosts(heads: HeadParser, lines: list[str]) -> Counter[str]:
     data = "".join(f"{line}\n" for line in lines).encode("utf-8", "replace")
     counted: Counter[str] = Counter()
-    for _, text in unwrap_blocks([data], plain):
+    for _, text in unwrap_blocks([data], strip_terminal_codes):
         heads.reset_order()
         start = 0
         while (end := text.find(b"\n", start)) >= 0:
             parts = heads.split_line(text, start, end)
             if parts.header is not None and parts.found is not None:
                 head, _ = parts.header.build_head(parts.found, parts.lead)
-                if head.host and (daemons.family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)):
+                if head.host and (
+                    daemons.get_family(head.daemon) not in ("", "system") or AGENT.fullmatch(head.daemon)
+                ):
                     counted[head.host] += 1
             start = end + 1
     return counted

@@ -69,7 +69,7 @@ class Completer:
 
     def _has_messages(self, program: str) -> bool:
         """Return whether the catalogue knows a program; so it does any resource agent, `apache(web)`."""
-        return not program or program.endswith(")") or bool(daemons.family(program)) or program in self._emitters
+        return not program or program.endswith(")") or bool(daemons.get_family(program)) or program in self._emitters
 
     @cached_property
     def _emitters(self) -> set[str]:

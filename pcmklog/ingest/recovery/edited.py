@@ -78,7 +78,7 @@ class Edited:
 
     def find(self, head: Head, texts: Iterable[str]) -> tuple[Template, str, dict[str, str]] | None:
         """Return the template that one of the texts was edited from, that text, and its remaining fields."""
-        if head.level in ("info", "debug", "trace") or daemons.family(head.daemon) in ("", "system", "agents"):
+        if head.level in ("info", "debug", "trace") or daemons.get_family(head.daemon) in ("", "system", "agents"):
             return None
         fits = [(reading, template, text) for text in texts for template, reading in self._match_templates(head, text)]
         most = max((reading.letters for reading, *_ in fits), default=0)

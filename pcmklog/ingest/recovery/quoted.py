@@ -21,7 +21,7 @@ from pcmklog.ingest.files.cluster_lines import SYSTEM_FAMILIES, UNSIGNED
 from pcmklog.ingest.recovery import inside
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
-from pcmklog.parsers.explained import explains
+from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.lead import LEAD
 from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, nil
 from pcmklog.parsers.timestamps.days import get_day
@@ -88,7 +88,9 @@ class Quotes:
 
     def split_messages(self, text: bytes) -> bytes | None:
         """Give each message of a sentence with several a line; return None if the text has none."""
-        if len(STATEMENT.findall(text)) * MOST_LINES > text.count(b"\n") or explains(text.decode("utf-8", "replace")):
+        if len(STATEMENT.findall(text)) * MOST_LINES > text.count(b"\n") or has_only_examples(
+            text.decode("utf-8", "replace")
+        ):
             return None
         lines: list[bytes] = []
         count = 0
@@ -154,7 +156,7 @@ class Quotes:
     def _parse_bare_message(self, text: bytes) -> Message | None:
         """Parse a message that follows nothing but its program."""
         program = PROGRAM.match(text)
-        if program and daemons.family(program["prog"].decode()) in SYSTEM_FAMILIES:
+        if program and daemons.get_family(program["prog"].decode()) in SYSTEM_FAMILIES:
             program = None
         text = text[program.end() if program else 0 :]
         lead = LEAD.match(text)
@@ -211,5 +213,5 @@ def _guess_program(template: Template | None, text: bytes) -> bytes:
     if template is None:
         return b""
     spoken_of = OF_CLUSTER.search(text) or template.kind.startswith(UNSIGNED)
-    fits = (name for name in template.emitter if spoken_of or daemons.family(name) not in SYSTEM_FAMILIES)
+    fits = (name for name in template.emitter if spoken_of or daemons.get_family(name) not in SYSTEM_FAMILIES)
     return next(fits, "").encode()

@@ -386,7 +386,7 @@ def _decode_word(text: bytes) -> str:
 
 @lru_cache(4096)
 def _get_families(emitter: tuple[str, ...]) -> frozenset[str]:
-    return frozenset(daemons.family(name) for name in emitter) - {""}
+    return frozenset(daemons.get_family(name) for name in emitter) - {""}
 
 
 def _may_emit(template: Template, daemon: str, subsystem: str) -> bool:
@@ -397,7 +397,7 @@ def _may_emit(template: Template, daemon: str, subsystem: str) -> bool:
         return True
     if daemon == UNNAMED:
         return template.distinct
-    family = daemons.family(daemon)
+    family = daemons.get_family(daemon)
     known = _get_families(template.emitter)
     if family == "corosync" and subsystem in ("pcmk", "CMAN"):
         return True

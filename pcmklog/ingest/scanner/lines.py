@@ -159,7 +159,7 @@ class _BlockReader:
         """Return the host of the first line if a cluster program wrote it; used for a block without events."""
         start, end = int(self.starts[0]), int(self.ends[0])
         head, _ = self.heads.get_head(self.block, self.heads.split_line(self.block, start, end), (start, start), 0)
-        ours = AGENT.fullmatch(head.daemon) or daemons.family(head.daemon) not in ("", "system")
+        ours = AGENT.fullmatch(head.daemon) or daemons.get_family(head.daemon) not in ("", "system")
         return head.host if ours else ""
 
     def read_time(self, line: int) -> LineTime | None:
@@ -382,7 +382,7 @@ def _classify_complaint(daemon: str) -> tuple[str, str] | None:
     """Return kind and fields of an unknown message, if a cluster daemon or an agent logged it."""
     if agent := AGENT.fullmatch(daemon):
         return COMPLAINT, json.dumps(agent.groupdict())
-    family = daemons.family(daemon)
+    family = daemons.get_family(daemon)
     if family == "agents":
         return COMPLAINT, json.dumps({"agent": daemon})
     return (UNEXPLAINED, "{}") if family else None

@@ -20,7 +20,7 @@ import numpy as np
 import zstandard
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.blocks import BLOCK_BYTES, plain, read_blocks
+from pcmklog.ingest.files.blocks import BLOCK_BYTES, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
@@ -35,7 +35,8 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
-from pcmklog.parsers.sorting import Sorts, sort
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
+from pcmklog.parsers.sorting import Sorts, classify_lines
 from pcmklog.parsers.transform import Context
 
 if TYPE_CHECKING:
@@ -184,7 +185,7 @@ class Scanner:
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
         starts = np.concatenate(([0], ends[:-1] + 1))
         self.reader.heads.reset_order()
-        sorts = sort(block, starts, ends, self.reader.heads.has_header, begun=begun)
+        sorts = classify_lines(block, starts, ends, self.reader.heads.has_header, begun=begun)
         found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
@@ -253,10 +254,14 @@ class _SourceScan:
             return
         rest = read_blocks(stream, summary)
         first = take_lookahead(rest) if self.layout is None else []
-        layout = detect_layout(b"".join(first), plain, summary.written_at) if self.layout is None else self.layout
+        layout = (
+            detect_layout(b"".join(first), strip_terminal_codes, summary.written_at)
+            if self.layout is None
+            else self.layout
+        )
         summary.layout, summary.remarks = next(iter(layout.names), ""), layout.notes
         for raw, text in apply_layout(
-            layout, chain(first, rest), plain, Context(summary.written_at, limits=summary.limits)
+            layout, chain(first, rest), strip_terminal_codes, Context(summary.written_at, limits=summary.limits)
         ):
             size += len(text)
             if "chopped" in layout.names:

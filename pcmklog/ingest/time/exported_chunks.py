@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows, sort_rows
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.parsers import Layout, apply_layout, detect_layout, unwrap_blocks
 from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.transform import Context
 from pcmklog.store import Row, Store, once
 
@@ -27,11 +27,11 @@ def unwrap_chunk(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span] =
     if chunk.source not in known:
         known[chunk.source] = _detect_export(store, chunk)
     if (export := known[chunk.source]) is None:
-        return b"".join(readable for _, readable in unwrap_blocks([text], plain))
+        return b"".join(readable for _, readable in unwrap_blocks([text], strip_terminal_codes))
     layout, when = export
 
     def convert(lines: bytes) -> bytes:
-        return b"".join(readable for _, readable in apply_layout(layout, [lines], plain, Context(when)))
+        return b"".join(readable for _, readable in apply_layout(layout, [lines], strip_terminal_codes, Context(when)))
 
     is_document = chunk.format == "json-records" and not text.partition(b"\n")[0].rstrip(b", \r").endswith(b"}")
     if not wanted or len(layout.steps) > 1 or is_document:
@@ -62,11 +62,11 @@ def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | No
         decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line")
     )
     when = next(source.mtime for source in store.table("source") if source.id == chunk.source)
-    layout = detect_layout(b"".join(head), plain, when)
+    layout = detect_layout(b"".join(head), strip_terminal_codes, when)
     if layout.names[:1] != [chunk.format]:
         return None
     first, *others = layout.steps
-    return Layout((first._replace(sample=first.sample or plain(head[0])), *others)), when
+    return Layout((first._replace(sample=first.sample or strip_terminal_codes(head[0])), *others)), when
 
 
 def _widen_to_records(form: str, text: bytes, wanted: Sequence[Span]) -> Iterator[Span]:

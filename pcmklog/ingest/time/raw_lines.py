@@ -15,13 +15,13 @@ import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import sort_rows
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes, measure_clock_spread, read_line_hosts
 from pcmklog.parsers import formats
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.timestamps.columns import BlockStart, read_timestamps
 from pcmklog.store import Row, Store, once
 from pcmklog.words import IN_UTC, Zone
@@ -244,7 +244,7 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[S
     starts, ends = _find_line_bounds(np.frombuffer(text, np.uint8))
     shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):
-        shown = plain(text)  # line for line the same
+        shown = strip_terminal_codes(text)  # line for line the same
     grid = (starts, ends) if shown is text else _find_line_bounds(np.frombuffer(shown, np.uint8))
     written = Timestamps(
         np.arange(len(ends)) + chunk.first_line, *read_timestamps(shown, *grid, _get_block_start(chunk))

@@ -11,8 +11,8 @@ ESCAPE = b"\x1b"
 HARD_BLANK = "\u00a0".encode()
 
 
-def plain(block: bytes) -> bytes:
-    """The text without what controls a terminal and without the hard blanks of a web page; lines stay lines."""
+def strip_terminal_codes(block: bytes) -> bytes:
+    """Remove terminal control sequences and the hard blanks of a web page; line numbers stay."""
     if ESCAPE in block:
         block = TERMINAL.sub(b"", block)
         if b"\r" in block:

@@ -15,8 +15,8 @@ COPY = re.compile(
 )
 
 
-def lines(data: bytes) -> Iterator[tuple[int, str]]:
-    """The lines with their 1-based numbers.
+def number_lines(data: bytes) -> Iterator[tuple[int, str]]:
+    """Return the lines with their 1-based numbers.
 
     Only a line feed ends a line, so that numbers are those of an editor.  What is no UTF-8, and NUL, shows as U+FFFD.
     Lines beyond 4096 characters are cut: no line that the inventories look for is nearly as long.
@@ -25,8 +25,8 @@ def lines(data: bytes) -> Iterator[tuple[int, str]]:
         yield number, raw[:LONGEST].decode("utf-8", "replace").replace("\0", "\ufffd").rstrip("\r")
 
 
-def base(path: str) -> str:
-    """The name of the file: `corosync.conf` of `report.tar.gz!alpha/corosync.conf`."""
+def get_file_name(path: str) -> str:
+    """Return the name of a file: `corosync.conf` of `report.tar.gz!alpha/corosync.conf`."""
     return path[max(path.rfind("/"), path.rfind("!")) + 1 :][-LONGEST_NAME:]
 
 

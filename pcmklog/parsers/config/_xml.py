@@ -40,8 +40,8 @@ def collect_settings(data: bytes, reader: SettingsReader, lines: Sequence[int] =
     return ConfigResult(tuple(reader.found), errors)
 
 
-def root(head: bytes) -> str:
-    """The name of the root element, or an empty string: `cib` of `<?xml version="1.0"?><cib epoch="3">`."""
+def find_root_tag(head: bytes) -> str:
+    """Return the name of the root element, or an empty string: `cib` of `<cib epoch="3">`."""
     rest = head.removeprefix(BYTE_ORDER_MARK).lstrip()
     while mark := next(((begin, end) for begin, end in PROLOGUE if rest.startswith(begin)), None):
         _, end, rest = rest.partition(mark[1])

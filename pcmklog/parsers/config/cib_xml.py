@@ -23,7 +23,7 @@ from collections.abc import Iterable, Sequence
 
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config import _xml
-from pcmklog.parsers.config._text import COPY, base
+from pcmklog.parsers.config._text import COPY, get_file_name
 
 FILE = "cib.xml"
 NAME = re.compile(r"(?:^|[-_.])cib\.xml(?:\.live|\.txt)?$")
@@ -45,10 +45,10 @@ PARAMETER = re.compile(r"pcmk_\w+|delay|directory")
 
 def wants(path: str, head: bytes) -> bool:
     """XML whose root is `cib` and that is no older generation; XML that is too broken to tell, if it has the name."""
-    name = base(path)
+    name = get_file_name(path)
     if HISTORY.search(name) or COPY.search(name):
         return False
-    root = _xml.root(head)
+    root = _xml.find_root_tag(head)
     return root == "cib" or (not root and NAME.search(name) is not None and head.lstrip().startswith(b"<"))
 
 

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base, is_text, lines
+from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "clock"
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
@@ -49,14 +49,14 @@ NAME = re.compile(
 
 def wants(path: str, head: bytes) -> bool:
     """By name, if there is something of a clock in it; `sysconfig/clock` is one, a driver's `clock` is not."""
-    return NAME.search(base(path)) is not None and is_text(head) and bool(settings(head).settings)
+    return NAME.search(get_file_name(path)) is not None and is_text(head) and bool(settings(head).settings)
 
 
 def settings(data: bytes) -> ConfigResult:
     """What the file says of the clock; the first word on each counts."""
     found: dict[str, Setting] = {}
     peers = 0
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         for path, value in _said(line, number):
             found.setdefault(path, Setting(FILE, path, value, number))
         peers = peers or (number if PEERS.match(line) else 0)

@@ -16,7 +16,7 @@ from collections import Counter
 
 from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config import _xml
-from pcmklog.parsers.config._text import COPY, base
+from pcmklog.parsers.config._text import COPY, get_file_name
 
 FILE = "cluster.conf"
 SINGLE = frozenset({
@@ -31,10 +31,10 @@ HIDDEN = "(hidden)"
 
 def wants(path: str, head: bytes) -> bool:
     """XML whose root is `cluster`; XML that is too broken to tell, if it has the name."""
-    name = base(path)
+    name = get_file_name(path)
     if COPY.search(name):
         return False
-    if _xml.root(head) == "cluster":
+    if _xml.find_root_tag(head) == "cluster":
         return b"config_version" in head or NAME.search(name) is not None
     return NAME.search(name) is not None and head.lstrip().startswith(b"<")
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import is_text, lines
+from pcmklog.parsers.config._text import is_text, number_lines
 
 FILE = "cmap"
 CMAP = re.compile(r"(?P<path>[\w.:/-]+) \((?:str|flt|dbl|bin|[iu]\d{1,2})\) = (?P<value>.*)$")
@@ -27,14 +27,14 @@ def wants(path: str, head: bytes) -> bool:  # noqa: ARG001 - the names of such d
     """Three lines of a dump among the first ten."""
     if not is_text(head):
         return False
-    first = [line for _, line in zip(range(10), (text for _, text in lines(head[:8192])), strict=False)]
+    first = [line for _, line in zip(range(10), (text for _, text in number_lines(head[:8192])), strict=False)]
     return sum(_entry(line) is not None for line in first) >= 3
 
 
 def settings(data: bytes) -> ConfigResult:
     """All keys but counters."""
     found: list[Setting] = []
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         match = _entry(line)
         if match and not COUNTERS.match(match["path"]):
             found.append(Setting(FILE, match["path"], match["value"].strip(), number))

@@ -25,7 +25,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pcmklog.model import ConfigError, ConfigResult, Setting
-from pcmklog.parsers.config._text import COPY, base, lines
+from pcmklog.parsers.config._text import COPY, get_file_name, number_lines
 
 if TYPE_CHECKING:
     import pyparsing
@@ -55,7 +55,7 @@ MARK = b"\xef\xbb\xbf"
 
 def wants(path: str, head: bytes) -> bool:
     """By name, or by content: `corosync.conf.txt` is read, `corosync.conf.example` is not in force and is not."""
-    name = base(path)
+    name = get_file_name(path)
     if COPY.search(name) or head.lstrip().startswith(b"<"):
         return False
     if NAME.search(name):
@@ -71,7 +71,7 @@ def settings(data: bytes) -> ConfigResult:
         message = "expected text, found a byte order mark, which Corosync takes for a part of the first name"
         parser.add_error(1, 1, message)
     count = text.count(b"\n") + (not text.endswith(b"\n"))
-    for number, line in lines(text):
+    for number, line in number_lines(text):
         if parser.stopped or number > count:
             break
         parser.parse_line(number, line)

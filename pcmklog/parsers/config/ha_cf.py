@@ -13,7 +13,7 @@ import re
 from collections import Counter
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import COPY, base, is_text, lines
+from pcmklog.parsers.config._text import COPY, get_file_name, is_text, number_lines
 
 FILE = "ha.cf"
 NAME = re.compile(r"(?:^|[-_.])(?:ha\.cf|haresources)(?:\.txt)?$", re.IGNORECASE)
@@ -28,9 +28,9 @@ SECRET = {"stonith_host": 2, "stonith": 1}  # words that may be shown
 
 def wants(path: str, head: bytes) -> bool:
     """By name, or by directives that hardly stand together elsewhere."""
-    if not is_text(head) or COPY.search(base(path)):
+    if not is_text(head) or COPY.search(get_file_name(path)):
         return False
-    if NAME.search(base(path)):
+    if NAME.search(get_file_name(path)):
         return True
     return b"deadtime" in head and len(set(DIRECTIVE.findall(head))) >= FEWEST
 
@@ -40,7 +40,7 @@ def settings(data: bytes) -> ConfigResult:
     found: list[Setting] = []
     counts: Counter[str] = Counter()
     groups = DIRECTIVE.search(data) is None
-    for number, text in lines(data):
+    for number, text in number_lines(data):
         words = text.partition("#")[0].split()
         if len(words) < 2:
             continue

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base, is_text, lines
+from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "hostname"
 NAME = re.compile(
@@ -29,14 +29,14 @@ MOST_LINES = 20
 
 def wants(path: str, head: bytes) -> bool:
     """By name, if there is a host name in it."""
-    return NAME.search(base(path)) is not None and is_text(head) and bool(settings(head).settings)
+    return NAME.search(get_file_name(path)) is not None and is_text(head) and bool(settings(head).settings)
 
 
 def settings(data: bytes) -> ConfigResult:
     """`hostname`, and `kernel` where the command tells it."""
     found: dict[str, Setting] = {}
     asked = True
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         if number > MOST_LINES:
             break
         match = UNAME.match(line) or STATIC.match(line) or KERNEL.match(line) or (ALONE.match(line) if asked else None)

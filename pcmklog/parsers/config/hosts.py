@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base, is_text, lines
+from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "hosts"
 NAME = re.compile(r"^(?:etc[-_.])?hosts(?:\.txt)?$")
@@ -21,16 +21,16 @@ ADDRESS = re.compile(r"(?=[^\s#]*[.:])[0-9a-fA-F.:]+(?:%\w+)?$")
 
 def wants(path: str, head: bytes) -> bool:
     """A file named `hosts` whose first entry is an address and names (Ansible has files of this name too)."""
-    if not NAME.search(base(path)) or not is_text(head):
+    if not NAME.search(get_file_name(path)) or not is_text(head):
         return False
-    first = next((words for _, line in lines(head) if (words := _words(line))), None)
+    first = next((words for _, line in number_lines(head) if (words := _words(line))), None)
     return first is not None and len(first) > 1 and ADDRESS.match(first[0]) is not None
 
 
 def settings(data: bytes) -> ConfigResult:
     """One setting for each name of each line."""
     found: list[Setting] = []
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         address, *names = _words(line) or [""]
         if ADDRESS.match(address):
             found.extend(Setting(FILE, name, address, number) for name in names)

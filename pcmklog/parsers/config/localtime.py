@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base
+from pcmklog.parsers.config._text import get_file_name
 
 FILE = "clock"
 MAGIC = b"TZif"
@@ -19,7 +19,7 @@ RULES = re.compile(rb"\n(?P<zone>[A-Za-z<][\x21-\x7e]*)\n$")
 
 def wants(path: str, head: bytes) -> bool:
     """By name and content."""
-    return base(path) == "localtime" and (head.startswith(MAGIC) or LINK.search(head) is not None)
+    return get_file_name(path) == "localtime" and (head.startswith(MAGIC) or LINK.search(head) is not None)
 
 
 def settings(data: bytes) -> ConfigResult:

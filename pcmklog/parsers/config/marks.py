@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base, is_text, lines
+from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "marks"
 HOST = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}$")
@@ -28,7 +28,9 @@ class Mark:
     path: str
 
     def wants(self, path: str, head: bytes) -> bool:
-        return base(path) == self.name and len(head) <= LONGEST_MARK and len(head.split()) <= 1 and is_text(head)
+        return (
+            get_file_name(path) == self.name and len(head) <= LONGEST_MARK and len(head.split()) <= 1 and is_text(head)
+        )
 
     def settings(self, data: bytes) -> ConfigResult:
         inside = data.decode("utf-8", "replace").strip()
@@ -42,12 +44,14 @@ class Members:
     name: re.Pattern[str]
 
     def wants(self, path: str, head: bytes) -> bool:
-        return self.name.search(base(path)) is not None and is_text(head) and bool(self.settings(head).settings)
+        return (
+            self.name.search(get_file_name(path)) is not None and is_text(head) and bool(self.settings(head).settings)
+        )
 
     def settings(self, data: bytes) -> ConfigResult:
         found: list[Setting] = []
         seen: set[str] = set()
-        for number, line in lines(data):
+        for number, line in number_lines(data):
             for row in _members(line):
                 if row["name"] not in seen:
                     path = f"member[{len(seen)}]"
@@ -63,10 +67,10 @@ class Uuid:
     name: str
 
     def wants(self, path: str, head: bytes) -> bool:
-        return base(path) == self.name and bool(self.settings(head).settings)
+        return get_file_name(path) == self.name and bool(self.settings(head).settings)
 
     def settings(self, data: bytes) -> ConfigResult:
-        found = ((number, UUID.match(line)) for number, line in lines(data))
+        found = ((number, UUID.match(line)) for number, line in number_lines(data))
         return ConfigResult(tuple(Setting(FILE, "hb_uuid", uuid["uuid"], number) for number, uuid in found if uuid))
 
 

@@ -12,7 +12,7 @@ import re
 import shlex
 
 from pcmklog.model import ConfigError, ConfigResult, Setting
-from pcmklog.parsers.config._text import COPY, base, is_text, lines
+from pcmklog.parsers.config._text import COPY, get_file_name, is_text, number_lines
 
 FILE = "pacemaker.env"
 PLACE = re.compile(r"(?:^|[/!])(?:sysconfig|default)/(?:pacemaker(?:_remote)?|sbd|corosync|cman)$")
@@ -26,16 +26,18 @@ def wants(path: str, head: bytes) -> bool:
 
     `crm report` keeps `/etc/sysconfig/sbd` as `sbd` beside the logs.
     """
-    if not is_text(head) or COPY.search(base(path)):
+    if not is_text(head) or COPY.search(get_file_name(path)):
         return False
-    return PLACE.search(path) is not None or (NAME.search(base(path)) is not None and CONTENT.search(head) is not None)
+    return PLACE.search(path) is not None or (
+        NAME.search(get_file_name(path)) is not None and CONTENT.search(head) is not None
+    )
 
 
 def settings(data: bytes) -> ConfigResult:
     """Each assignment that is not a comment, without its quotes."""
     found: list[Setting] = []
     errors: list[ConfigError] = []
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         match = ASSIGNMENT.match(line)
         if match is None:
             continue

@@ -17,7 +17,7 @@ import re
 from functools import cache
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import base, is_text, lines
+from pcmklog.parsers.config._text import get_file_name, is_text, number_lines
 
 FILE = "packages"
 NAMES = {
@@ -80,7 +80,7 @@ def wants(path: str, head: bytes) -> bool:
     """By the names that collectors give to such lists, or when the first lines are one."""
     if not is_text(head) or not head.strip():
         return False
-    if FILES.search(base(path)):
+    if FILES.search(get_file_name(path)):
         return True
     first = [line for line in head.split(b"\n")[:21] if line.strip()][:20]
     return DPKG.match(head) is not None or (len(first) > 2 and all(RPM.match(line) for line in first[:-1]))
@@ -89,7 +89,7 @@ def wants(path: str, head: bytes) -> bool:
 def settings(data: bytes) -> ConfigResult:
     """One setting for each release of a relevant package; the same release said twice is one setting."""
     found: dict[tuple[str, str], Setting] = {}
-    for number, line in lines(data):
+    for number, line in number_lines(data):
         release = _listed(line) or _banner(line)
         if release is not None:
             found.setdefault(release, Setting(FILE, *release, number))

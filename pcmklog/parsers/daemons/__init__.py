@@ -18,21 +18,21 @@ def _table() -> dict[str, tuple[str, str]]:
     return tools | {name: (role, family) for role, family, names in roles for name in names}
 
 
-def role(daemon: str) -> str:
-    """What the daemon does: `messaging`, `mcp`, `controller` ...; an empty string for a program that we do not know."""
+def get_role(daemon: str) -> str:
+    """Return what a daemon does, such as `messaging` or `controller`; an empty string for other programs."""
     return _table().get(daemon, ("", ""))[0]
 
 
-def family(daemon: str) -> str:
-    """Which suite the daemon belongs to: `corosync`, `pacemaker`, `cman`, `heartbeat`, `sbd`, `system` or nothing."""
+def get_family(daemon: str) -> str:
+    """Return the suite of a daemon: `corosync`, `pacemaker`, `cman`, `heartbeat`, `sbd`, `system` or nothing."""
     return _table().get(daemon, ("", ""))[1]
 
 
 def is_needed(daemon: str) -> bool:
     """Whether it is a program of the cluster, or one of the system on which that depends."""
-    return bool(family(daemon)) and role(daemon) not in BYSTANDERS
+    return bool(get_family(daemon)) and get_role(daemon) not in BYSTANDERS
 
 
-def names() -> dict[str, str]:
-    """All known daemons with their roles."""
+def get_roles() -> dict[str, str]:
+    """Return the role of each known daemon by its name."""
     return {name: role for name, (role, _) in _table().items() if role}

@@ -41,7 +41,7 @@ class TextTooLongError(Exception):
 
 def detect(head: bytes) -> bool:
     """Return whether a text begins as XML that may hold a log."""
-    if BEGINS.match(head) is None or PAGE.match(head) is not None or _xml.root(head) in OWN:
+    if BEGINS.match(head) is None or PAGE.match(head) is not None or _xml.find_root_tag(head) in OWN:
         return False
     return not (cib.begins_in(head) or cib.has_part(head))
 

@@ -126,7 +126,7 @@ def _is_cluster_line(text: bytes, finder: Finder) -> bool:
 def _get_family(program: bytes) -> str:
     """Return the suite of a program; a resource agent logs with its resource, `SAPHana(hana)`."""
     agent = AGENT.fullmatch(program)
-    return "agents" if agent else daemons.family(program.decode("utf-8", "replace"))
+    return "agents" if agent else daemons.get_family(program.decode("utf-8", "replace"))
 
 
 def _name_next_column(name: str) -> str:
@@ -262,7 +262,9 @@ def _score_hosts(name: str, cells: Sequence[bytes], said: bytes) -> float:
     if not _nearly_all(cells, HOST.fullmatch) or _nearly_all(cells, _is_level) or _nearly_all(cells, bytes.isdigit):
         return 0.0
     names = (cell.decode("utf-8", "replace") for cell in cells)
-    if any(daemons.family(one) and daemons.role(one) != "script" for one in names):  # hosts are called `mysql` too
+    if any(
+        daemons.get_family(one) and daemons.get_role(one) != "script" for one in names
+    ):  # hosts are called `mysql` too
         return 0.0
     unnamed = name.isdigit() and _nearly_all(cells, NAMED_HOST.fullmatch)
     spoken_of = unnamed or any(

@@ -40,6 +40,6 @@ def _convert_record(text: bytes, boots: Boots) -> bytes:
     if boots.is_first(fields):
         program = fields.get(b"SYSLOG_IDENTIFIER", b"").decode("utf-8", "replace")
         said = fields.get(b"MESSAGE", b"")
-        if daemons.family(program) in ("", "system") and not said.startswith(b"Linux version"):
+        if daemons.get_family(program) in ("", "system") and not said.startswith(b"Linux version"):
             return format_boot_marker(fields)
     return record

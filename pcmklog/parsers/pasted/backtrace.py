@@ -83,7 +83,7 @@ def _convert_signals(lines: list[bytes], name: bytes = b"") -> Iterator[bytes]:
 
 
 def _format_crash(name: bytes, said: bytes) -> bytes:
-    if daemons.family(name.decode()) in ("", "system"):
+    if daemons.get_family(name.decode()) in ("", "system"):
         return b""
     try:
         number = int(said) if said.isdigit() else signal.Signals[said.decode()].value

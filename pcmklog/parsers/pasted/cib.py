@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError
-from pcmklog.parsers.cleanup.terminal import ESCAPE, plain
+from pcmklog.parsers.cleanup.terminal import ESCAPE, strip_terminal_codes
 from pcmklog.parsers.transform import Context
 from pcmklog.words import WESTERN, listing
 
@@ -189,7 +189,7 @@ def _find_xml(text: bytes) -> CibText | None:
 def _decode(text: bytes) -> bytes:
     """Undo what a terminal, a mail, a page or a word processor did to the characters of a CIB; lines stay lines."""
     if ESCAPE in text and b"configuration" in text:
-        text = plain(text)
+        text = strip_terminal_codes(text)
     is_escaped = b"&" in text and any(mark in text for mark in ESCAPED)
     beginning = _take_beginning(text)
     if not is_escaped and not beginning:
@@ -234,7 +234,7 @@ def _find_elements(text: bytes, root: bytes, expression: re.Pattern[bytes]) -> I
 def _is_prologue(text: bytes) -> bool:
     from pcmklog.parsers.config import _xml  # noqa: PLC0415 - a text without a CIB does not need it
 
-    return _xml.root(text + b"<cib") == "cib"
+    return _xml.find_root_tag(text + b"<cib") == "cib"
 
 
 def _may_be_margin(before: bytes) -> bool:

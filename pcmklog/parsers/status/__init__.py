@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, Protocol
 import ahocorasick_rs
 
 from pcmklog import packaged
-from pcmklog.parsers.explained import explains
+from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
 from pcmklog.parsers.status import answers
@@ -112,7 +112,7 @@ def bare(text: bytes, *, by_hand: bool = True) -> bytes:
     text = strip_carrier(text, [(start.marks, partial(_compile_start, start, "{}")) for start in starts])
     if not short or not any(_has_words(ENDS.sub(between, text)) for between in (b" ", b"")):
         return text
-    if explains(text.decode("utf-8", "replace")):
+    if has_only_examples(text.decode("utf-8", "replace")):
         return text
     lines = text.decode("utf-8", "surrogateescape").split("\n")
     found = (
@@ -218,7 +218,7 @@ def _begins_in_comment(text: str, parsers: Sequence[StatusParser]) -> bool:
 
 def _is_explained(lines: Sequence[str]) -> bool:
     """Whether what commands answer is an example in a short text."""
-    return sum(map(len, lines)) < SMALL and explains("\n".join(lines))
+    return sum(map(len, lines)) < SMALL and has_only_examples("\n".join(lines))
 
 
 def _real(lines: Sequence[str]) -> Iterator[str]:

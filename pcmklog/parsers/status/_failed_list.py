@@ -35,7 +35,7 @@ class FailedList:
             self._after_blank = True
             return
         lead = line.text.rstrip().removesuffix(text)
-        if _operations.failure(self._snapshot, line.number, text):
+        if _operations.read_failure(self._snapshot, line.number, text):
             self.end_entry()
         elif self._begins_entry(lead, text):
             self.end_entry()
@@ -61,7 +61,7 @@ class FailedList:
     def _continue_entry(self, line: TextLine) -> None:
         if 0 < len(self._unread) < MAX_ENTRY_LINES:
             self._unread.append(line)
-            if _operations.failure(self._snapshot, self._unread[0].number, self._join()):
+            if _operations.read_failure(self._snapshot, self._unread[0].number, self._join()):
                 self._unread = []
 
     def _join(self) -> str:

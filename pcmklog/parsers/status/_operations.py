@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.parsers.status._snapshot import Snapshot, moment
+from pcmklog.parsers.status._snapshot import Snapshot, find_time
 
 TASK = r"start|stop|monitor|asyncmon|promote|demote|migrate_to|migrate_from|notify|reload(?:-agent)?"
 KEY = rf"(?P<rsc>\S+?)_(?P<task>{TASK})_(?P<every>\d+)"
@@ -54,10 +54,10 @@ FENCING = (
 SPREAD = re.compile(r"(?<=[a-z]) = (?=['\w])")  # a page that was translated by a machine
 
 
-def failure(snapshot: Snapshot, number: int, text: str) -> bool:
-    """Reads an entry of a failed operation or of fencing; says whether it was one."""
+def read_failure(snapshot: Snapshot, number: int, text: str) -> bool:
+    """Read an entry of a failed operation or fencing, and return whether it was one."""
     text = SPREAD.sub("=", text)
-    return _operation(snapshot, number, text) or fencing(snapshot, number, text)
+    return _operation(snapshot, number, text) or read_fencing_entry(snapshot, number, text)
 
 
 def name_task(task: str, interval: str | None) -> str:
@@ -79,13 +79,13 @@ def _operation(snapshot: Snapshot, number: int, text: str) -> bool:
     snapshot.add(
         number, "operation", told["rsc"], "timed out" if timed_out else "failed",
         said=result or status, node=told["node"] or "", action=task, reason="" if reason == "none" else reason,
-        at=moment(told.get("at") or ""),
+        at=find_time(told.get("at") or ""),
     )  # fmt: skip
     return True
 
 
-def fencing(snapshot: Snapshot, number: int, text: str) -> bool:
-    """Reads an entry of the history of fencing; says whether it was one."""
+def read_fencing_entry(snapshot: Snapshot, number: int, text: str) -> bool:
+    """Read an entry of the fencing history, and return whether it was one."""
     match = next((found for pattern in FENCING if (found := pattern.match(text))), None)
     if match is None:
         return False
@@ -96,6 +96,6 @@ def fencing(snapshot: Snapshot, number: int, text: str) -> bool:
     snapshot.add(
         number, "fencing", told["target"], state,
         said=text, node=told["by"] or "", action=told["action"], reason=told.get("reason") or "",
-        at=moment(told.get("at") or ""),
+        at=find_time(told.get("at") or ""),
     )  # fmt: skip
     return True

@@ -83,8 +83,8 @@ def without_spares(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:
     return found
 
 
-def moment(text: str) -> Moment | None:
-    """The first time in a text: as `date` prints it, or as ISO 8601; None where there is none that a clock shows.
+def find_time(text: str) -> Moment | None:
+    """Return the first time in a text, as `date` prints it or in ISO 8601; None if there is none.
 
     >>> moment("Wed Jan  7 09:17:50 2026"), moment("at 2026-01-07 09:17:50 +01:00")
     (Moment(local=1767777470.0, zone=None), Moment(local=1767777470.0, zone=3600))
@@ -105,8 +105,8 @@ def _seconds(stamp: stamps.Stamp) -> float:
     return datetime(stamp.year, stamp.month, stamp.day, tzinfo=UTC).timestamp() + stamp.seconds
 
 
-def pairs(lines: Iterable[TextLine], separator: str = ":") -> dict[str, TextLine]:
-    """The lines `Name: value` by their names in lower case; of equal names the first."""
+def read_pairs(lines: Iterable[TextLine], separator: str = ":") -> dict[str, TextLine]:
+    """Return the lines `Name: value` by their names in lower case; of equal names the first."""
     found: dict[str, TextLine] = {}
     for line in lines:
         name, mark, value = line.text.partition(separator)
@@ -115,8 +115,8 @@ def pairs(lines: Iterable[TextLine], separator: str = ":") -> dict[str, TextLine
     return found
 
 
-def joined(lines: Sequence[TextLine], more: re.Pattern[str]) -> list[TextLine]:
-    """The lines, each with those behind it that `more` fits: an entry that was printed on several."""
+def join_continued_lines(lines: Sequence[TextLine], more: re.Pattern[str]) -> list[TextLine]:
+    """Return the lines, each joined with the following ones that match `more`."""
     found: list[TextLine] = []
     for line in lines:
         if found and more.match(line.text):

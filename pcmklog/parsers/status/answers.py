@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 import ahocorasick_rs
 
 from pcmklog import packaged
-from pcmklog.parsers.explained import explains
+from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.status._snapshot import Fact
 
 UNITS = (
@@ -168,7 +168,7 @@ def any_in(text: bytes) -> bool:
             continue
         line = text[start : end if end >= 0 else begin + LONGEST].decode("utf-8", "replace").rstrip()
         if _read(known[number], line) is not None:
-            return len(text) > SMALL or not explains(text.decode("utf-8", "replace"))
+            return len(text) > SMALL or not has_only_examples(text.decode("utf-8", "replace"))
     return False
 
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "clustat"
 HOLDS = ()
@@ -66,7 +66,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
     found = Snapshot(TOOL, lines[0].number)
     for line in _listed(lines):
         if head := HEAD.match(line.text):
-            found.cluster, found.at = head["cluster"], moment(head["at"])
+            found.cluster, found.at = head["cluster"], find_time(head["at"])
         elif quorum := QUORUM.match(line.text):
             found.add(line.number, "quorum", "", "yes" if quorum["state"] == "Quorate" else "no", said=quorum[0])
         elif service := SERVICE.match(line.text):

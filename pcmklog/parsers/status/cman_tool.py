@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, pairs
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, read_pairs
 
 TOOL = "cman_tool"
 HOLDS = ()
@@ -24,7 +24,7 @@ STATES = {"M": "online", "X": "offline", "J": "pending", "d": "disallowed"}
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
     """Quorum and members."""
-    known, found = pairs(lines), Snapshot(TOOL, lines[0].number)
+    known, found = read_pairs(lines), Snapshot(TOOL, lines[0].number)
     if "membership state" in known and "quorum" in known:
         found.cluster = known["cluster name"].text if "cluster name" in known else ""
         found.host = known["node name"].text if "node name" in known else ""

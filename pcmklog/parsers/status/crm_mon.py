@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._failed_list import FailedList
-from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine, joined, moment, without_spares
+from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine, find_time, join_continued_lines, without_spares
 
 TOOL = "crm_mon"
 HOLDS = ("stonith_admin --history",)
@@ -117,7 +117,7 @@ UNIT = re.compile(
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
     """What is said about the cluster, its nodes, resources, failed operations and fencing."""
     reader = _Reader(Snapshot(TOOL, lines[0].number))
-    for line in joined(_whole(lines), CONTINUED):
+    for line in join_continued_lines(_whole(lines), CONTINUED):
         reader.line(line)
     reader.close()
     found = reader.snapshot
@@ -199,7 +199,7 @@ class _Reader:
         if self.failed:
             self.failed.read(line, text)
         elif self.section.startswith(("failed", "fencing", "pending")):
-            _operations.failure(self.snapshot, line.number, text)
+            _operations.read_failure(self.snapshot, line.number, text)
         else:
             any(reads(line.number, text) for reads in self._readers())
 
@@ -216,7 +216,7 @@ class _Reader:
         if what == "Cluster name":
             found.cluster, found.tool = value, "pcs status"
         elif what == "Last updated":
-            found.at = moment(value.split("Last change")[0])
+            found.at = find_time(value.split("Last change")[0])
             on = re.search(r"\d{4}(?: [+-]\d\d:\d\d)? on ([\w.-]+)", value.split("Last change")[0])
             found.host = on[1] if on else found.host
         elif what == "Version":
@@ -236,7 +236,7 @@ class _Reader:
         if self.section:
             return False
         quoted = QUOTED.search(text)
-        return _operations.failure(self.snapshot, number, quoted["entry"] if quoted else text)
+        return _operations.read_failure(self.snapshot, number, quoted["entry"] if quoted else text)
 
     def _warning(self, number: int, text: str) -> bool:
         for pattern, name in ((NO_DEVICES, "no fencing device"), (UNMANAGED, "maintenance mode")):
@@ -250,7 +250,7 @@ class _Reader:
             count, most = (float(failed[key].replace("INFINITY", "inf")) for key in ("count", "most"))
             self.snapshot.add(
                 number, "failures", failed["name"], "too many" if count >= most else "some",
-                said=text, node=self.node, at=moment(failed["at"] or ""),
+                said=text, node=self.node, at=find_time(failed["at"] or ""),
             )  # fmt: skip
             return True
         if self.section == "pcsd status" and (silent := PCSD.match(text)):

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.status._operations import TASK, name_task
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment, without_spares
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time, without_spares
 
 TOOL = "crm_mon"
 HOLDS = ()
@@ -54,7 +54,7 @@ class _Reader:
         parent = self.stack[-1] if self.stack else ""
         self.stack.append(tag)
         if tag == "last_update":
-            self.snapshot.at = moment(own.get("time", ""))
+            self.snapshot.at = find_time(own.get("time", ""))
             self.snapshot.host = own.get("origin", self.snapshot.host)
         elif tag == "bundle":
             self.bundles.append(own.get("id", ""))
@@ -127,7 +127,7 @@ class _Reader:
         self.snapshot.add(
             number, "operation", key["rsc"], "timed out" if timed_out else "failed",
             said=said, node=own.get("node", ""), action=task, reason="" if reason == "none" else reason,
-            at=moment(own.get("last-rc-change", "")),
+            at=find_time(own.get("last-rc-change", "")),
         )  # fmt: skip
 
     def _fencing(self, own: Mapping[str, str], number: int) -> None:
@@ -137,5 +137,5 @@ class _Reader:
         self.snapshot.add(
             number, "fencing", own["target"], state,
             said=f"{own.get('action', 'fencing')} of {own['target']} {state}", node=own.get("delegate", ""),
-            action=own.get("action", ""), reason=own.get("exit-reason", ""), at=moment(own.get("completed", "")),
+            action=own.get("action", ""), reason=own.get("exit-reason", ""), at=find_time(own.get("completed", "")),
         )  # fmt: skip

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "ha-manager status"
 HOLDS = ()
@@ -43,7 +43,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
             found.host = quorum["node"] or ""
             found.add(line.number, "quorum", "", "yes" if quorum["ok"] else "no", said=line.text.strip())
         elif manager := MANAGER.match(line.text):
-            at = moment(manager["at"] or "")
+            at = find_time(manager["at"] or "")
             if manager["role"] == "master":
                 found.dc = manager["node"]
             if at is not None and (found.at is None or at.local > found.at.local):

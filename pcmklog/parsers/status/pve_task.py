@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "the task log of Proxmox VE"
 HOLDS = ()
@@ -78,5 +78,5 @@ def _failed(found: Snapshot, task: Sequence[TextLine], errors: Sequence[tuple[Te
     action = "migrate" if moved else "start" if STARTS.search(said) else "its task"
     found.add(
         line.number, "operation", name, "failed",
-        said=said, action=action, reason=LEAD.sub("", cause, count=1), at=moment(error["at"] or ""),
+        said=said, action=action, reason=LEAD.sub("", cause, count=1), at=find_time(error["at"] or ""),
     )  # fmt: skip

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment, pairs
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time, read_pairs
 
 TOOL = "corosync-quorumtool"
 HOLDS = ()
@@ -29,11 +29,11 @@ MEMBER = re.compile(
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
     """Whether there is quorum, with how many votes, and who the members are."""
-    known = pairs(lines)
+    known = read_pairs(lines)
     quorate = known.get("quorate") or known.get("quorum")
     cluster = known.get("name") if "cluster information" in lines[0].text.lower() else None
     found = Snapshot("pvecm status" if cluster else TOOL, lines[0].number)
-    found.at = moment(known["date"].text) if "date" in known else None
+    found.at = find_time(known["date"].text) if "date" in known else None
     found.cluster = cluster.text if cluster else ""
     votes = [known[name].text for name in ("total votes", "expected votes") if name in known]
     if quorate is not None:

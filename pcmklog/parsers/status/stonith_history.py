@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from pcmklog.parsers.status._operations import fencing
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, joined
+from pcmklog.parsers.status._operations import read_fencing_entry
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, join_continued_lines
 
 TOOL = "stonith_admin --history"
 HOLDS = ()
@@ -27,6 +27,6 @@ CONTINUED = re.compile(r"\s*(?:last-failed|last-successful|completed)=")
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
     """One fact for each entry."""
     found = Snapshot(TOOL, lines[0].number)
-    for line in joined(lines, CONTINUED):
-        fencing(found, line.number, line.text.strip().removeprefix("* "))
+    for line in join_continued_lines(lines, CONTINUED):
+        read_fencing_entry(found, line.number, line.text.strip().removeprefix("* "))
     return found if found.facts else None

@@ -12,7 +12,7 @@ import re
 from collections.abc import Sequence
 
 from pcmklog.parsers.status import answers
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, moment
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time
 
 TOOL = "systemctl status"
 HOLDS = ()
@@ -41,7 +41,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
                 state_now = "stopping" if turning["way"] else "starting"
                 found.add(
                     line.number, "unit", unit, state_now,
-                    said=line.text, reason=f"it had been {state_now} for {turning['since']}", at=moment(line.text),
+                    said=line.text, reason=f"it had been {state_now} for {turning['since']}", at=find_time(line.text),
                 )  # fmt: skip
                 unit = ""
                 continue
@@ -51,7 +51,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
             found.add(
                 line.number, "unit", unit or "a service", "failed" if again or died else state["state"],
                 said=line.text, action=died or (again or state)["result"] or "",
-                reason=how, at=moment(line.text),
+                reason=how, at=find_time(line.text),
             )  # fmt: skip
             unit = ""
     return found if found.facts else None

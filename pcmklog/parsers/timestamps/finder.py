@@ -11,7 +11,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.cleanup.terminal import plain
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.named_fields import find_time_values
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 
@@ -69,7 +69,7 @@ class Timestamp(NamedTuple):
 
 def remove_colours(line: str) -> str:
     """Return a line without what controls a terminal."""
-    return plain(line.encode(errors="replace")).decode() if "\x1b" in line else line
+    return strip_terminal_codes(line.encode(errors="replace")).decode() if "\x1b" in line else line
 
 
 def find_timestamp(line: str, latest: float, order: str = "") -> Timestamp | None:

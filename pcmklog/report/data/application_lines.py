@@ -118,5 +118,5 @@ def _read_program(text: str) -> str | None:
 @lru_cache(1024)
 def _is_own(program: str) -> bool:
     # Supervisors pass on what their containers print, and `journal` is any program that gave no name.
-    is_relay = daemons.role(program) == "supervisor" or program == "journal"
+    is_relay = daemons.get_role(program) == "supervisor" or program == "journal"
     return (daemons.is_needed(program) and not is_relay) or OWN_NAME.fullmatch(program) is not None

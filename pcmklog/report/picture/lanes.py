@@ -95,7 +95,7 @@ def list_lanes(report: Report, names: list[str], banded: set[str]) -> list[Lane]
         rows += [Lane(place, "fencing", "fencing")] if name in fenced else []
         rows += [Lane(place, "findings", "findings")] if name in owners else []
         for daemon in ran.get(name, ()):
-            main = daemons.role(daemon) in ("messaging", "mcp")
+            main = daemons.get_role(daemon) in ("messaging", "mcp")
             is_needed = main and ((name, None) in faulty or name not in banded)  # nothing else shows that it ran
             rows.append(Lane(place, "life", daemon, main, is_needed or (name, daemon) in faulty))
     logged = {str(row.get("node")) for strip in facts.get_rows(report, "density") for row in strip.get("nodes") or ()}

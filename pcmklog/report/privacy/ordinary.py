@@ -21,7 +21,7 @@ def _lists() -> dict[str, frozenset[str]]:
 @cache
 def _of_messages() -> frozenset[str]:
     texts = [HOLE.sub(" ", template.text) for template in Catalog.load().templates]
-    known = [*texts, *filter(daemons.is_needed, daemons.names())]
+    known = [*texts, *filter(daemons.is_needed, daemons.get_roles())]
     return frozenset(
         word.lower().strip("._-") for text in known for form in (PART, WHOLE) for word in form.findall(text)
     )

@@ -70,4 +70,4 @@ def _names_cluster_daemon(store: Store, finding: Finding) -> bool:
 
 def _is_of_cluster(program: str) -> bool:
     """The kernel cuts names to 15 characters: `pacemaker-contr`."""
-    return program.startswith(("corosync", "pacemaker")) or daemons.family(program) not in ("", "system")
+    return program.startswith(("corosync", "pacemaker")) or daemons.get_family(program) not in ("", "system")

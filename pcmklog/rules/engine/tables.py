@@ -53,7 +53,7 @@ class LineEntry(NamedTuple):
 
     def match(self, event: Event) -> dict[str, str] | None:
         """Return the fields of an event that states this fault, else None.  What scripts log never does."""
-        if (self.scope == "undated" and event.ts is not None) or daemons.role(event.daemon) == "script":
+        if (self.scope == "undated" and event.ts is not None) or daemons.get_role(event.daemon) == "script":
             return None
         return self.pattern.match(event)
 

@@ -73,14 +73,14 @@ def _time(end: Ending) -> float:
 
 def of_program(program: str) -> str:
     """The daemon behind the name of a process, which the kernel cuts to 15 characters; empty if it is none of ours."""
-    for name in daemons.names():
-        if name[:15] == program[:15] and daemons.family(name) in FAMILIES:
+    for name in daemons.get_roles():
+        if name[:15] == program[:15] and daemons.get_family(name) in FAMILIES:
             return name
     return ""
 
 
-def number(text: str | None) -> int | None:
-    """The number at the begin of `9/KILL` or `9`."""
+def parse_leading_number(text: str | None) -> int | None:
+    """Return the number at the beginning of `9/KILL` or `9`."""
     head = (text or "").split("/")[0]
     return parse_int(head) if head.isdigit() else None
 

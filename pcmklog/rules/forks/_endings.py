@@ -15,7 +15,7 @@ from typing import TypeVar
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.rules.forks._ending import Ending, Endings, number, of_program, of_unit
+from pcmklog.rules.forks._ending import Ending, Endings, of_program, of_unit, parse_leading_number
 from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
@@ -58,11 +58,11 @@ class _Node:
         elif kind == "pacemakerd.lost_messaging":
             self.lost = ts
         elif kind == "child.stopping":
-            self.sent[number(event.fields.get("pid"))] = event.fields.get("signal", "15")
+            self.sent[parse_leading_number(event.fields.get("pid"))] = event.fields.get("signal", "15")
             for end in self.ends[-4:]:  # a log that begins amid a stop: the child before was told so too
                 end.ordered = end.ordered or (end.signal == SIGTERM and ts - end.ts <= NEXT)
         elif kind == "child.killed_unresponsive":
-            self.hung.add(number(event.fields.get("pid")))
+            self.hung.add(parse_leading_number(event.fields.get("pid")))
         elif kind in ("unit.timed_out", "unit.killing"):
             self.timed_out[event.fields.get("unit", "")] = ts
         elif kind in ("child.respawned", "child.respawn_delayed", "pacemakerd.panicked"):
@@ -72,7 +72,7 @@ class _Node:
 
     def aborted(self, event: Event) -> None:
         """A failed assertion is the reason of the end that follows it, or that systemd told a moment before."""
-        role = daemons.role(event.daemon)
+        role = daemons.get_role(event.daemon)
         for end in reversed(self.ends[-4:]):
             if end.role == role and end.signal == SIGABRT and not end.why and (event.ts or 0.0) - end.ts <= ECHO:
                 end.events.insert(0, event.id)
@@ -88,7 +88,7 @@ class _Node:
 
     def echo(self, event: Event) -> None:
         """What the parent does about a death proves it too."""
-        role = daemons.role(event.fields.get("child", ""))
+        role = daemons.get_role(event.fields.get("child", ""))
         for end in reversed(self.ends[-8:]):
             if end.role == role and (event.ts or 0.0) - end.ts <= ECHO:
                 end.events.append(event.id)
@@ -100,10 +100,10 @@ class _Node:
             self.unit(event) if event.kind == "unit.main_exited" else self.aborted(event)
             return
         name = event.fields.get("child") or of_program(event.fields.get("program", ""))
-        role, pid = daemons.role(name), number(event.fields.get("pid"))
+        role, pid = daemons.get_role(name), parse_leading_number(event.fields.get("pid"))
         if not role or (event.kind == "process.killed" and event.daemon not in ("pacemakerd", "crmd", "heartbeat")):
             return
-        signal = number(event.fields.get("signal"))
+        signal = parse_leading_number(event.fields.get("signal"))
         if event.kind in KERNEL and signal is None:
             signal = {"kernel.oom_killed": SIGKILL, "kernel.segfault": SIGSEGV}.get(event.kind)
         ordered = self.stop is not None or (event.kind == "child.terminated" and event.level == "notice")
@@ -114,19 +114,19 @@ class _Node:
         """The main process of a unit is gone; systemd's own SIGKILL after a timeout is no crash."""
         unit = event.fields.get("unit", "")
         name = of_unit(unit)
-        code, status = event.fields.get("code", ""), number(event.fields.get("status"))
+        code, status = event.fields.get("code", ""), parse_leading_number(event.fields.get("status"))
         if not name or code not in ("killed", "dumped") or status == SIGTERM:
             return
         ts = event.ts or 0.0
         ordered = ts - self.timed_out.get(unit, float("-inf")) <= 2 * JOIN or (
             name == "pacemakerd" and self.stop is not None
         )
-        self.add(event, Ending(self.node, name, daemons.role(name), None, ts, status, ordered=ordered))
+        self.add(event, Ending(self.node, name, daemons.get_role(name), None, ts, status, ordered=ordered))
 
     def add(self, event: Event, new: Ending) -> None:
         """Adds an end, or the event to the end that another teller has told already."""
         if event.kind in ("child.exited", "heartbeat.child_exited"):
-            new.status = number(event.fields.get("status"))
+            new.status = parse_leading_number(event.fields.get("status"))
         new.hung = new.pid is not None and new.pid in self.hung
         new.teller = event.kind
         for old in reversed(self.ends[-12:]):
@@ -153,8 +153,8 @@ READS = (
 
 
 @once
-def endings(store: Store) -> Endings:
-    """How the daemons of all nodes ended."""
+def list_endings(store: Store) -> Endings:
+    """Return how the daemons of all nodes ended."""
     nodes: dict[str, list[Event]] = defaultdict(list)
     for event in store.events(*READS):
         if event.node is not None and event.ts is not None:
@@ -191,8 +191,8 @@ def _add_silent(store: Store, found: Endings) -> None:
         found.ends.append(end)
 
 
-def episodes(items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:
-    """Items in the order of time, in groups: in each no item is more than `gap` seconds after the one before."""
+def group_episodes(items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:
+    """Group items that are in order of time; in a group none is more than `gap` seconds after the last."""
     groups: list[list[Item]] = []
     last = float("-inf")
     for ts, item in items:

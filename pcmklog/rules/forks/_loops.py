@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, of_unit
-from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store, once
 
 GAP = 60.0  # seconds between two ends of one daemon that belong to one loop
@@ -40,29 +40,29 @@ class Loop:
 
 
 @once
-def loops(store: Store) -> list[Loop]:
-    """All loops in the order of time."""
+def find_loops(store: Store) -> list[Loop]:
+    """Return all respawn loops in order of time."""
     return sorted([*_children(store), *_units(store)], key=lambda loop: loop.first)
 
 
-def members(found: list[Loop]) -> set[int]:
-    """The ends (by `id`) that are told by a loop and by no other rule."""
+def list_loop_endings(found: list[Loop]) -> set[int]:
+    """Return the ids of the endings that a loop reports, and so no other rule."""
     return {id(end) for loop in found for end in loop.ends}
 
 
 def _children(store: Store) -> list[Loop]:
     kept: dict[tuple[str, str], list[Ending]] = defaultdict(list)
-    for end in endings(store).ends:
+    for end in list_endings(store).ends:
         if not end.ordered and end.role in (*daemons.PACEMAKER_CHILDREN, "mgmtd") and end.status not in (0, 100):
             kept[end.node, end.role].append(end)
     limits: dict[tuple[str, str], list[Event]] = defaultdict(list)
     for event in store.events("child.respawn_limit"):
         if event.node is not None and event.ts is not None:
-            limits[event.node, daemons.role(event.fields.get("child", ""))].append(event)
+            limits[event.node, daemons.get_role(event.fields.get("child", ""))].append(event)
     found = []
     for key in sorted(kept.keys() | limits.keys()):
         rest = limits.get(key, [])
-        for ends in episodes(((end.ts, end) for end in kept.get(key, [])), GAP):
+        for ends in group_episodes(((end.ts, end) for end in kept.get(key, [])), GAP):
             mine = [event for event in rest if ends[0].ts - 1 <= (event.ts or 0.0) <= ends[-1].ts + GAP]
             rest = [event for event in rest if event not in mine]
             if len(ends) >= OFTEN or mine:
@@ -80,11 +80,13 @@ def _units(store: Store) -> list[Loop]:
             kept[event.node, name].append(event)
     found = []
     for (node, name), events in sorted(kept.items()):
-        for group in episodes(((event.ts or 0.0, event) for event in events), RESTART_GAP):
+        for group in group_episodes(((event.ts or 0.0, event) for event in events), RESTART_GAP):
             limit = [event for event in group if event.kind == "unit.start_limit_hit"]
             restarts = [event for event in group if event.kind == "unit.restart_scheduled"]
             if len(restarts) >= RESTARTS or (limit and restarts):
-                found.append(Loop(node, name, daemons.role(name), _deaths(store, node, name, group), restarts, limit))
+                found.append(
+                    Loop(node, name, daemons.get_role(name), _deaths(store, node, name, group), restarts, limit)
+                )
     return found
 
 
@@ -93,6 +95,6 @@ def _deaths(store: Store, node: str, name: str, group: list[Event]) -> list[Endi
     first, last = group[0].ts or 0.0, group[-1].ts or 0.0
     return [
         end
-        for end in endings(store).ends
-        if end.node == node and end.role == daemons.role(name) and first <= end.ts <= last + GAP
+        for end in list_endings(store).ends
+        if end.node == node and end.role == daemons.get_role(name) and first <= end.ts <= last + GAP
     ]

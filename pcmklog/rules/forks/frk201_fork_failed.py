@@ -34,7 +34,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._endings import episodes
+from pcmklog.rules.forks._endings import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -74,7 +74,7 @@ def fork_failed(store: Store) -> Iterator[Finding]:
         if face and event.node is not None and event.ts is not None:
             kept[event.node, face].append((event.ts, event))
     for (node, face), events in kept.items():
-        for group in episodes(events, EPISODE):
+        for group in group_episodes(events, EPISODE):
             if face != "kernel" or not _explains(kept, node, group):
                 yield _finding(node, face, group, _kernel(kept, node, group) if face != "kernel" else [])
 

@@ -31,7 +31,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, of_unit
-from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -75,7 +75,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
         kept[node, failure.what].append((failure.ts, failure))
     for (node, what), failures in kept.items():
         failures.sort(key=lambda pair: pair[0])
-        for group in episodes(failures, EPISODE):
+        for group in group_episodes(failures, EPISODE):
             first, last = group[0], group[-1]
             often = f" ({times(len(group))} until {clock(last.ts)})" if len(group) > 1 else ""
             yield Finding(
@@ -84,7 +84,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
                 evidence=tuple(dict.fromkeys(proof for failure in group[:MAX_REPEATS] for proof in failure.proofs)),
-                daemon=what if daemons.role(what) else "",
+                daemon=what if daemons.get_role(what) else "",
             )
 
 
@@ -104,7 +104,7 @@ def _said(store: Store) -> Iterator[tuple[str, Failure]]:
 
 def _silent(store: Store) -> Iterator[tuple[str, Failure]]:
     """Children of which only the status tells."""
-    for end in endings(store).ends:
+    for end in list_endings(store).ends:
         why = SHELL.get(end.status or 0, "")
         if (
             not why
@@ -122,4 +122,4 @@ def _silent(store: Store) -> Iterator[tuple[str, Failure]]:
 def _by_corosync(store: Store, end: Ending) -> bool:
     """Whether Corosync was its parent."""
     teller = store.event(end.events[0])
-    return end.pid is not None and daemons.role(teller.daemon) == "messaging"
+    return end.pid is not None and daemons.get_role(teller.daemon) == "messaging"

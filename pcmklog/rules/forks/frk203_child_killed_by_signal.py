@@ -31,9 +31,9 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.rules.forks._loops import GAP, loops, members
+from pcmklog.rules.forks._loops import GAP, find_loops, list_loop_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -67,13 +67,13 @@ SIGNALS = {4: "SIGILL", 6: "SIGABRT", 7: "SIGBUS", 8: "SIGFPE", 9: "SIGKILL", 11
 )
 def child_killed_by_signal(store: Store) -> Iterator[Finding]:
     """One finding for each death; a daemon that dies of the same again within a minute is one."""
-    told = members(loops(store))
+    told = list_loop_endings(find_loops(store))
     alike: dict[tuple[str, str, int | None, str], list[Ending]] = defaultdict(list)
-    for end in endings(store).ends:
+    for end in list_endings(store).ends:
         if end.died and not end.ordered and not end.hung and id(end) not in told:
             alike[end.node, end.daemon, end.signal, end.teller].append(end)
     for ends in alike.values():
-        for group in episodes(((end.ts, end) for end in ends), GAP):
+        for group in group_episodes(((end.ts, end) for end in ends), GAP):
             yield _finding(group)
 
 

@@ -35,9 +35,9 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import Endings
-from pcmklog.rules.forks._endings import endings
+from pcmklog.rules.forks._endings import list_endings
 from pcmklog.rules.forks._failed_units import failed_units
-from pcmklog.rules.forks._loops import loops, members
+from pcmklog.rules.forks._loops import find_loops, list_loop_endings
 from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -131,7 +131,7 @@ class Group:
 )
 def child_exited(store: Store) -> Iterator[Finding]:
     """One finding for what went in the same moment."""
-    known = endings(store)
+    known = list_endings(store)
     groups = _reported(store, known)
     _own_words(store, known, groups)
     for group in sorted((group for found in groups.values() for group in found), key=lambda group: group.first):
@@ -159,7 +159,7 @@ def child_exited(store: Store) -> Iterator[Finding]:
 
 def _reported(store: Store, known: Endings) -> dict[str, list[Group]]:
     """Groups of what the parents report."""
-    told = members(loops(store))
+    told = list_loop_endings(find_loops(store))
     asked = {(row.node, row.pid): row for row in store.rows(ASKED, list(daemons.PACEMAKER_CHILDREN))}
     groups: dict[str, list[Group]] = defaultdict(list)
     for end in known.ends:

@@ -30,7 +30,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._loops import Loop, loops
+from pcmklog.rules.forks._loops import Loop, find_loops
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -50,7 +50,7 @@ from pcmklog.words import clock, duration, times
 )
 def respawn_loop(store: Store) -> Iterator[Finding]:
     """One finding for each loop."""
-    for loop in loops(store):
+    for loop in find_loops(store):
         ends = [event for end in _sample(loop.ends) for event in end.events]
         lines = (*loop.limit[:3], *loop.restarts[:MAX_REPEATS])
         yield Finding(

@@ -33,7 +33,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import of_program
-from pcmklog.rules.forks._endings import episodes
+from pcmklog.rules.forks._endings import group_episodes
 from pcmklog.state.nodes.upgrades import find_upgrade_restarts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, listing
@@ -102,7 +102,7 @@ def orphaned_daemons(store: Store) -> Iterator[Finding]:
         kept[node].append((orphan.ts, orphan))
     for node, orphans in kept.items():
         orphans.sort(key=lambda pair: (pair[0], pair[1].proofs))
-        for group in episodes(orphans, EPISODE):
+        for group in group_episodes(orphans, EPISODE):
             first, last = group[0], group[-1]
             others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
             yield Finding(
@@ -136,7 +136,7 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
         if event.kind == "child.adopt_failed" and "foreign process" in event.text:
             name = "A process that blocks a daemon's socket" if not fields.get("child") else name
             yield event.node, Orphan(name, event.ts, (event.id,))
-        elif daemons.role(name) in ROLES:
+        elif daemons.get_role(name) in ROLES:
             pid = fields.get("pid") or (event.pid if event.text.startswith("Received quit") else None)
             yield (
                 event.node,
@@ -146,7 +146,7 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
 
 def _is_helper(store: Store, event: Event, name: str) -> bool:
     """Return whether the process is a child with the name of a daemon that stopped in order, such as its CIB writer."""
-    at, role = event.ts or 0.0, daemons.role(name)
+    at, role = event.ts or 0.0, daemons.get_role(name)
     stopped = _stopped(store).between([event.node or ""], at - HELPER, at + 1)
     pids = {str(run.pid) for run in stopped if run.role == role and run.pid is not None}
     return bool(pids) and event.fields["pid"] not in pids

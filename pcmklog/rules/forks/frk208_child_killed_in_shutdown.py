@@ -30,7 +30,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, of_program
-from pcmklog.rules.forks._endings import endings, episodes
+from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -52,7 +52,7 @@ def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None and _name(event):
             kept[event.node].append((event.ts, event))
     for node, events in kept.items():
-        for group in episodes(events, EPISODE):
+        for group in group_episodes(events, EPISODE):
             forced = [event for event in group if event.kind != "child.stopping"]
             if not forced:
                 continue
@@ -83,12 +83,12 @@ def _by_others(store: Store) -> Iterator[Finding]:
     """Children that somebody else killed while their parent waited for them to stop."""
     groups: dict[str, list[Ending]] = defaultdict(list)
     forced = {(event.node, event.fields.get("child")) for event in store.events("child.forced", "unit.killing")}
-    for end in endings(store).ends:
+    for end in list_endings(store).ends:
         killed = end.ordered and end.signal == SIGKILL and not end.hung
         if killed and end.role in daemons.PACEMAKER_CHILDREN and (end.node, end.daemon) not in forced:
             groups[end.node].append(end)
     for node, ends in groups.items():
-        for group in episodes(((end.ts, end) for end in ends), EPISODE):
+        for group in group_episodes(((end.ts, end) for end in ends), EPISODE):
             yield Finding(
                 node,
                 f"{listing(end.name for end in group)} on {node} was killed (SIGKILL) during a shutdown "
@@ -108,13 +108,13 @@ def _name(event: Event) -> str:
         return event.fields.get("child", "")
     stop = event.fields.get("signame", "SIGKILL").removeprefix("SIG") == "KILL" and "client request" not in event.text
     name = of_program(event.fields.get("program", "")) if stop else ""
-    return name if daemons.role(name) in daemons.PACEMAKER_CHILDREN else ""
+    return name if daemons.get_role(name) in daemons.PACEMAKER_CHILDREN else ""
 
 
 def _deaths(store: Store, node: str, names: set[str], ts: float) -> list[int]:
     return [
         event
-        for end in endings(store).ends
+        for end in list_endings(store).ends
         if end.node == node and end.daemon in names and ts <= end.ts <= ts + AFTER
         for event in end.events
     ]

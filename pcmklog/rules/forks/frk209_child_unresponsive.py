@@ -31,9 +31,9 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import Ending, number
-from pcmklog.rules.forks._endings import endings, episodes
-from pcmklog.rules.forks._loops import loops
+from pcmklog.rules.forks._ending import Ending, parse_leading_number
+from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.rules.forks._loops import find_loops
 from pcmklog.store import Store, once
 from pcmklog.words import clock, times
 
@@ -48,11 +48,11 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
     kept: dict[tuple[str, str], list[tuple[float, Event]]] = defaultdict(list)
     for event in store.events("child.unresponsive", KILLED):
         if event.node is not None and event.ts is not None:
-            kept[event.node, daemons.role(event.fields.get("child", ""))].append((event.ts, event))
+            kept[event.node, daemons.get_role(event.fields.get("child", ""))].append((event.ts, event))
     for (node, role), events in kept.items():
-        for group in episodes(events, EPISODE):
+        for group in group_episodes(events, EPISODE):
             kills = [event for event in group if event.kind == KILLED]
-            tries = max((number(event.fields.get("tries")) or 1) for event in group)
+            tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)
             if (not kills and tries < 2) or _in_a_loop(store, node, role, group):
                 continue
             first, last = group[0], group[-1]
@@ -77,7 +77,9 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
 def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
     """Return whether the daemon had just been started and had not yet said that it accepts connections."""
     at = first.ts or 0.0
-    own = [event for event in _progress(store).between([node], at - STARTUP, at) if daemons.role(event.daemon) == role]
+    own = [
+        event for event in _progress(store).between([node], at - STARTUP, at) if daemons.get_role(event.daemon) == role
+    ]
     return bool(own) and own[-1].kind == "daemon.started"
 
 
@@ -101,7 +103,7 @@ def _deaths(store: Store, node: str, role: str, group: list[Event]) -> tuple[int
 def _spans(store: Store) -> dict[tuple[str, str], list[tuple[float, float]]]:
     """When daemons were in loops, by node and role."""
     found: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
-    for loop in loops(store):
+    for loop in find_loops(store):
         found[loop.node, loop.role].append((loop.first, loop.last))
     return found
 
@@ -110,7 +112,7 @@ def _spans(store: Store) -> dict[tuple[str, str], list[tuple[float, float]]]:
 def _hung(store: Store) -> dict[tuple[str, str], list[Ending]]:
     """The ends of daemons that were killed for their silence, by node and role, in the order of time."""
     found: dict[tuple[str, str], list[Ending]] = defaultdict(list)
-    for end in endings(store).ends:
+    for end in list_endings(store).ends:
         if end.hung:
             found[end.node, end.role].append(end)
     return found

@@ -29,7 +29,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules.forks._endings import episodes
+from pcmklog.rules.forks._endings import group_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -51,7 +51,7 @@ def child_disabled(store: Store) -> Iterator[Finding]:
         if fatal and event.node is not None and event.ts is not None:
             kept[event.node].append((event.ts, event))
     for node, events in kept.items():
-        for group in episodes(events, EPISODE):
+        for group in group_episodes(events, EPISODE):
             yield from _finding(node, group)
 
 

@@ -202,7 +202,7 @@ def _stops(event: Event) -> bool:
 
 def _of_a_daemon(event: Event) -> bool:
     """These daemons call a node lost as soon as their own peer there exits."""
-    by_itself = daemons.role(event.daemon) in ("attrd", "cib", "fencer")
+    by_itself = daemons.get_role(event.daemon) in ("attrd", "cib", "fencer")
     return by_itself or event.kind == "cpg.left" or event.text.startswith("Our peer on the DC")
 
 

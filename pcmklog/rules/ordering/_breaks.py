@@ -43,8 +43,8 @@ class Break(NamedTuple):
         return self.at if self.last is None else self.last
 
 
-def nodes(store: Store) -> list[Break]:
-    """Nodes that came back without having been stopped, and those that their peers lost."""
+def find_node_breaks(store: Store) -> list[Break]:
+    """Find the nodes that came back without having been stopped, and those that their peers lost."""
     found = []
     lost = (run for run in read_runs(store) if run.role in ("mcp", "messaging") and run.how == "lost")
     stops = TimeIndex(add_columns(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
@@ -98,8 +98,8 @@ def _ended(stopping: float | None) -> str:
     return UNASKED if stopping is None else "terminated during its shutdown"
 
 
-def parents(store: Store, gone: list[Break]) -> Iterator[Break]:
-    """Where pacemakerd alone was killed, or went without a word; not where the whole node was gone."""
+def find_pacemakerd_breaks(store: Store, gone: list[Break]) -> Iterator[Break]:
+    """Find where pacemakerd alone was killed or vanished, while its node ran on."""
     for row in _killed(store):
         covered = any(
             n.node == row.node and n.since - 1 <= (row.back or row.moment) and row.moment <= (n.back or n.at)

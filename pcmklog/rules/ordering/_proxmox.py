@@ -13,8 +13,8 @@ GAP = 120.0
 PATIENCE = 20.0  # seconds: pmxcfs starts before Corosync, ends after it, and tries again every few seconds
 
 
-def unserved(store: Store) -> Iterator[Finding]:
-    """The times in which pmxcfs looked for Corosync in vain."""
+def find_waits_for_corosync(store: Store) -> Iterator[Finding]:
+    """Return the times in which pmxcfs could not connect to Corosync."""
     for node, tries in group_episodes(store.events("pmxcfs.no_messaging"), GAP):
         first, last = tries[0].ts or 0.0, tries[-1].ts or 0.0
         if last - first >= PATIENCE:

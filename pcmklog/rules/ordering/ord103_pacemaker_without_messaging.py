@@ -27,7 +27,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.ordering._proxmox import unserved
+from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
@@ -94,7 +94,7 @@ LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 )
 def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
     """Attempts to start pacemakerd that found nobody; on Proxmox VE those of its cluster file system."""
-    yield from unserved(store)
+    yield from find_waits_for_corosync(store)
     for group in _episodes(store):
         found = _waited(store, group)
         if found is not None:

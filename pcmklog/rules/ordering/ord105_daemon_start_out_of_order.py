@@ -69,9 +69,9 @@ def _burst(told: list[Event], parent: Row) -> Iterator[Event]:
     for event in told[bisect_left(told, parent.began - 1, key=lambda event: event.ts or 0.0) :]:
         if (event.ts or 0.0) > parent.began + BURST:
             return
-        if (daemons.role(event.daemon) == "mcp") != (parent.role == "mcp"):
+        if (daemons.get_role(event.daemon) == "mcp") != (parent.role == "mcp"):
             continue
-        role = daemons.role(event.fields.get("child", ""))
+        role = daemons.get_role(event.fields.get("child", ""))
         if event.kind != "child.forked" or role in seen:
             return
         if role:
@@ -81,8 +81,8 @@ def _burst(told: list[Event], parent: Row) -> Iterator[Event]:
 
 def _first_wrong(forks: list[Event], order: tuple[str, ...]) -> tuple[Event, Event] | None:
     """The first pair of forks in the wrong order: the one that came too early, and the one it overtook."""
-    known = [fork for fork in forks if daemons.role(fork.fields["child"]) in order]
-    ranks = [order.index(daemons.role(fork.fields["child"])) for fork in known]
+    known = [fork for fork in forks if daemons.get_role(fork.fields["child"]) in order]
+    ranks = [order.index(daemons.get_role(fork.fields["child"])) for fork in known]
     for n, rank in enumerate(ranks):
         for m in range(n + 1, len(ranks)):
             if ranks[m] < rank:

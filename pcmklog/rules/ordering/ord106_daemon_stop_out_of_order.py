@@ -86,8 +86,8 @@ def _asked(told: list[Event], parent: Row) -> Finding | None:
     first: dict[str, Event] = {}
     begin = bisect_left(told, parent.stopping - 1, key=_moment)
     for event in told[begin : bisect_right(told, parent.until, key=_moment)]:
-        role = daemons.role(event.fields.get("child", ""))
-        mine = (daemons.role(event.daemon) == "mcp") == (parent.role == "mcp")
+        role = daemons.get_role(event.fields.get("child", ""))
+        mine = (daemons.get_role(event.daemon) == "mcp") == (parent.role == "mcp")
         if mine and role in order:
             first.setdefault(role, event)
     asked = list(first.items())

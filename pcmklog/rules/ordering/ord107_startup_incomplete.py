@@ -215,7 +215,7 @@ def _timed_out(store: Store) -> Iterator[Start]:
 
 def _controllers(store: Store) -> Iterator[Row]:
     """The lives of controllers that did not join, up to their end or to the shutdown, with what they said."""
-    told = TimeIndex(event for event in store.events(*JOINING) if daemons.role(event.daemon) == "controller")
+    told = TimeIndex(event for event in store.events(*JOINING) if daemons.get_role(event.daemon) == "controller")
     stops = {run.id: run.stopping for run in read_runs(store) if run.stopping is not None}
     ends = {node.name: node.last_ts for node in store.table("node")}
     for run in (run for run in read_runs(store) if run.role == "controller"):

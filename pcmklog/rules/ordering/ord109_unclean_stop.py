@@ -30,7 +30,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.ordering._breaks import Break, nodes, parents
+from pcmklog.rules.ordering._breaks import Break, find_node_breaks, find_pacemakerd_breaks
 from pcmklog.store import Store
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
@@ -74,8 +74,8 @@ order by place, peer, abs(ts - last), id
 )
 def unclean_stop(store: Store) -> Iterator[Finding]:
     """Nodes first; the death of pacemakerd is told where it was not the whole node."""
-    gone = nodes(store)
-    ends = [*gone, *parents(store, gone)]
+    gone = find_node_breaks(store)
+    ends = [*gone, *find_pacemakerd_breaks(store, gone)]
     around = _around(store, ends[:MOST_AROUND])
     for place, found in enumerate(ends):
         yield Finding(

@@ -26,7 +26,7 @@ from math import inf
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Event, Finding
-from pcmklog.parsers.daemons import family
+from pcmklog.parsers.daemons import get_family
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
@@ -102,7 +102,7 @@ def _episodes(events: list[Event]) -> Iterator[tuple[list[Event], Event | None]]
 
 def _initial(event: Event) -> bool:
     """Whether this may be what Pacemaker writes when it connects to Corosync: a change names the membership."""
-    return family(event.daemon) == "pacemaker" and not event.fields.get("ring")
+    return get_family(event.daemon) == "pacemaker" and not event.fields.get("ring")
 
 
 def _closing(stops: PlannedStops, node: str, at: float, back: Event | None) -> bool:

@@ -5,8 +5,8 @@ import re
 NAMED = re.compile(r"\b(?:block|drbd):? (?P<name>[^\s:/]+)")
 
 
-def volume(device: str) -> str:
-    """`drbd0` of `block drbd0`, `r0` of `drbd r0/0 drbd0 node2`.
+def name_volume(device: str) -> str:
+    """Return `drbd0` for `block drbd0`, and `r0` for `drbd r0/0 drbd0 node2`.
 
     >>> volume("block drbd0"), volume("17:15:48 drbd r0/0 drbd0 node2"), volume("drbd0")
     ('drbd0', 'r0', 'drbd0')

@@ -26,7 +26,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.resources._drbd import volume
+from pcmklog.rules.resources._drbd import name_volume
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -52,7 +52,7 @@ def drbd_split_brain(store: Store) -> Iterator[Finding]:
     """What both sides report of one device is one finding."""
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(TOLD):
-        mine = groups.setdefault(volume(row.device), [])
+        mine = groups.setdefault(name_volume(row.device), [])
         near = next((group for group in mine if _near(group, row)), None)
         if near is not None:
             near.append(row)

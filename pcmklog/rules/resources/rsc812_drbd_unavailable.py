@@ -33,7 +33,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.status import AFTER_FACTS, facts_about, status_candidate, status_finding
-from pcmklog.rules.resources._drbd import volume
+from pcmklog.rules.resources._drbd import name_volume
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -62,7 +62,7 @@ def drbd_unavailable(store: Store) -> Iterator[Finding]:
     down = [event for event in store.events("drbd.connection") if event.fields.get("to") == "Disconnecting"]
     groups: dict[tuple[str | None, str, bool], list[list[Event]]] = {}
     for event in store.events(*LOST):
-        name, quorum = volume(event.fields.get("device", "")), event.kind == "drbd.quorum_lost"
+        name, quorum = name_volume(event.fields.get("device", "")), event.kind == "drbd.quorum_lost"
         if quorum and any(_same(event, other, name) and _near(event, other, ORDERLY) for other in down):
             continue
         mine = groups.setdefault((event.node, name, quorum), [])
@@ -80,7 +80,7 @@ def _changes(store: Store) -> Iterator[Finding]:
     """Changes of state, such as a connection or a promotion, that the peers did not answer in time."""
     groups: dict[tuple[str | None, str], list[Event]] = {}
     for event in store.events("drbd.change_aborted"):
-        groups.setdefault((event.node, volume(event.fields.get("device", ""))), []).append(event)
+        groups.setdefault((event.node, name_volume(event.fields.get("device", ""))), []).append(event)
     for (node, name), group in groups.items():
         first, last = group[0], group[-1]
         where = f" on {node}" if node else ""
@@ -105,7 +105,7 @@ def _connections(store: Store) -> Iterator[Finding]:
     parted = list(store.events("drbd.split_brain", "drbd.quorum_lost"))
     groups: dict[tuple[str | None, str], list[Event]] = {}
     for event in store.events("drbd.connection", "drbd.refused"):
-        name = volume(event.fields.get("device", ""))
+        name = name_volume(event.fields.get("device", ""))
         told = any(_same(event, other, name) and _near(event, other, EPISODE) for other in parted)  # that tells more
         if not told and (event.kind == "drbd.refused" or {event.fields.get("from"), event.fields.get("to")} & BROKEN):
             groups.setdefault((event.node, name), []).append(event)
@@ -135,7 +135,7 @@ def _connections(store: Store) -> Iterator[Finding]:
 
 
 def _same(event: Event, other: Event, name: str) -> bool:
-    return event.node == other.node and volume(other.fields.get("device", "")) == name
+    return event.node == other.node and name_volume(other.fields.get("device", "")) == name
 
 
 def _near(event: Event, other: Event, seconds: float) -> bool:

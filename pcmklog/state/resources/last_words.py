@@ -45,7 +45,7 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
 
 def _is_service_or_system(line: LogLine) -> bool:
     """Return whether a line is neither of a cluster daemon nor of an agent, `mysql(sql)`: those are the monitor."""
-    return daemons.role(line.program) in REPORTERS and "(" not in line.program
+    return daemons.get_role(line.program) in REPORTERS and "(" not in line.program
 
 
 def _reports(line: LogLine) -> bool:

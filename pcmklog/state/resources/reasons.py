@@ -28,7 +28,7 @@ CODE_NAME = re.compile(  # the name of a result, which is no reason
 )
 # Old agents log errors under the name of their service; those of rgmanager and the tasks of Proxmox HA under their
 # manager's.
-SCRIPTS = [name for name, role in daemons.names().items() if role == "script"]
+SCRIPTS = [name for name, role in daemons.get_roles().items() if role == "script"]
 BY_SCRIPT = f"""kind = 'pve.task_failed' or kind = 'log.unexplained' and (
   level <> 'warning' and daemon in {tuple(SCRIPTS)}
   or daemon in ('rgmanager', 'clurgmgrd', 'pve-ha-lrm') and not starts_with(text, '#'))"""

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from itertools import count
 
-from pcmklog.parsers.daemons import family
+from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
 from pcmklog.state.sequences.coverage import find_coverage
@@ -47,7 +47,7 @@ def derive_sequences(store: Store) -> None:
         correct_endings(runs, events, gaps)
         known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])
         nodes.append(known)
-        pacemaker |= any(family(event.daemon) == "pacemaker" for event in own)
+        pacemaker |= any(get_family(event.daemon) == "pacemaker" for event in own)
         writer.add_runs(runs, known.stacks)
         writer.add_boots(node, tracker.boots)
         writer.add_sequences(

@@ -47,7 +47,7 @@ class UnloggedChildren:
 
     def note_stop_request(self, event: Event) -> None:
         """Remember when a daemon was told to stop."""
-        self._asked[daemons.role(event.fields.get("child", ""))] = event.ts
+        self._asked[daemons.get_role(event.fields.get("child", ""))] = event.ts
 
     def end_all(self, runs: Iterable[DaemonRun], parent: DaemonRun, complete: Event) -> None:
         """End the daemons that are left at `Shutdown complete`: with their last line after they were told to stop."""

@@ -37,7 +37,7 @@ def complete_companions(
 ) -> list[DaemonRun]:
     """Add the milestones that these daemons logged to the runs of a node, and return the runs."""
     for event in events:
-        role = daemons.role(event.daemon) if event.kind in list_milestone_kinds() else ""
+        role = daemons.get_role(event.daemon) if event.kind in list_milestone_kinds() else ""
         for milestone, known in _load_milestones().get(role, {}).items():
             if event.kind in known:
                 _record_milestone(_find_run(runs, event, role, node, numbers), milestone, event)

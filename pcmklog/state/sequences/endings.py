@@ -42,7 +42,7 @@ def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Se
         if run.role == MCP and run.how == "lost" and (last := by_id.get(run.last_event or -1)) and _is_abort(last):
             run.signal = SIGABRT  # only systemd would have logged it
             run.end(last, "killed")
-    log = [event for event in events if event.ts is not None and daemons.role(event.daemon) == MESSAGING]
+    log = [event for event in events if event.ts is not None and daemons.get_role(event.daemon) == MESSAGING]
     starts = sorted(run.began for run in runs if run.role == MESSAGING and run.began is not None)
     for run in runs:
         if run.role == MESSAGING and "clients_lost" in run.events:

@@ -119,8 +119,8 @@ class _BootDetector:
 
 
 def _list_cluster_roles() -> list[str]:
-    names = (name for name in daemons.names() if daemons.family(name) in CLUSTER_FAMILIES)
-    return sorted({daemons.role(name) for name in names} - {"", "init_script"})
+    names = (name for name in daemons.get_roles() if daemons.get_family(name) in CLUSTER_FAMILIES)
+    return sorted({daemons.get_role(name) for name in names} - {"", "init_script"})
 
 
 def _time(event: Event) -> float:

@@ -226,7 +226,7 @@ def _is_step(model: StepModel, event: Event, sequence: NodeSequence) -> bool:
         return False
     if model.daemon and event.daemon not in model.daemon:
         return False
-    if model.each_child and not daemons.role(event.fields.get("child", "")):
+    if model.each_child and not daemons.get_role(event.fields.get("child", "")):
         return False
     return all(event.fields.get(name) in values for name, values in model.field.items())
 
@@ -305,7 +305,7 @@ def _check_missing(sequence: NodeSequence, models: Sequence[StepModel], first: d
             continue
         if model.each_child:
             if any(step.step.startswith(model.step.split("<")[0]) for step in sequence.steps):
-                roles = {daemons.role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
+                roles = {daemons.get_role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
                 sequence.deviations.extend(
                     Deviation("missing", model.step.replace("<child>", role))
                     for role in _get_child_order(sequence)
@@ -343,7 +343,7 @@ def _check_child_order(sequence: NodeSequence) -> None:
     place = {role: n for n, role in enumerate(order)}
     known: list[tuple[int, ObservedStep]] = []
     for step in seen:
-        rank = place.get(daemons.role(step.step.removeprefix(prefix)))
+        rank = place.get(daemons.get_role(step.step.removeprefix(prefix)))
         if rank is None or any(rank == other for other, _ in known):
             continue
         if known and rank < max(known, key=lambda k: k[0])[0]:

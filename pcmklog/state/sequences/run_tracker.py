@@ -68,7 +68,9 @@ class RunTracker:
     def track(self, events: Iterable[Event]) -> list[DaemonRun]:
         """Return all runs on the node in the order of their start."""
         events = [event for event in events if event.kind != CONFIG_CHECKED]
-        self.last_logged = {event.pid: event.ts or 0.0 for event in events if daemons.role(event.daemon) == MESSAGING}
+        self.last_logged = {
+            event.pid: event.ts or 0.0 for event in events if daemons.get_role(event.daemon) == MESSAGING
+        }
         self.children = UnloggedChildren(events)
         for event in events:
             handler = self.HANDLERS.get(event.kind)
@@ -91,7 +93,7 @@ class RunTracker:
 
     def _record_activity(self, event: Event) -> None:
         """Take a line as a sign that its daemon runs."""
-        role = daemons.role(event.daemon)
+        role = daemons.get_role(event.daemon)
         if not role or role in ("systemd", "kernel", "syslog", "journal", "time", "init_script"):
             return
         run = self.current.get(role)
@@ -149,7 +151,7 @@ class RunTracker:
             self._booted(event)
 
     def _other_started(self, event: Event) -> None:
-        role = daemons.role(event.daemon)
+        role = daemons.get_role(event.daemon)
         self._end_silently(role)
         self._begin_run(event, event.daemon, role, event.pid)
 
@@ -250,7 +252,7 @@ class RunTracker:
             self.attempt.events["began"] = event.id
 
     def _mcp_waits(self, event: Event) -> None:
-        if daemons.role(event.daemon) != MCP:  # a child that connects anew
+        if daemons.get_role(event.daemon) != MCP:  # a child that connects anew
             return
         if self.attempt is None and not self._is_mcp_alive(event):
             self._mcp_invoked(event)
@@ -346,7 +348,7 @@ class RunTracker:
 
     def _parse_child(self, event: Event) -> tuple[str, str, int | None]:
         child = event.fields.get("child", "")
-        return child, daemons.role(child), parse_int(event.fields.get("pid"))
+        return child, daemons.get_role(child), parse_int(event.fields.get("pid"))
 
     def _forked(self, event: Event) -> None:
         child, role, pid = self._parse_child(event)

@@ -50,7 +50,7 @@ def _name_component(daemon: str, subsystem: str) -> str:
 
     DLM runs with CMAN and without it, the log daemon of Heartbeat with Corosync too.
     """
-    role, family = daemons.role(daemon), daemons.family(daemon)
+    role, family = daemons.get_role(daemon), daemons.get_family(daemon)
     if subsystem in ENGINES:
         return ENGINES[subsystem]
     if role in ("remote", "dlm", "clvmd", "logd"):

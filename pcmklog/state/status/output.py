@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.ingest.files.blocks import plain
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
 from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.store import Row, Store
 
@@ -84,7 +84,9 @@ def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
 
     chunks = store.rows(CHUNKS, source.id)
     for run in _select_marked_runs(chunks) if source.large else [chunks]:
-        text = plain(b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run))
+        text = strip_terminal_codes(
+            b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run)
+        )
         if status.is_status(text):
             yield from status.find(status.bare(text).decode("utf-8", "replace").split("\n"), run[0].first_line)
         if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):

@@ -72,7 +72,7 @@
     return element;
   }
 
-  /* Writes out what cannot be seen or turns the direction of writing, as `wording.tame` does. */
+  /* Writes out what cannot be seen or turns the direction of writing, as `wording.escape_controls` does. */
   const tame = (text) => text.replace(/(?![\t\n])[\p{C}\p{Zl}\p{Zp}]/gu, (letter) => {
     const code = letter.codePointAt(0), [prefix, digits] = code <= 0xff ? ["x", 2] : code <= 0xffff ? ["u", 4] : ["U", 8];
     return `\\${prefix}${code.toString(16).padStart(digits, "0")}`;

@@ -163,4 +163,4 @@ def _name_level(found: re.Match[str] | None) -> str:
 
 @lru_cache(maxsize=256)
 def _is_pacemaker(program: str) -> bool:
-    return bool(daemons.role(program)) and daemons.family(program) == "pacemaker"
+    return bool(daemons.get_role(program)) and daemons.get_family(program) == "pacemaker"
