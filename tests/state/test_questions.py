@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.state.questions.answers import LogRequest
-from pcmklog.state.questions.failed import failed_resources
+from pcmklog.state.questions.failed import explain_failed_operations
 from pcmklog.state.questions.lost import list_node_cases
 from tests.support.cluster_logs import daemon, fenced, files, healthy, ring, started
 from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_stop
@@ -49,7 +49,7 @@ def test_a_failed_resource_has_six_answers(tmp_path):
         daemon(41, "schedulerd", "Calculated transition 8, saving inputs in /var/lib/pacemaker/pe-input-8.bz2"),
         started(42, "node2"),
     ]
-    (case,), _ = failed_resources(loaded(tmp_path, files([*healthy(), *said])))
+    (case,), _ = explain_failed_operations(loaded(tmp_path, files([*healthy(), *said])))
     told = answers(case)
     assert told["Which operation failed?"].text == "start of vip."
     assert "OCF_ERR_GENERIC" in told["What was the result?"].text
@@ -64,7 +64,7 @@ def test_an_action_that_is_told_by_its_number_has_the_name_of_its_operation(tmp_
         daemon(40, "controld", "Action 6 (vip_monitor_0) on node2 failed (target: 7 vs. rc: 0): Error"),
         daemon(41, "controld", "Action 11 (vip_start_0) on node2 failed (target: 0 vs. rc: 1): Error"),
     ]
-    found, _ = failed_resources(loaded(tmp_path, files([*healthy(), *said])))
+    found, _ = explain_failed_operations(loaded(tmp_path, files([*healthy(), *said])))
     assert [answers(case)["Which operation failed?"].text for case in found] == ["start of vip."]
 
 

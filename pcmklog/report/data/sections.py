@@ -8,7 +8,7 @@ from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
-from pcmklog.state.questions.failed import failed_resources
+from pcmklog.state.questions.failed import explain_failed_operations
 from pcmklog.state.questions.lost import list_evidence, list_node_cases
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
@@ -47,7 +47,7 @@ MARKED_KINDS = (
 def build_activity_keys(store: Store, findings: Sequence[Finding]) -> Section:
     """Return the report keys `state`, `invariants`, `fencing`, `operations` and `questions`."""
     nodes, more_nodes = list_node_cases(store)
-    resources, more_resources = failed_resources(store)
+    resources, more_resources = explain_failed_operations(store)
     cases = sorted([*nodes, *resources], key=lambda case: (case.ts is None, case.ts or 0.0, case.kind))
     prove = _prover(store, cases)
     states = sort_rows((row for row in store.table("state") if row.proof is not None), "node", "aspect")

@@ -162,7 +162,7 @@ def _list_caused_moves(plan: Transition, node: str, *, loss: bool) -> Iterator[M
 
 
 def _build_move_row(number: int, n: int, move: Move, results: Results) -> dict[str, object]:
-    done = results.of(move, move.ts + REACTION_S)
+    done = results.find_outcome(move, move.ts + REACTION_S)
     return {
         "operation": number,
         "n": n,

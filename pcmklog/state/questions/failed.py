@@ -28,11 +28,11 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, dated, listing, times
 
-EPISODE = 300.0  # seconds without a further failure that end an episode
-REACTION = 120.0  # seconds in which the scheduler reacts
-RECOVERY = 3600.0
-SOON = 20.0  # seconds that a recovery may take to show
-MOST = 20
+EPISODE_GAP_S = 300.0  # seconds without a further failure that end an episode
+REACTION_S = 120.0  # seconds in which the scheduler reacts
+RECOVERY_S = 3600.0
+SOON_S = 20.0  # seconds that a recovery may take to show
+MAX_CASES = 20
 DETAIL_LOGS = ("pacemaker11", "pacemaker2")  # formats
 # Exit codes of agents, as the OCF standard and Pacemaker name them.
 OCF = {
@@ -55,11 +55,11 @@ OCF = {
     198: ("PCMK_OCF_TIMEOUT", "timed out"),
 }
 CODE = re.compile(r"\brc=(\d+)|exit-status=(\d+)|rc: (\d+)")
-TOLD = """
+RESULT_LINES = """
 select id, kind, node, text, fields->>'rc' as rc, fields->>'result' as result from event
 where id in (select unnest(?::bigint[])) order by id
 """
-SAID = """
+AGENT_OUTPUT = """
 select e.id, e.ts, e.node, e.fields->>'text' as said, o.name, if(o.task = 'probe', 'monitor', o.task) as task
 from resource_operation o join event e on e.id = o.event
 where o.stage = 'output' and e.ts is not null order by e.ts, e.id
@@ -70,12 +70,12 @@ select id, ts, fields->>'rsc' as rsc, fields->>'node' as node from event where k
 """
 
 
-class Facts:
+class _Facts:
     """What is asked of all failures alike, read once."""
 
     def __init__(self, store: Store) -> None:
         self.store = store
-        self.said = store.rows(SAID)
+        self.said = store.rows(AGENT_OUTPUT)
         self.plans: list[Transition] = list_transitions(store)
         self.results = Results(store)
         self.fenced = store.rows(FENCED)
@@ -83,27 +83,27 @@ class Facts:
         self.covered = find_coverage(store)
 
 
-def failed_resources(store: Store) -> tuple[list[Case], int]:
-    """The cases in order of time, and how many more there were."""
+def explain_failed_operations(store: Store) -> tuple[list[Case], int]:
+    """Return the answers for each series of failures in order of time, and how many series were left out."""
     groups: dict[tuple[str, str, str], list[list[Failure]]] = {}
     for failure in find_failures(store):
         mine = groups.setdefault((failure.node, failure.rsc, failure.task), [])
         last = mine[-1][-1].ts if mine else None
-        if mine and (failure.ts is None or last is None or failure.ts - last < EPISODE):
+        if mine and (failure.ts is None or last is None or failure.ts - last < EPISODE_GAP_S):
             mine[-1].append(failure)
         else:
             mine.append([failure])
     found = sorted(
         (group for mine in groups.values() for group in mine), key=lambda g: (g[0].ts is None, g[0].ts or 0.0)
     )
-    facts = Facts(store) if found else None
-    cases = [_case(facts, group) for group in found[:MOST]] if facts is not None else []
-    return cases, max(0, len(found) - MOST)
+    facts = _Facts(store) if found else None
+    cases = [_build_case(facts, group) for group in found[:MAX_CASES]] if facts is not None else []
+    return cases, max(0, len(found) - MAX_CASES)
 
 
-def _case(facts: Facts, group: list[Failure]) -> Case:
+def _build_case(facts: _Facts, group: list[Failure]) -> Case:
     first = group[0]
-    told = facts.store.rows(TOLD, list(first.events))
+    told = facts.store.rows(RESULT_LINES, list(first.events))
     own = (first.events[0],)
     count = f", {times(len(group))} until {clock(group[-1].ts)}" if len(group) > 1 else ""
     operation = f"{first.task if first.is_task_read else 'an operation'} of {first.rsc}"
@@ -112,20 +112,22 @@ def _case(facts: Facts, group: list[Failure]) -> Case:
         Answer("Which operation failed?", YES if first.is_task_read else UNKNOWN, f"{operation}{doubt}.", own),
         Answer("On which node?", YES, f"{first.node}.", own),
         Answer("When?", YES, f"{first.when.capitalize()}{count}.", tuple(f.events[0] for f in group[:4])),
-        _result(first, told),
-        _printed(facts, first),
-        _done(facts, first),
+        _answer_result(first, told),
+        _answer_output(facts, first),
+        _answer_recovery(facts, first),
     )
     title = f"{operation} failed on {first.node} {first.when}{count}"
     return Case("resource", first.rsc, first.node, first.ts, dated(title), answers)
 
 
-def _result(failure: Failure, told: list[Row]) -> Answer:
+def _answer_result(failure: Failure, told: list[Row]) -> Answer:
     question = "What was the result?"
     proof = failure.events[:1]
     if failure.timed_out:
         return Answer(question, YES, f"It timed out{f': {failure.reason}' if failure.reason else ''}.", proof)
-    rc = next((int(code) for row in told for code in (row.rc, _code(row.text)) if code and code.isdigit()), None)
+    rc = next(
+        (int(code) for row in told for code in (row.rc, _parse_exit_code(row.text)) if code and code.isdigit()), None
+    )
     if rc is not None:
         name, meaning = OCF.get(rc, ("no OCF code", "specific to the agent"))
         reason = f": {failure.reason}" if failure.reason else ""
@@ -136,12 +138,12 @@ def _result(failure: Failure, told: list[Row]) -> Answer:
                       request_logs(failure.node, failure.ts))  # fmt: skip
 
 
-def _code(text: str) -> str | None:
+def _parse_exit_code(text: str) -> str | None:
     match = CODE.search(text)
     return next((code for code in match.groups() if code), None) if match else None
 
 
-def _printed(facts: Facts, failure: Failure) -> Answer:
+def _answer_output(facts: _Facts, failure: Failure) -> Answer:
     question = "What did the agent print?"
     if failure.task == DECLARED:
         return Answer(question, NO, "No agent ran: the failure was declared from outside.", failure.events[:1])
@@ -154,11 +156,11 @@ def _printed(facts: Facts, failure: Failure) -> Answer:
         return Answer(question, YES, text, tuple(row.id for row in near[-3:]))
     if failure.quoted or (failure.reason and not failure.timed_out):
         return Answer(question, YES, f"It gave this reason: {failure.reason}.", failure.events[:1])
-    return _not_printed(facts, failure, question, task)
+    return _answer_missing_output(facts, failure, question, task)
 
 
-def _not_printed(facts: Facts, failure: Failure, question: str, task: str) -> Answer:
-    """Where the output would be, on this stack."""
+def _answer_missing_output(facts: _Facts, failure: Failure, question: str, task: str) -> Answer:
+    """Say where the output would be, on this stack."""
     if _has_detail_log(facts.store, failure):
         return Answer(question, NO, f"pacemaker.log of {failure.node} has no output of this operation.")
     missing, stack = "output of the agent", find_stack(facts.store)
@@ -181,30 +183,30 @@ def _has_detail_log(store: Store, failure: Failure) -> bool:
     return failure.ts is not None and any(first <= failure.ts <= last for first, last in spans)
 
 
-def _done(facts: Facts, failure: Failure) -> Answer:
+def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:
     question = "What did the cluster do, and was the resource recovered?"
     if failure.ts is None:
         return Answer(question, UNKNOWN, "Not in this log: the failure has no timestamp.")
     proofs: list[int] = []
     did: list[str] = []
-    move = _reaction(facts, failure, proofs)
+    move = _find_reaction(facts, failure, proofs)
     if move is not None:
-        did.append(f"the scheduler planned to {_doing(move)}")
+        did.append(f"the scheduler planned to {_describe_move(move)}")
     banned = next((row for row in facts.banned if (row.rsc, row.node) == (failure.rsc, failure.node)
-                   and row.ts is not None and -2 <= row.ts - failure.ts <= REACTION), None)  # fmt: skip
+                   and row.ts is not None and -2 <= row.ts - failure.ts <= REACTION_S), None)  # fmt: skip
     if banned is not None:
         did.append(f"it can no longer run on {failure.node}")
         proofs.append(banned.id)
     fence = next((row for row in facts.fenced if row.target == failure.node and failure.rsc in (row.reason or "")
-                  and -2 <= row.wanted - failure.ts <= REACTION), None)  # fmt: skip
+                  and -2 <= row.wanted - failure.ts <= REACTION_S), None)  # fmt: skip
     if fence is not None:
         did.append(f"{failure.node} was to be fenced ({fence.outcome})")
         proofs.extend(fence.events[-1:])
-    again = _again(facts, failure)
+    again = _find_next_start(facts, failure)
     if again is not None:
         did.append(f"it was started on {again.node} at {clock(again.ts)}")
         proofs.append(again.id)
-    if again is None and not facts.covered.covers(failure.ts, SOON):
+    if again is None and not facts.covered.covers(failure.ts, SOON_S):
         known = f"{listing(did)}; " if did else ""
         return Answer(question, UNKNOWN, f"{known[:1].upper()}{known[1:]}the log ends here.", tuple(proofs))
     if did:
@@ -216,12 +218,12 @@ def _done(facts: Facts, failure: Failure) -> Answer:
     return Answer(question, NO, "No recovery was scheduled, and there is no later start in this log.")
 
 
-def _reaction(facts: Facts, failure: Failure, proofs: list[int]) -> Move | None:
+def _find_reaction(facts: _Facts, failure: Failure, proofs: list[int]) -> Move | None:
     for plan in facts.plans:
         if (
             failure.ts is not None
             and (failure.ts, failure.events[0]) < (plan.ts, plan.event or 0)
-            and (plan.ts - failure.ts <= REACTION)
+            and (plan.ts - failure.ts <= REACTION_S)
         ):
             for move in plan.moves:
                 if strip_instance(move.resource) == failure.rsc:
@@ -230,7 +232,7 @@ def _reaction(facts: Facts, failure: Failure, proofs: list[int]) -> Move | None:
     return None
 
 
-def _doing(move: Move) -> str:
+def _describe_move(move: Move) -> str:
     if move.action == "move":
         return f"move it from {move.source} to {move.target}"
     where = move.target or move.source
@@ -238,9 +240,11 @@ def _doing(move: Move) -> str:
     return f"{move.action} it on {where}{to}"
 
 
-def _again(facts: Facts, failure: Failure) -> Row | None:
-    """The first start, anywhere, after the failure."""
+def _find_next_start(facts: _Facts, failure: Failure) -> Row | None:
+    """Return the first start, anywhere, after the failure."""
     ts = failure.ts if failure.ts is not None else float("inf")
     places = (rows for (rsc, _), rows in facts.results.by_place.items() if rsc == failure.rsc)
-    starts = (row for rows in places for row in rows if row.ok and row.task == "start" and ts <= row.ts < ts + RECOVERY)
+    starts = (
+        row for rows in places for row in rows if row.ok and row.task == "start" and ts <= row.ts < ts + RECOVERY_S
+    )
     return min(starts, key=lambda row: (row.ts, row.id), default=None)

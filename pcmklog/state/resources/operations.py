@@ -79,7 +79,7 @@ class Results:
         for row in select_operations(store, f"{condition} and ts between ? and ?", since, until):
             self.by_place.setdefault((row.name, row.node), []).append(row)
 
-    def of(self, planned: Move, until: float) -> ResourceOperation | None:
+    def find_outcome(self, planned: Move, until: float) -> ResourceOperation | None:
         """Return the first result that completes a planned action, or None if there is none up to a time."""
         tasks = FINAL_TASKS.get(planned.action, ("start", "migrate_from"))
         rows = self.by_place.get((planned.resource, planned.target or planned.source or ""), ())

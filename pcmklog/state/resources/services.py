@@ -358,7 +358,7 @@ class _Tracker:
 
 
 def fill_services(store: Store) -> None:
-    """Fill `service`, `outage` and `resource_run`."""
+    """Fill the tables `service`, `outage` and `resource_run`."""
     tracker = _Tracker(store)
     tracker.follow()
     if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
