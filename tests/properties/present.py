@@ -9,7 +9,7 @@ from pcmklog.query.why.bundle import ask_bundle
 from tests.properties.reductions import list_paths
 from tests.properties.state import list_bundles
 
-APART = ("separated", "booted")
+APART = ("separated",)
 """Such a node has not rejoined the others, and may yet be online in a cluster of its own."""
 RUNS = ("running", "not promoted")
 SAME_STATES = {

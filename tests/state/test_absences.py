@@ -1,6 +1,7 @@
 """The table `absence`, and that questions, fail-overs and the state at the end agree with it."""
 
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.questions.lost import list_node_cases
 from tests.support.cluster_logs import LATE, daemon, fenced, files, healthy, ring
@@ -121,3 +122,35 @@ def test_nodes_of_heartbeat_that_lose_each_other_are_separated_and_not_down(tmp_
     assert {node: one.state for node, one in find_node_states(store).items()} == dict.fromkeys(
         ("web1", "web2"), "separated"
     )
+
+
+FENCING_OF_NODE2 = [
+    "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
+    "01:00 corosync[40]: [TOTEM ] A processor failed, forming new configuration.",
+    "01:02 corosync[40]: [QUORUM] Members[1]: 1",
+    "01:02 fenced[38]: fencing node node2",
+    "01:20 fenced[38]: fence node2 success",
+    "09:00 corosync[40]: [QUORUM] Members[1]: 1",
+]
+
+
+def test_a_node_whose_last_line_is_the_loss_of_its_network_may_have_run_until_its_fencing(tmp_path):
+    node2 = [
+        "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
+        "00:58 kernel: bonding: bond0: link status definitely down for interface eth0, disabling it",
+    ]
+    (loss,) = find_node_losses(load_syslog(tmp_path, node1=FENCING_OF_NODE2, node2=node2))
+    assert (loss.onset.earliest - TEN, loss.onset.latest - TEN) == (58, 80)
+
+
+def test_a_node_that_started_its_cluster_software_after_the_boot_and_stays_alone_is_separated(tmp_path):
+    node2 = [
+        "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
+        "02:00 kernel: Linux version 6.1.0-13-amd64 (root@build)",
+        "02:10 corosync[41]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        "02:11 corosync[41]: [QUORUM] Members[1]: 2",
+    ]
+    started = "02:12 pacemakerd[61]: notice: Starting Pacemaker 2.1.5"
+    for name, lines, state in (("corosync", node2, "booted"), ("both", [*node2, started], "separated")):
+        store = load_syslog(tmp_path / name, node1=FENCING_OF_NODE2, node2=lines)
+        assert find_node_states(store)["node2"].state == state

@@ -140,6 +140,7 @@ class _LossDater:
         self._rings = TimeIndex(store.events("totem.membership_formed", "plugin.membership_stable"))
         self._startups = TimeIndex(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
         self._survivals = TimeIndex(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
+        self._link_losses = TimeIndex(store.events("kernel.link_down"))
         runs = [run for run in read_runs(store) if run.role in MANAGER_ROLES]
         self._minders = TimeIndex(add_columns(run, ts=run.last) for run in runs)
         states = store.events("node.state", "node.status")
@@ -158,13 +159,16 @@ class _LossDater:
         missed = silence.by if silence else noticed  # a later line shows that the node outlived its loss
         last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
         is_planned = bool(row and row.is_planned)
-        if missed is not None and not is_planned and not self._has_survived(node, missed, last):
+        is_cut_off = off is not None and self._was_cut_off(node, missed, last)
+        if missed is not None and not is_planned and not is_cut_off and not self._has_survived(node, missed, last):
             onset = self._date_silence(signs, silence, missed, last)
             since = max(onset.ts, coalesce(last, -inf))
         elif off is not None and not (row and is_planned and off - row.ts > FENCING_S):
             onset = self._date_reset(signs, off, last)
             since = coalesce(onset.earliest, onset.ts)
-            if silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
+            if is_cut_off:  # so were its clients
+                onset = onset._replace(earliest=last)
+            elif silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
                 # It lost its peers as they lost it: clients may have been cut off as well.
                 onset = onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
         else:
@@ -186,6 +190,12 @@ class _LossDater:
             return False
         slack = SLACK_S + self._errors.get(node, 0.0)
         return last > missed + slack or self._survivals.has(node, last - REBOOT_S, last)
+
+    def _was_cut_off(self, node: str, missed: float | None, last: float | None) -> bool:
+        """Return whether the log of a node ends with the loss of its network, which explains why it was missed."""
+        if missed is None or last is None or abs(missed - last) > CONSENSUS_S:
+            return False
+        return self._link_losses.has(node, last - SLACK_S, last)
 
     def _find_noticed(self, signs: _Signs) -> float | None:
         """Return when the cluster found that the node was gone; None if it was fenced as a member."""

@@ -45,7 +45,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
             if is_online and fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S:
                 found[node] = NodeState(node, "member", absence)
             else:
-                found[node] = _describe_absent(store, absence, corosync)
+                found[node] = _describe_absent(store, absence, corosync, pacemaker)
         elif pacemaker and pacemaker.how != "running" and not _is_controller_alive(runs[node, "controller"], pacemaker):
             found[node] = NodeState(node, "no pacemaker", absence, coalesce(pacemaker.ended, pacemaker.last))
         elif absence:
@@ -58,12 +58,17 @@ def _is_controller_alive(controllers: list[DaemonRunRow], pacemakerd: DaemonRunR
     return pacemakerd.how != "stopped" and any(run.how == "running" for run in controllers[-1:])
 
 
-def _describe_absent(store: Store, absence: Absence, corosync: DaemonRunRow | None) -> NodeState:
+def _describe_absent(
+    store: Store, absence: Absence, corosync: DaemonRunRow | None, pacemaker: DaemonRunRow | None
+) -> NodeState:
     """Return the state of a node that has not rejoined."""
     node = absence.node
     others = (one.last_ts for one in store.table("node") if one.name != node and one.last_ts is not None)
     if absence.booted is not None:
-        return NodeState(node, "booted", absence)
+        since = absence.booted - REBOOT_S
+        runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
+        is_alone = all(runs) and node in group_intervals(store, "members")
+        return NodeState(node, "separated" if is_alone else "booted", absence)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
             is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in group_intervals(
