@@ -20,7 +20,7 @@ from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
 from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.catalog.proofread import proofread
+from pcmklog.ingest.catalog.proofread import check_user_templates
 from pcmklog.ingest.files.read import Progress, read_bundle
 from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_names, nodes, releases
 from pcmklog.ingest.time import alignment, dates, display
@@ -145,7 +145,7 @@ def load_messages(folders: Sequence[Path] = ()) -> Catalog:
     """Load the built-in message catalogue and the user's message files, which are validated."""
     catalog = Catalog.load(folders)
     if folders:
-        proofread(catalog)
+        check_user_templates(catalog)
     return catalog
 
 

@@ -74,7 +74,10 @@ whether a blank follows it in all."""
 
 @dataclass(frozen=True)
 class Template:
-    """One wording of one message.  `rank` is the length of all its literal text; the highest that fits is meant."""
+    """A pattern for one wording of a known log message, with placeholders for its fields.
+
+    `rank` is the length of all its literal text; of the templates that match, the highest wins.
+    """
 
     id: int
     kind: str
@@ -152,7 +155,7 @@ class Template:
 
 @dataclass(frozen=True, eq=False)  # by identity, so that it is a cheap key of caches
 class Catalog:
-    """All templates, in the order of the files; among equals the earlier one is meant."""
+    """All message templates, in the order of their files; of equal matches the earlier one wins."""
 
     templates: tuple[Template, ...]
 
@@ -250,14 +253,14 @@ def _fingerprint_file(file: Traversable) -> tuple[int, int]:
 
 
 def is_plain(text: bytes) -> bool:
-    """Whether the words of a text have one blank between them, and no reason behind them, as in nearly all messages."""
+    """Return whether a message has single spaces between its words and no appended reason, as nearly all do."""
     # `in` tries a byte string as a number first, which takes longer than to look for it.
     spaced = text.find(b"  ") >= 0 or ord("\t") in text or ord("\r") in text or text.find(b"#01") >= 0
     return not (spaced or (ord("(") in text and REASONED.search(text)))
 
 
-def literals(text: str) -> list[str]:
-    """The runs of a template that stand in the log as they are: between holes and wide blanks."""
+def list_literals(text: str) -> list[str]:
+    """Return the literal parts of a template: the text between its placeholders and runs of white space."""
     return [run for part in HOLE.split(text)[::3] for run in BLANKS.split(part.strip(" \t")) if run]
 
 
@@ -408,7 +411,7 @@ def _runs(text: str, detail: str, where: str) -> list[str]:
     names = [name for name, _ in HOLE.findall(f"{text} {detail}")]
     if len(names) != len(set(names)):
         _reject_entry(where, f"two holes with the same name in {text!r}")
-    runs = literals(text)
+    runs = list_literals(text)
     if not runs:
         _reject_entry(where, f"no literal text in {text!r}" if text else "no template")
     return runs

@@ -17,15 +17,18 @@ from pcmklog.words import ranges
 FILLING = {"int": "7", "word": "vip", None: "some text"}
 
 
-def proofread(catalog: Catalog) -> None:
-    """Raise PcmklogError with one sentence for the first mistake in the user's entries."""
+def check_user_templates(catalog: Catalog) -> None:
+    """Raise PcmklogError, with one sentence, for the first mistake in the user's message templates."""
     own = [template for template in catalog.templates if template.user]
     for mistake in find_mistakes(own, catalog.templates):
         raise PcmklogError(f"the message file {mistake}")
 
 
 def find_mistakes(checked: list[Template], all_: tuple[Template, ...]) -> Iterator[str]:
-    """Yield what is wrong with `checked` among all templates: `own.toml, entry 2 (some.event) is wrong: ...`."""
+    """Yield a sentence for each faulty template in `checked`, which is compared with all templates.
+
+    For example `own.toml, entry 2 (some.event) is wrong: ...`.
+    """
     by_literal: dict[bytes, list[Template]] = defaultdict(list)
     for template in all_:
         by_literal[template.literal].append(template)

@@ -37,8 +37,8 @@ FEW = 12  # lines in which no width shows at which they were wrapped
 ANYTHING = {None: ".+?", "int": r"-?\d+", "word": r"[^ \t]+?"}
 
 
-class Begun(NamedTuple):
-    """A template of which a text may be the beginning, how many of its letters are there, and the rest if known."""
+class PrefixMatch(NamedTuple):
+    """A template whose beginning matches a truncated message, with the letters matched and the rest if known."""
 
     letters: int
     template: Template
@@ -47,8 +47,8 @@ class Begun(NamedTuple):
     name: bool = False  # whether that is the beginning of a name
 
 
-class Completer:
-    """Knows the templates by their first letters."""
+class MessageCompleter:
+    """Completes truncated log messages from the templates, which it indexes by their first letters."""
 
     def __init__(self, catalog: Catalog, heads: HeadParser) -> None:
         self.catalog = catalog
@@ -153,7 +153,7 @@ def _group_by_beginning(catalog: Catalog) -> dict[str, list[Template]]:
     return dict(groups)
 
 
-def _match_beginning(template: Template, text: str) -> Begun | None:
+def _match_beginning(template: Template, text: str) -> PrefixMatch | None:
     """Return how far a text is the beginning of a message; the holes before its end must be complete."""
     first = _get_first_word(template.text)
     if first not in text and not _ends_inside(text, first):
@@ -165,7 +165,9 @@ def _match_beginning(template: Template, text: str) -> Begun | None:
         for known in range(min(len(word), len(text)), 0 if number else KNOWN - 1, -1):
             if text.endswith(word[:known]) and _compile(before[number]).fullmatch(text, 0, len(text) - known):
                 sure = known >= SURE or not number
-                best = Begun(letters + known, template, _fill_optional_holes(tails[number][known:]) if sure else None)
+                best = PrefixMatch(
+                    letters + known, template, _fill_optional_holes(tails[number][known:]) if sure else None
+                )
                 break
         if word not in text:  # nor does anything behind it fit, and most expressions need not be compiled
             break
@@ -175,7 +177,7 @@ def _match_beginning(template: Template, text: str) -> Begun | None:
         if _compile(before[number + 1]).fullmatch(text):
             value = text[text.rfind(word) + len(word) :]
             tail = tails[number][len(word) :]
-            best = Begun(letters, template, _fill_optional_holes(tail), value, bool(NAMES.match(tail)))
+            best = PrefixMatch(letters, template, _fill_optional_holes(tail), value, bool(NAMES.match(tail)))
     return best
 
 

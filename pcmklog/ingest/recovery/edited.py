@@ -36,8 +36,8 @@ DETAILS = frozenset(
 )  # fmt: skip
 
 
-class Reading(NamedTuple):
-    """How a line fits a template: the words that both have, and the words and holes that only the template has."""
+class TemplateMatch(NamedTuple):
+    """How a line matches a template: the words in both, and the words and placeholders that the line lacks."""
 
     same: tuple[str, ...] = ()
     words: tuple[str, ...] = ()
@@ -61,8 +61,11 @@ class Reading(NamedTuple):
         return enough and not any(re.fullmatch(VERDICTS, word) for word in self.words)
 
 
-class Edited:
-    """Knows the templates by their first word, once a line asks for that."""
+class EditedMessageMatcher:
+    """Matches messages that a person shortened, masked or retyped against the templates.
+
+    The templates are indexed by their first word when the first line is looked up.
+    """
 
     def __init__(self, templates: Iterable[Template]) -> None:
         self._templates = templates
@@ -88,7 +91,7 @@ class Edited:
             return None
         return next(((template, text.rstrip(":"), dict(one.fields)) for one, template, text in fits if one.sure), None)
 
-    def _match_templates(self, head: Head, text: str) -> Iterator[tuple[Template, Reading]]:
+    def _match_templates(self, head: Head, text: str) -> Iterator[tuple[Template, TemplateMatch]]:
         tokens = [*re.finditer(PIECE, re.sub(CUT, "", text))]
         words = dict.fromkeys(token[0].lower() for token in tokens)
         for word in words if len(tokens) <= MAX_TOKENS else ():
@@ -98,7 +101,7 @@ class Edited:
                     yield template, reading
 
 
-def _count_missing(reading: Reading) -> int:
+def _count_missing(reading: TemplateMatch) -> int:
     return len(reading.words) + len(reading.holes)
 
 
@@ -117,11 +120,13 @@ class _Line:
         self.steps = steps
         self.read = cache(self._align)
 
-    def _align(self, at: int, step: int) -> Reading | None:
+    def _align(self, at: int, step: int) -> TemplateMatch | None:
         """Return the best alignment of the line from one word on with the template from one step on."""
         rest = self.steps[step:]
         if at == len(self.tokens):
-            return Reading((), tuple(name for name, hole in rest if not hole), tuple(n for n, hole in rest if hole))
+            return TemplateMatch(
+                (), tuple(name for name, hole in rest if not hole), tuple(n for n, hole in rest if hole)
+            )
         if not rest:
             return None
         ways = (
@@ -130,7 +135,7 @@ class _Line:
         )
         return max(ways, key=lambda one: (one.letters, -_count_missing(one)), default=None)
 
-    def _align_word(self, at: int, step: int) -> Iterator[Reading]:
+    def _align_word(self, at: int, step: int) -> Iterator[TemplateMatch]:
         word, wanted = self.tokens[at][0].lower(), self.steps[step][0]
         if word == wanted and (rest := self.read(at + 1, step + 1)):
             yield rest._replace(same=(word, *rest.same))
@@ -139,14 +144,14 @@ class _Line:
         if word in FILLERS and (rest := self.read(at + 1, step)):
             yield rest
 
-    def _skip_detail(self, at: int, step: int) -> Iterator[Reading]:
+    def _skip_detail(self, at: int, step: int) -> Iterator[TemplateMatch]:
         """Skip a detail with the word that announces it: `for <client>`, `pid=<pid>`."""
         match self.steps[step : step + 2]:
             case [(word, ""), (name, hole)] if step and hole and name in DETAILS and not re.fullmatch(VERDICTS, word):
                 if rest := self.read(at, step + 2):
                     yield rest._replace(words=(word, *rest.words), holes=(name, *rest.holes))
 
-    def _align_hole(self, at: int, step: int) -> Iterator[Reading]:
+    def _align_hole(self, at: int, step: int) -> Iterator[TemplateMatch]:
         """Fill a hole with one word; only a reason or result takes more, since any text could hide a `not`."""
         name, hole = self.steps[step]
         text, begin = self.tokens[at].string, self.tokens[at].start()

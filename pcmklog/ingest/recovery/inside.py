@@ -19,7 +19,7 @@ BLANK = re.compile(r"[ \t]+")
 
 
 def find_message(line: bytes, templates: Iterable[Template]) -> tuple[int, int] | None:
-    """Return the span of the most specific of these templates' messages inside a line."""
+    """Return the span of the most specific known message inside a line, among the given templates."""
     for template in sorted(templates, key=lambda template: -template.rank):
         if template.distinct and (found := _compile_template(template).search(line)):
             return found.span()

@@ -63,8 +63,8 @@ COUNT = re.compile(rb"(\d{1,9})(?: ?(?:x|\xc3\x97|times?))?[ \t]+")  # `node1: 1
 BEHIND_TIME = re.compile(rb"[\])]?(?:[ \t:|-]|\xe2\x80[\x93\x94])*")
 
 
-class Message(NamedTuple):
-    """Who says a text, and what is left of it for the record; when and where as far as it stands before it."""
+class QuotedMessage(NamedTuple):
+    """A log message found without its header: program and text, and host and time if they precede it."""
 
     program: bytes
     pid: bytes
@@ -80,8 +80,8 @@ class Message(NamedTuple):
         return b"%s %s %s%s: %s" % (self.time.text(today), self.host, self.program, number, self.text)
 
 
-class Quotes:
-    """Finds messages of the catalogue in a text without log lines."""
+class QuotedMessageFinder:
+    """Finds known log messages that are quoted in a text without log lines."""
 
     def __init__(self, reader: LineReader) -> None:
         self.reader = reader
@@ -120,7 +120,7 @@ class Quotes:
         place = inside.find_message(line, self._find_candidates(line))
         return [place] if place and self.parse_message(line[slice(*place)]) else []
 
-    def _parse_only_message(self, line: bytes) -> Message | None:
+    def _parse_only_message(self, line: bytes) -> QuotedMessage | None:
         """Return the message of a sentence that has exactly one."""
         pieces = self._find_spans(line)
         return self.parse_message(line[slice(*pieces[0])]) if len(pieces) == 1 else None
@@ -135,7 +135,7 @@ class Quotes:
         return b"".join((one.format_record(today) if one else b"") + b"\n" for one in found)
 
     @lru_cache(10_000)  # noqa: B019 - lives as long as the analysis
-    def parse_message(self, line: bytes) -> Message | None:
+    def parse_message(self, line: bytes) -> QuotedMessage | None:
         """Parse a line that holds a cluster daemon's message and at most a time and host."""
         if PLACEHOLDER.search(line):
             return None
@@ -153,7 +153,7 @@ class Quotes:
         host = NOBODY if word["host"].lower() in LEVELS else word["host"]
         return found._replace(time=time, host=host) if found else None
 
-    def _parse_bare_message(self, text: bytes) -> Message | None:
+    def _parse_bare_message(self, text: bytes) -> QuotedMessage | None:
         """Parse a message that follows nothing but its program."""
         program = PROGRAM.match(text)
         if program and daemons.get_family(program["prog"].decode()) in SYSTEM_FAMILIES:
@@ -167,7 +167,7 @@ class Quotes:
             template, text = found, DRBD + text  # nobody quotes the device
         name = program["prog"] if program else b"corosync" if SUBSYSTEM.match(text) else _guess_program(template, text)
         pid = (program["pid"] or program["pid2"] or b"") if program else b""
-        return Message(name, pid, text) if template and name else None
+        return QuotedMessage(name, pid, text) if template and name else None
 
     def _choose_template(self, text: bytes, *, sure: bool) -> tuple[Template | None, bytes]:
         """Return the template of a message, and the final punctuation that few people quote.

@@ -14,7 +14,7 @@ from typing import cast
 from pcmklog.bundle.limits import format_size
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.recovery import chopped
-from pcmklog.ingest.recovery.edited import Edited
+from pcmklog.ingest.recovery.edited import EditedMessageMatcher
 from pcmklog.ingest.scanner.headers import Head
 from pcmklog.ingest.scanner.lines import UNEXPLAINED
 from pcmklog.model import Columns
@@ -30,7 +30,7 @@ def describe_skipped(line: int, what: str, limit: str) -> str:
     return f"Line {line} {what}. That is repaired only in a text of up to {limit}: send that part as a file of its own."
 
 
-def find_damaged_lines(text: bytes, completer: chopped.Completer) -> Iterator[str]:
+def find_damaged_lines(text: bytes, completer: chopped.MessageCompleter) -> Iterator[str]:
     """Yield a note for each kind of damage that is left in the first block of a log."""
     lines = text[: text.rfind(b"\n", 0, HEAD)].split(b"\n")
     numbered = [*enumerate(lines, 1)]
@@ -56,7 +56,7 @@ def find_damaged_lines(text: bytes, completer: chopped.Completer) -> Iterator[st
                 break
 
 
-def find_edited_message(columns: Columns, edited: Edited) -> Iterator[str]:
+def find_edited_message(columns: Columns, edited: EditedMessageMatcher) -> Iterator[str]:
     """Yield a note if one of the first unrecognised errors and warnings is a known message that was shortened."""
     rows = (row for row, kind in enumerate(columns.get("kind", ())) if kind == UNEXPLAINED)
     for row in islice(rows, MAX_TRIED_LINES):

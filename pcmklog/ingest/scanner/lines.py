@@ -17,7 +17,7 @@ from pcmklog.ingest.catalog import Catalog, Template, is_plain
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import CASELESS, EXACT, HARMLESS, MARKER_BITS, PIECE_BYTES, REPEATED, SeenLines
 from pcmklog.ingest.recovery import plain_words
-from pcmklog.ingest.recovery.edited import Edited
+from pcmklog.ingest.recovery.edited import EditedMessageMatcher
 from pcmklog.ingest.scanner.headers import (
     Head,
     HeadParser,
@@ -69,7 +69,7 @@ class LineReader:
         self.matcher = build_matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS)
         self.heads = HeadParser(formats())
         self.seen = SeenLines()
-        self.edited = Edited(catalog.templates)
+        self.edited = EditedMessageMatcher(catalog.templates)
         self.known: dict[
             tuple[int, bytes], list[TemplateMatch]
         ] = {}  # by the number of a literal, and the text from it on

@@ -26,7 +26,7 @@ from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
 from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
-from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, Completer
+from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, MessageCompleter
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
@@ -40,7 +40,7 @@ from pcmklog.parsers.sorting import Sorts, classify_lines
 from pcmklog.parsers.transform import Context
 
 if TYPE_CHECKING:
-    from pcmklog.ingest.recovery.quoted import Quotes
+    from pcmklog.ingest.recovery.quoted import QuotedMessageFinder
 
 NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
 """A line that is no field of a journal record or of a JSON object."""
@@ -127,16 +127,16 @@ class Scanner:
         self._blocks = 0
 
     @cached_property
-    def completer(self) -> Completer:
+    def completer(self) -> MessageCompleter:
         """Completes lines that were cut."""
-        return Completer(self.catalog, self.reader.heads)
+        return MessageCompleter(self.catalog, self.reader.heads)
 
     @cached_property
-    def quotes(self) -> Quotes:
+    def quotes(self) -> QuotedMessageFinder:
         """Finds messages in sentences."""
-        from pcmklog.ingest.recovery.quoted import Quotes  # noqa: PLC0415 - only a text without log lines needs it
+        from pcmklog.ingest.recovery.quoted import QuotedMessageFinder  # noqa: PLC0415 - only a text without log lines needs it
 
-        return Quotes(self.reader)
+        return QuotedMessageFinder(self.reader)
 
     def looks_like_a_log(self, text: bytes) -> bool:
         """Return whether at least a tenth of a sample of the first lines, once unwrapped, have a known header."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import load_messages
-from pcmklog.ingest.recovery.edited import Edited
+from pcmklog.ingest.recovery.edited import EditedMessageMatcher
 from pcmklog.ingest.scanner.headers import Head
 from tests.support.few_lines import titles
 
-EDITED = Edited(load_messages().templates)
+EDITED = EditedMessageMatcher(load_messages().templates)
 
 
 @pytest.mark.parametrize(

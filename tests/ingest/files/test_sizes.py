@@ -5,7 +5,7 @@ import json
 import pytest
 
 from pcmklog.bundle import open_bundle, walk
-from pcmklog.ingest.recovery.chopped import Completer
+from pcmklog.ingest.recovery.chopped import MessageCompleter
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.pasted import cib
 from pcmklog.state.status import output
@@ -171,8 +171,10 @@ def test_every_scheduler_input_keeps_its_text(tmp_path):
 
 
 def test_among_many_cut_lines_those_of_the_cluster_are_completed_and_no_others_tried(tmp_path, monkeypatch):
-    complete, tried = Completer.complete_message, []
-    monkeypatch.setattr(Completer, "complete_message", lambda self, text: tried.append(text) or complete(self, text))
+    complete, tried = MessageCompleter.complete_message, []
+    monkeypatch.setattr(
+        MessageCompleter, "complete_message", lambda self, text: tried.append(text) or complete(self, text)
+    )
     cut = "Nov 02 10:15:01 node1 corosync[21]: [QUORUM] This node is within the non-primary component and will NO>\n"
     others = (f"Nov 02 10:15:01 node1 shop[77]: {'x' * len(cut)}"[: len(cut) - 6] + f"{n:04}>\n" for n in range(600))
     assert len(events(read_file(tmp_path, "".join(others) + cut))) == 1

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.ingest.catalog import HOLE, Catalog, is_plain
-from pcmklog.ingest.catalog.proofread import find_mistakes, proofread
+from pcmklog.ingest.catalog.proofread import check_user_templates, find_mistakes
 from pcmklog.model import PcmklogError
 
 CATALOG = Catalog.load()
@@ -220,12 +220,12 @@ def test_a_broken_file_is_told_with_file_and_entry(own, text, why):
 )
 def test_an_entry_that_no_line_would_reach_is_told(own, text, why):
     with pytest.raises(PcmklogError, match=f"the message file .*{why}"):
-        proofread(own(text))
+        check_user_templates(own(text))
 
 
 def test_wordings_of_different_programs_may_be_the_same(own):
     emitters = ["\nemitter = ['attrd']", "\nemitter = ['crmd']"]
-    proofread(
+    check_user_templates(
         own(
             "\n".join(
                 entry("A peculiar thing", kind=kind) + e for kind, e in zip(("a.said", "b.said"), emitters, strict=True)
@@ -235,4 +235,4 @@ def test_wordings_of_different_programs_may_be_the_same(own):
 
 
 def test_an_entry_of_the_user_may_replace_one_of_ours(own):
-    proofread(own(entry("Forked child <pid:int> for process <child:word>")))
+    check_user_templates(own(entry("Forked child <pid:int> for process <child:word>")))
