@@ -12,7 +12,13 @@ import ahocorasick_rs
 
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.registry import list_transforms
-from pcmklog.parsers.sampling import HEAD, LOOKAHEAD_BYTES, beginning, find_cluster_record, sample_cluster_records
+from pcmklog.parsers.sampling import (
+    HEAD,
+    LOOKAHEAD_BYTES,
+    find_cluster_record,
+    sample_beginning,
+    sample_cluster_records,
+)
 from pcmklog.parsers.transform import Context, Stage, Transform
 
 MAX_DOCUMENT_BYTES = 128 << 20
@@ -24,8 +30,8 @@ Clean = Callable[[bytes], bytes]
 """Removes terminal escapes from a block."""
 
 
-class Extracted(NamedTuple):
-    """The text as far as it was read, a sentence on what was done to it, and one for each limit that was reached."""
+class ExtractedText(NamedTuple):
+    """The text extracted from a document, with a note on what was done and one for each limit reached."""
 
     text: bytes
     note: str
@@ -33,14 +39,14 @@ class Extracted(NamedTuple):
 
 
 class Step(NamedTuple):
-    """A transform that applies to a file, and the sample that it was detected by if that is not the first lines."""
+    """A transform chosen for a file, with the sample it was detected in if that is not the first lines."""
 
     transform: Transform
     sample: bytes = b""
 
 
 class Layout(NamedTuple):
-    """The unwrapping steps of a file, and their notes; an ordinary log has none."""
+    """The transforms that unwrap a file into plain log lines, with their notes; an ordinary log has none."""
 
     steps: tuple[Step, ...] = ()
     notes: tuple[str, ...] = ()
@@ -50,8 +56,11 @@ class Layout(NamedTuple):
         return [step.transform.name for step in self.steps]
 
 
-def extract_records(head: bytes, rest: IO[bytes]) -> Extracted | None:
-    """Give each record a line of its own; return None, and read nothing of the rest, if no transform applies."""
+def extract_records(head: bytes, rest: IO[bytes]) -> ExtractedText | None:
+    """Extract the log records of a document, one a line; None if no transform applies.
+
+    In that case nothing is read from `rest`.
+    """
     transform = next((one for one in list_transforms(Stage.EXTRACT) if one.detect(head)), None)
     if transform is None:
         return None
@@ -60,7 +69,7 @@ def extract_records(head: bytes, rest: IO[bytes]) -> Extracted | None:
     note = "" if text == data or context.limits else transform.describe(head, context)
     if more := rest.read(1):
         context.limits.append(DOCUMENT_CUT)
-    return Extracted(text + more, note, context.limits)
+    return ExtractedText(text + more, note, context.limits)
 
 
 def clean_block(block: bytes, *, marked: bool = True) -> bytes:
@@ -101,7 +110,7 @@ def detect_layout(text: bytes, clean: Clean, when: float | None = None) -> Layou
     Each transform sees what the one before made of the lines. After each step all others are asked again: a quoted mail
     may hold an export.
     """
-    raw = beginning(text)
+    raw = sample_beginning(text)
     head_is_late = not text.startswith(raw)
     head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text)))
     steps, notes, waiting = [], [], list(list_transforms(Stage.UNWRAP))
@@ -148,7 +157,7 @@ def apply_layout(
 
 
 def unwrap_blocks(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -> Iterator[tuple[bytes, bytes]]:
-    """Detect the layout of blocks and apply it."""
+    """Detect what wraps the log lines in blocks of text, and remove it."""
     blocks = iter(blocks)
     first = take_lookahead(blocks)
     layout = detect_layout(b"".join(first), clean, when) if first else Layout()
@@ -156,7 +165,7 @@ def unwrap_blocks(blocks: Iterable[bytes], clean: Clean, when: float | None = No
 
 
 def take_lookahead(blocks: Iterator[bytes]) -> list[bytes]:
-    """Take the blocks that `detect_layout` needs: up to the first record of a cluster and some lines below it."""
+    """Read the blocks that `detect_layout` needs: up to the first cluster record and some lines below it."""
     taken: list[bytes] = []
     size, record = 0, None
     for block in filter(None, blocks):

@@ -10,11 +10,11 @@ from typing import Protocol
 
 from pcmklog.parsers import logs
 from pcmklog.parsers.plugins import load_plugins
-from pcmklog.parsers.sampling import ANY_TIME, is_hinted
+from pcmklog.parsers.sampling import ANY_TIME, has_cluster_hint
 
 
 class Format(Protocol):
-    """A header format; `logs` describes the names."""
+    """The interface of a log header format; the package `logs` documents the attributes."""
 
     NAME: str
     HEADER: re.Pattern[bytes]
@@ -35,7 +35,11 @@ def may_have_records(text: bytes) -> bool:
     >>> may_have_records(b"Nov 22 07:00:00 erpdb2 sshd: x\n"), may_have_records(b"MemTotal: 16331208 kB\n")
     (True, False)
     """
-    return bool(ANY_TIME.search(text)) or is_hinted(text) or any(one.search(text) for one in _compile_untimed_headers())
+    return (
+        bool(ANY_TIME.search(text))
+        or has_cluster_hint(text)
+        or any(one.search(text) for one in _compile_untimed_headers())
+    )
 
 
 @cache

@@ -19,7 +19,10 @@ REASON_KEYS = ("error", "err", "exception", "reason", "detail", "attr")
 
 
 class Fields(NamedTuple):
-    """The level of a record as it is written, and its message with the error that another field has."""
+    """The level, message and pid of a JSON or `key=value` record.
+
+    The level is as it was written; the message includes the error that another field has.
+    """
 
     level: str
     message: str
@@ -33,7 +36,7 @@ def find_time_values(line: str) -> Iterator[int]:
 
 
 def split_fields(line: str) -> Fields | None:
-    """Return the fields of a line that consists of such; without a message among them, the whole line is that.
+    """Parse a line that consists of named fields; if none is the message, the whole line is.
 
     >>> split_fields('{"level":"warn","msg":"cannot listen","error":"address in use"}')
     Fields(level='warn', message='cannot listen: address in use', pid=None)

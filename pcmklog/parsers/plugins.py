@@ -32,7 +32,7 @@ CLEANER_ORDER = 100  # after those of the package
 
 
 class Plugins(NamedTuple):
-    """What the dropped-in modules offer."""
+    """The header formats and transforms that the user's format modules provide."""
 
     formats: tuple[ModuleType, ...]
     transforms: tuple[Transform, ...]

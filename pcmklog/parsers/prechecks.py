@@ -12,7 +12,7 @@ from itertools import islice
 
 from pcmklog.parsers._parts import KERNEL_SAYS
 from pcmklog.parsers.headers import formats
-from pcmklog.parsers.sampling import ANY_TIME, RECORD, is_hinted, lines_worth_a_look
+from pcmklog.parsers.sampling import ANY_TIME, RECORD, has_cluster_hint, sample_cluster_lines
 
 Precheck = Callable[[bytes], bool]
 FIRST_LINES = 300
@@ -35,7 +35,7 @@ def begins_with(*marks: bytes) -> Precheck:
 @lru_cache(4)
 def has_unusual_header(head: bytes) -> bool:
     """Return whether a line that may be a record does not begin with a timestamp in a known header."""
-    return not all(map(_has_usual_header, lines_worth_a_look(head)))
+    return not all(map(_has_usual_header, sample_cluster_lines(head)))
 
 
 def _has_usual_header(line: bytes) -> bool:
@@ -47,28 +47,31 @@ def _has_usual_header(line: bytes) -> bool:
 
 
 def may_be_table(head: bytes) -> bool:
-    """Return whether the lines may be rows; those that begin with a log line have names above or a time behind it."""
+    """Return whether the lines may be rows of a table.
+
+    Rows that begin with a log line have column names above them, or a time after that line.
+    """
     if has_unusual_header(head):
         return True
-    lines = lines_worth_a_look(head)
+    lines = sample_cluster_lines(head)
     return bool(lines) and (COLUMN_NAMES.match(head) is not None or all(map(TIME_CELL.search, lines)))
 
 
-def has_line_without_stamp(head: bytes) -> bool:
+def has_line_without_timestamp(head: bytes) -> bool:
     """Return whether one of the first lines of a text with records lacks a timestamp."""
-    return is_hinted(head) and not all(map(USUAL_STAMP.match, _take_first_lines(head, FIRST_LINES)))
+    return has_cluster_hint(head) and not all(map(USUAL_STAMP.match, _take_first_lines(head, FIRST_LINES)))
 
 
-def may_have_marks_around(head: bytes) -> bool:
-    """Return whether something may stand before the records, or behind most of them."""
-    lines = lines_worth_a_look(head)
+def may_have_prefix_or_suffix(head: bytes) -> bool:
+    """Return whether the log records may have a prefix, or most of them a suffix."""
+    lines = sample_cluster_lines(head)
     marked = ((not (end := line.rstrip()[-1:]).isalnum() and end not in b".)]") or b"\\" in line for line in lines)
     return has_unusual_header(head) or sum(marked) * 2 > len(lines)
 
 
 def may_have_fields(head: bytes) -> bool:
     """Return whether the records may be JSON or `key="value"` pairs."""
-    lines = lines_worth_a_look(head)
+    lines = sample_cluster_lines(head)
     quoted = sum(b'{"' in line or b'="' in line for line in lines)
     return bool(lines) and (head.lstrip().startswith((b"[", b"{")) or quoted * 2 > len(lines))
 
@@ -87,7 +90,7 @@ def may_be_quoted_printable(head: bytes) -> bool:
 def may_have_panes(head: bytes) -> bool:
     """Return whether many of the first lines have a vertical bar."""
     lines = _take_first_lines(head, 200) if b"|" in head or b"\xe2\x94\x82" in head else []
-    return sum(b"|" in line or b"\xe2\x94\x82" in line for line in lines) * 3 > len(lines) and is_hinted(head)
+    return sum(b"|" in line or b"\xe2\x94\x82" in line for line in lines) * 3 > len(lines) and has_cluster_hint(head)
 
 
 def may_be_crowded(head: bytes) -> bool:
@@ -106,7 +109,7 @@ def may_be_short_and_joined(head: bytes) -> bool:
     """Return whether a text of few lines has one with several records."""
     lines = head.split(b"\n") if head.count(b"\n") < 50 else []
     is_long = any(len(line) >= 100 for line in lines)
-    return is_long and any(len(ANY_TIME.findall(line)) > 1 for line in lines) and is_hinted(head)
+    return is_long and any(len(ANY_TIME.findall(line)) > 1 for line in lines) and has_cluster_hint(head)
 
 
 def _take_first_lines(head: bytes, count: int) -> list[bytes]:

@@ -92,15 +92,15 @@ MARKS = re.compile(
 )
 
 
-class Found(NamedTuple):
-    """Where the header begins, and the record under one that a format knows."""
+class FoundRecord(NamedTuple):
+    """A log record found in a line: the offset of its header, and its text with a header in a known format."""
 
     start: int
     text: bytes
 
 
 class Header(NamedTuple):
-    """What stands between the time and the message; `level` is its number in syslog."""
+    """The host, program, pid and syslog level number between the timestamp and the message."""
 
     host: bytes
     program: bytes
@@ -108,8 +108,8 @@ class Header(NamedTuple):
     level: int | None
 
 
-class Finder:
-    """Finds the records of one source: the formats that fitted last are tried first."""
+class RecordFinder:
+    """Finds the log records in the lines of one file, trying the formats that matched last first."""
 
     def __init__(self, today: tuple[int, int, int] | None = None, order: str = DAY_FIRST, host: bytes = NOBODY) -> None:
         self._formats = list(formats())
@@ -127,40 +127,40 @@ class Finder:
                 return found
         return None
 
-    def find(self, text: bytes) -> Found | None:
+    def find(self, text: bytes) -> FoundRecord | None:
         """The record in a line: at its beginning, at a time inside it, or behind the marks of a carrier."""
         known = self.exact(text) if self._spelled else None
         # A line without a host may stand between others that have it.
         alike = self._spelled and not (known and _whole(known))
         if alike and (said := self._behind_time(text, parse_time(text, order=self.order))):
-            return Found(0, said)
+            return FoundRecord(0, said)
         found = self._find(text)
         self._spelled = found is not None and not found.start and found.text is not text
         return found
 
-    def _find(self, text: bytes) -> Found | None:
+    def _find(self, text: bytes) -> FoundRecord | None:
         at_once = self.exact(text)
         if at_once and _whole(at_once):
-            return Found(0, text)
+            return FoundRecord(0, text)
         places = [found.start() for found in ANCHOR.finditer(text, 0, FARTHEST)]
         for at in places:
             program = BEFORE_TIME.search(text, 0, at)
             if program and (found := self.exact(text[program.start() :])) and _whole(found):
-                return Found(program.start(), text[program.start() :])
+                return FoundRecord(program.start(), text[program.start() :])
         for at in places:
             inner = text[at:]
             if (found := self.exact(inner)) and _whole(found):
-                return self._longer(text, places, at) or Found(at, inner)
+                return self._longer(text, places, at) or FoundRecord(at, inner)
         for at in places:
             if said := self.dated(text, at):
-                return Found(at, said)
+                return FoundRecord(at, said)
         if at_once:
-            return Found(0, text)
+            return FoundRecord(0, text)
         marks = MARKS.match(text)
         at = marks.end() if marks else 0
         masked = MASKED.match(text, at)
         said = self._masked(text, masked.end()) if masked else self.undated(text[at:])
-        return Found(at, said) if said else None
+        return FoundRecord(at, said) if said else None
 
     def _masked(self, text: bytes, end: int) -> bytes | None:
         """The record behind a time that somebody hid: any header that would fit behind a real one."""
@@ -171,7 +171,9 @@ class Finder:
         program = part.get("prog") or getattr(self._formats[0], "PROG", "").encode() or b"-"
         level = b" %s:" % part["sev"] if part.get("sev") and program != b"corosync" else b""
         message = b"%s %s" % (level, line[found.end() :].lstrip(b" \t"))
-        return nil(part.get("host") or self.host, program, part.get("pid") or part.get("pid2") or b"", message)
+        return format_undated_record(
+            part.get("host") or self.host, program, part.get("pid") or part.get("pid2") or b"", message
+        )
 
     def starts(self, text: bytes) -> list[int]:
         """Where the records begin that share a line, by headers with a time and a program."""
@@ -183,12 +185,12 @@ class Finder:
                 found.append(at)
         return found
 
-    def _longer(self, text: bytes, places: list[int], at: int) -> Found | None:
+    def _longer(self, text: bytes, places: list[int], at: int) -> FoundRecord | None:
         """The record with the year, where that stands before what looks like a whole time: `2026 Nov  8 21:34:51`."""
         for place in places[: places.index(at)]:
             time = parse_time(text, place)
             if time and time.end > at and (said := self.dated(text, place)):
-                return Found(place, said)
+                return FoundRecord(place, said)
         return None
 
     def dated(self, text: bytes, at: int = 0) -> bytes | None:
@@ -255,8 +257,8 @@ class Finder:
             return text
         if (found := UNDATED.match(text)) and _names_a_program(found):
             pid = found["pid"] or found["pid2"] or b""
-            return nil(found["host"] or self.host, found["prog"], pid, text[found.end() :])
-        return nil(self.host, b"corosync", b"", b" " + text) if SUBSYSTEM.match(text) else None
+            return format_undated_record(found["host"] or self.host, found["prog"], pid, text[found.end() :])
+        return format_undated_record(self.host, b"corosync", b"", b" " + text) if SUBSYSTEM.match(text) else None
 
     def match_undated(self, text: bytes) -> re.Match[bytes] | None:
         """Match UNDATED where `find` would say that the record begins, in a text that has no time; that is quicker."""
@@ -279,8 +281,8 @@ def _names_a_program(found: re.Match[bytes]) -> bool:
     return bool(numbered or kernel or agent or (known and SAID.match(found.string, found.end())))
 
 
-def nil(host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
-    """A record without a time, as RFC 5424 writes it."""
+def format_undated_record(host: bytes, program: bytes, pid: bytes, message: bytes) -> bytes:
+    """Format a record without a timestamp, as RFC 5424 writes it."""
     return b"1 - %s %s %s - -%s" % (host, program, pid or b"-", message)
 
 

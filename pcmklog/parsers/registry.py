@@ -14,7 +14,7 @@ from typing import Any
 from pcmklog.parsers import prechecks as check
 from pcmklog.parsers.cleanup import boots, escapes, markup, months, nul_bytes, stonith_plugins, typography
 from pcmklog.parsers.plugins import load_plugins
-from pcmklog.parsers.sampling import is_hinted
+from pcmklog.parsers.sampling import has_cluster_hint
 from pcmklog.parsers.transform import Context, Stage, Transform, make_cleaner
 
 FROM_MODULE = None
@@ -87,10 +87,10 @@ TRANSFORMS = (
     _define(UNWRAP, 23, "listed", "exports.listed", check.has_unusual_header, FROM_MODULE, sampled=True),
     _define(UNWRAP, 28, "counted", "pasted.counted", check.has_unusual_header,
             "Its lines begin with how often each message was logged."),
-    _define(UNWRAP, 30, "prefixed", "pasted.prefixed", check.may_have_marks_around, FROM_MODULE, sampled=True),
-    _define(UNWRAP, 40, "wrapped", "pasted.wrapped", check.has_line_without_stamp,
+    _define(UNWRAP, 30, "prefixed", "pasted.prefixed", check.may_have_prefix_or_suffix, FROM_MODULE, sampled=True),
+    _define(UNWRAP, 40, "wrapped", "pasted.wrapped", check.has_line_without_timestamp,
             "Lines that a terminal or a mail program had wrapped were joined.", sampled=True),
-    _define(UNWRAP, 45, "chopped", "pasted.chopped", is_hinted,
+    _define(UNWRAP, 45, "chopped", "pasted.chopped", has_cluster_hint,
             "Its lines are cut at the width of a window; messages were completed where only one begins so."),
     _define(UNWRAP, 50, "respelled", "pasted.respelled", check.has_unusual_header, FROM_MODULE, sampled=True),
 

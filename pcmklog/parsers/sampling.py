@@ -46,15 +46,21 @@ EACH_HINT = tuple(map(re.compile, HINTS))
 
 
 @lru_cache(4)  # each transform asks for that of the same text
-def is_hinted(text: bytes) -> bool:
-    """Whether HINT is in a long text; its parts begin with fixed letters, and are found faster one by one."""
+def has_cluster_hint(text: bytes) -> bool:
+    """Return whether a text has a word that suggests cluster logs (a match of `HINT`).
+
+    The parts of `HINT` begin with fixed letters, and in a long text are found faster one by one.
+    """
     return any(hint.search(text) for hint in EACH_HINT)
 
 
-def beginning(text: bytes) -> bytes:
-    """What tells how a text is laid out: how it begins, and the lines from the first one that may be a record on."""
+def sample_beginning(text: bytes) -> bytes:
+    """Return the sample of a text from which its format is detected.
+
+    It has the start of the text, and the lines from the first one that may be a log record.
+    """
     head = text[: text.rfind(b"\n", 0, HEAD) + 1] or text[:HEAD] + b"\n"
-    if len(text) <= HEAD or is_hinted(head):
+    if len(text) <= HEAD or has_cluster_hint(head):
         return head
     found = HINT.search(text, HEAD)
     if found is None:
@@ -103,21 +109,21 @@ def sample_cluster_records(text: bytes, at: int) -> bytes:
     return title + text[start : text.rfind(b"\n", start, start + HEAD) + 1]
 
 
-def lines_worth_a_look(head: bytes) -> list[bytes]:
-    """Some of the first lines, spread over them, that may be records of a cluster's daemons."""
+def sample_cluster_lines(head: bytes) -> list[bytes]:
+    """Return an evenly spread sample of the first lines that may be records of cluster daemons."""
     return list(_sampled(head))
 
 
 @lru_cache(4)  # each transform asks for those of the same text
 def _sampled(head: bytes) -> tuple[bytes, ...]:
-    if not is_hinted(head):
+    if not has_cluster_hint(head):
         return ()
     lines = tuple(islice((text for text in head.split(b"\n") if HINT.search(text)), LOOKED_AT))
     return lines[:: max(1, len(lines) // SAMPLED)]
 
 
-def chunks(blocks: Iterator[bytes]) -> Iterator[bytes]:
-    """The same text, of which the first block has enough lines to tell what they have in common."""
+def merge_first_blocks(blocks: Iterator[bytes]) -> Iterator[bytes]:
+    """Yield blocks of text, merging the first ones until they have enough lines to detect a common layout."""
     first = b""
     for block in blocks:
         first += block

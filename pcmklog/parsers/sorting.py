@@ -18,8 +18,8 @@ STAMPED = re.compile(
 Knows = Callable[[bytes, int, int], bool]
 
 
-class Sorts(NamedTuple):
-    """How many lines of a block have a known header, how many belong to the one before, and which are neither.
+class LineClassification(NamedTuple):
+    """The lines of a block by kind: counts of parsed and continuation lines, and the numbers of unknown ones.
 
     `headerless` are the numbers of all lines that have text and no known header.
     """
@@ -30,8 +30,10 @@ class Sorts(NamedTuple):
     headerless: list[int]
 
 
-def classify_lines(block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, begun: bool) -> Sorts:
-    """Return the kind of each line of a block; `begun` is whether a record stands before it.
+def classify_lines(
+    block: bytes, starts: np.ndarray, ends: np.ndarray, header: Knows, *, begun: bool
+) -> LineClassification:
+    """Classify the lines of a block as parsed, continued or unknown; `begun` is whether a record precedes it.
 
     A line without a known header belongs to the record before it, unless there is none or the line begins with a stamp.
     """
@@ -44,7 +46,7 @@ def classify_lines(block: bytes, starts: np.ndarray, ends: np.ndarray, header: K
         if (i < first and block[starts[i] : ends[i]].strip()) or STAMPED.match(block, int(starts[i]), int(ends[i]))
     ]
     parsed = int(known.sum())
-    return Sorts(parsed, len(known) - parsed - len(unknown), unknown, bare)
+    return LineClassification(parsed, len(known) - parsed - len(unknown), unknown, bare)
 
 
 def _most(block: bytes) -> int:

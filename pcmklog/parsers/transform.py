@@ -36,7 +36,7 @@ def _describe_nothing(_head: bytes, _context: Context) -> str:
 
 @dataclass(frozen=True)
 class Transform:
-    """One step of the chain; within a stage the lower `order` is asked first."""
+    """A step that rewrites input towards plain log lines; within a stage the lower `order` is tried first."""
 
     name: str
     stage: Stage

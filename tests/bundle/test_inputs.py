@@ -81,7 +81,7 @@ CONFIGURATION = {
 
 
 def read_paste(name, text):
-    return cib_xml.settings(find_cib(lambda _: text).xml) if name == "cib.xml" else config.pasted(text)
+    return cib_xml.settings(find_cib(lambda _: text).xml) if name == "cib.xml" else config.parse_pasted_config(text)
 
 
 @pytest.mark.parametrize("name", CONFIGURATION)
@@ -96,7 +96,7 @@ def read_paste(name, text):
 )
 def test_configuration_is_read_from_a_paste(name, before, behind):
     data = CONFIGURATION[name]
-    plain = config.find(name, data).settings(data)
+    plain = config.find_parser(name, data).settings(data)
     found = read_paste(name, before + data + behind)
     assert found.errors == ()
     lines = before.count(b"\n")
@@ -114,7 +114,7 @@ def test_configuration_is_read_from_a_paste(name, before, behind):
 )
 def test_configuration_is_read_whatever_stands_around_its_lines(name, around):
     data = CONFIGURATION[name]
-    assert read_paste(name, around(data.decode()).encode()) == config.find(name, data).settings(data)
+    assert read_paste(name, around(data.decode()).encode()) == config.find_parser(name, data).settings(data)
 
 
 @pytest.mark.parametrize(
@@ -127,7 +127,7 @@ def test_configuration_is_read_whatever_stands_around_its_lines(name, around):
     ],
 )
 def test_a_slip_in_corosync_conf_is_no_text_around_it(slip):
-    assert config.pasted(slip) is None
+    assert config.parse_pasted_config(slip) is None
 
 
 def test_lines_of_a_log_that_show_a_cib_are_no_configuration():

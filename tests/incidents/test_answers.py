@@ -17,7 +17,7 @@ def findings(path):
 
 def said(*lines: str) -> list[tuple[str, str, str]]:
     assert status.is_status("\n".join(lines).encode())
-    return [(fact.subject, fact.name, fact.state) for one in status.find(lines) for fact in one.facts]
+    return [(fact.subject, fact.name, fact.state) for one in status.find_snapshots(lines) for fact in one.facts]
 
 
 @pytest.mark.parametrize(("command", "answer", "fact"), ANSWERS, ids=[answer for _, answer, _ in ANSWERS])
@@ -59,7 +59,7 @@ def test_an_answer_that_somebody_quotes(line):
 )
 def test_what_a_history_a_script_a_manual_or_a_log_says_is_no_answer(line):
     assert not status.is_status(line.encode())
-    assert list(status.find([line])) == []
+    assert list(status.find_snapshots([line])) == []
 
 
 @pytest.mark.parametrize("quoted", ["It says '{}' there", 'It says "{}", not "no".', "\u201c{}\u201d", "{}"])

@@ -110,7 +110,7 @@ def test_exactly_one_parser_wants_a_file(path):
     ],
 )
 def test_nobody_wants_what_is_no_configuration_in_force(path, head):
-    assert config.find(path, head) is None
+    assert config.find_parser(path, head) is None
 
 
 def test_the_parsers_are_not_imported_before_they_are_needed():
@@ -276,5 +276,5 @@ def test_the_configuration_of_heartbeat_is_read_without_passwords():
 
 def test_configuration_below_a_long_log_is_found_on_its_line():
     text = b"Nov  2 10:15:01 alpha cib[1]: info: <cib is no element\n" * 9 + b"totem {\n    version: 2\n}\n"
-    assert config.excerpt(text, 20) == b"\n" * 9 + b"totem {\n    version:"
-    assert config.excerpt(b"no configuration\n", 20) == b""
+    assert config.cut_config_excerpt(text, 20) == b"\n" * 9 + b"totem {\n    version:"
+    assert config.cut_config_excerpt(b"no configuration\n", 20) == b""

@@ -83,6 +83,9 @@ def test_hostile_xml_gives_an_error(module, data):
 
 
 def test_the_kind_of_xml_is_seen_behind_comments_and_a_document_type():
-    assert config.find("x", b"<?xml version='1.0'?>\n<!-- <cluster> -->\n<!DOCTYPE cib>\n<cib epoch='1'/>") is cib_xml
-    assert config.find("x", b"<!-- never closed <cib>") is None
-    assert config.find("cib.xml", b"<!-- never closed <cib>") is cib_xml
+    assert (
+        config.find_parser("x", b"<?xml version='1.0'?>\n<!-- <cluster> -->\n<!DOCTYPE cib>\n<cib epoch='1'/>")
+        is cib_xml
+    )
+    assert config.find_parser("x", b"<!-- never closed <cib>") is None
+    assert config.find_parser("cib.xml", b"<!-- never closed <cib>") is cib_xml

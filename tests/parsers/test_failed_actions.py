@@ -10,7 +10,7 @@ HEAD = "Cluster Summary:\n  * Current DC: db2 (version 2.1.2) - partition with q
 
 
 def facts(entries, heading="Failed Resource Actions:\n"):
-    found = status.find(f"{HEAD}{heading}{entries}".splitlines())
+    found = status.find_snapshots(f"{HEAD}{heading}{entries}".splitlines())
     return [fact for snapshot in found for fact in snapshot.facts if fact.subject != "quorum"]
 
 
@@ -52,7 +52,7 @@ def test_the_fencing_history_of_pacemaker_2_0_2_is_read():
         f"We failed turning off node db1 on behalf of stonith_admin.4 from db2 at {AT}",
         f"This node succeeded reboot node db1 on behalf of stonith_admin.5 from db2 at {AT}",
     ]
-    found = [(fact.name, fact.state, fact.node) for snapshot in status.find(lines) for fact in snapshot.facts]
+    found = [(fact.name, fact.state, fact.node) for snapshot in status.find_snapshots(lines) for fact in snapshot.facts]
     assert found == [("db1", "failed", ""), ("db1", "successful", "")]
 
 
@@ -78,7 +78,9 @@ def test_an_unknown_entry_is_kept_and_the_text_around_the_output_is_not(entries,
 def test_an_unknown_entry_is_kept_from_the_line_of_its_heading_and_from_xml():
     assert [fact.said for fact in facts("web went wrong", "Failed actions: ")] == ["web went wrong"]
     xml = ['<crm_mon version="2.0.0"><failures>', '<failure op_key="web_polish_0" node="db1" exitstatus="error"/>']
-    assert [fact.said for snapshot in status.find(xml) for fact in snapshot.facts] == ["web_polish_0 on db1: error"]
+    assert [fact.said for snapshot in status.find_snapshots(xml) for fact in snapshot.facts] == [
+        "web_polish_0 on db1: error"
+    ]
 
 
 def test_unknown_entries_are_quoted_and_block_the_all_clear(tmp_path):

@@ -219,4 +219,4 @@ def test_crm_report_keeps_the_environment_of_sbd_beside_the_logs():
     assert values("report/node1/sbd", b"# sbd\nSBD_STARTMODE=always\n") == {
         ("pacemaker.env", "SBD_STARTMODE"): "always"
     }
-    assert config.find("usr/sbin/sbd", b"\x7fELF\0\0") is None
+    assert config.find_parser("usr/sbin/sbd", b"\x7fELF\0\0") is None

@@ -103,7 +103,7 @@ STATED = {
 
 
 def snapshots(name):
-    return list(status.find((SAMPLES / name).read_text("utf-8").split("\n")))
+    return list(status.find_snapshots((SAMPLES / name).read_text("utf-8").split("\n")))
 
 
 def findings(path):
@@ -275,13 +275,13 @@ def test_an_entry_without_its_heading_is_read(tmp_path):
 
 def test_nodes_as_pcs_lists_them():
     lines = ["Pacemaker Nodes:", " Online: birch", " Standby: elder", " Maintenance:", " Offline: cedar"]
-    states = {fact.name: fact.state for one in status.find(lines) for fact in one.facts}
+    states = {fact.name: fact.state for one in status.find_snapshots(lines) for fact in one.facts}
     assert states == {"birch": "online", "elder": "standby", "cedar": "offline"}
 
 
 def test_nodes_with_their_numbers():
     lines = ["Node List:", "  * Online: [ birch (1) elder (2) ]", "  * OFFLINE: [ cedar (3) ]"]
-    states = {fact.name: fact.state for one in status.find(lines) for fact in one.facts}
+    states = {fact.name: fact.state for one in status.find_snapshots(lines) for fact in one.facts}
     assert states == {"birch": "online", "elder": "online", "cedar": "offline"}
 
 
@@ -353,7 +353,7 @@ AROUND = {
 
 def facts(lines: str) -> list[tuple[str, str, str, str]]:
     assert status.is_status(lines.encode())
-    found = status.find(status.bare(lines.encode()).decode().split("\n"))
+    found = status.find_snapshots(status.unwrap_output(lines.encode()).decode().split("\n"))
     return [(fact.subject, fact.name, fact.state, fact.node) for one in found for fact in one.facts]
 
 

@@ -53,7 +53,10 @@ def test_a_node_that_could_not_be_fenced_by_hand(tmp_path):
 
 def test_a_line_that_a_mail_wrapped_before_its_last_word_is_whole():
     lines = ["Current DC: birch (version 2.1.9-1.el9) - partition WITHOUT", "quorum", "Online: [ birch ]"]
-    assert next((fact.subject, fact.state) for one in status.find(lines) for fact in one.facts) == ("quorum", "no")
+    assert next((fact.subject, fact.state) for one in status.find_snapshots(lines) for fact in one.facts) == (
+        "quorum",
+        "no",
+    )
 
 
 @pytest.mark.parametrize("width", [64, 72, 80])
@@ -65,7 +68,7 @@ def test_an_entry_that_a_mail_or_a_terminal_wrapped_is_whole(width):
     wrapped = (
         textwrap.wrap(entry, width) if width < 80 else [entry[at : at + width] for at in range(0, len(entry), width)]
     )
-    (fact,) = (fact for one in status.find(["Failed Resource Actions:", *wrapped]) for fact in one.facts)
+    (fact,) = (fact for one in status.find_snapshots(["Failed Resource Actions:", *wrapped]) for fact in one.facts)
     assert (fact.reason, fact.at) == ("no such address on any interface of this node", find_time("2026-01-07 09:00:00"))
 
 
@@ -97,7 +100,7 @@ def test_a_bullet_and_a_state_beside_the_names_are_no_part_of_them():
         "Failed Actions:",
         "*web_stop_0 on birch 'not configured' (6): call=4, status=complete, exitreason='no such user',",
     ]
-    (snapshot,) = status.find(lines)
+    (snapshot,) = status.find_snapshots(lines)
     assert {(fact.subject, fact.name, fact.node) for fact in snapshot.facts} == {
         ("resource", "web", "birch"),
         ("resource", "web", "elder"),

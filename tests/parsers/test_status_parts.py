@@ -70,7 +70,9 @@ HEALTHY = {
 
 def facts(text):
     assert status.is_status(text.encode())
-    return [(fact.subject, fact.name, fact.state) for one in status.find(text.split("\n")) for fact in one.facts]
+    return [
+        (fact.subject, fact.name, fact.state) for one in status.find_snapshots(text.split("\n")) for fact in one.facts
+    ]
 
 
 @pytest.mark.parametrize("part", PARTS)
@@ -88,7 +90,9 @@ def test_a_healthy_part_is_no_fault(part, tmp_path):
 def test_what_is_listed_below_a_node_was_so_there():
     lines = ["Node birch: online", "\tweb\t(ocf::heartbeat:apache):\tFAILED", "", "db\t(ocf::heartbeat:pgsql):\tFAILED"]
     lines.append("hana\t(ocf::suse:SAPHana):\tFAILED Promoted cedar (blocked)")
-    nodes = {fact.name: fact.node for one in status.find(lines) for fact in one.facts if fact.subject == "resource"}
+    nodes = {
+        fact.name: fact.node for one in status.find_snapshots(lines) for fact in one.facts if fact.subject == "resource"
+    }
     assert nodes == {"web": "birch", "db": "", "hana": "cedar"}
 
 

@@ -123,8 +123,8 @@ NO_STATUS = [
 
 def facts(text):
     assert status.is_status(text.encode())
-    lines = status.bare(text.encode()).decode().split("\n")
-    return [(fact.subject, fact.name, fact.state) for one in status.find(lines) for fact in one.facts]
+    lines = status.unwrap_output(text.encode()).decode().split("\n")
+    return [(fact.subject, fact.name, fact.state) for one in status.find_snapshots(lines) for fact in one.facts]
 
 
 @pytest.mark.parametrize("tool", FAULTY)
@@ -169,9 +169,9 @@ def test_advice_for_output_of_crmsh_names_its_commands(tmp_path):
 
 
 def test_a_host_that_the_cluster_calls_otherwise_is_no_further_node():
-    found = [*status.find(["[root@rack28 ~]# pcs status", "Online: [ birch cedar ]"])]
+    found = [*status.find_snapshots(["[root@rack28 ~]# pcs status", "Online: [ birch cedar ]"])]
     assert [one.host for one in found] == [""]
-    found = [*status.find(["[root@rack28 ~]# pcs status", "Online: [ birch ]", "OFFLINE: [ cedar ]"])]
+    found = [*status.find_snapshots(["[root@rack28 ~]# pcs status", "Online: [ birch ]", "OFFLINE: [ cedar ]"])]
     assert [one.host for one in found] == ["birch"]
 
 

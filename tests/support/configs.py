@@ -5,7 +5,7 @@ from pcmklog.parsers import config
 
 def read(path, data):
     """The file as the front end reads it: the parser that wants it, and what that gives."""
-    parser = config.find(path, data[:65536])
+    parser = config.find_parser(path, data[:65536])
     assert parser is not None, path
     return parser.settings(data)
 

@@ -129,7 +129,7 @@ class Source:
 
     @cached_property
     def _parser(self) -> ConfigParser | None:
-        return None if SCHEDULER_INPUT.search(self.path) else config.find(self.path, self.head)
+        return None if SCHEDULER_INPUT.search(self.path) else config.find_parser(self.path, self.head)
 
     @property
     def is_cib_file(self) -> bool:
@@ -203,8 +203,8 @@ class Source:
     def _parse_pasted(self) -> ConfigResult | None:
         text = self._peek_beside_cib(PASTE_BYTES)
         if len(text) == PASTE_BYTES:
-            text = config.excerpt(self._peek_beside_cib(MAX_TEXT_BYTES), PASTE_BYTES)
-        result = config.pasted(strip_terminal_codes(text)) if text else None
+            text = config.cut_config_excerpt(self._peek_beside_cib(MAX_TEXT_BYTES), PASTE_BYTES)
+        result = config.parse_pasted_config(strip_terminal_codes(text)) if text else None
         return None if result is None or result.errors else result  # lines of a log may look like pieces of a file
 
     @cached_property
@@ -213,7 +213,7 @@ class Source:
         if (
             not self.is_text
             or self.has_whole_cib
-            or config.pasted(strip_terminal_codes(self.head))
+            or config.parse_pasted_config(strip_terminal_codes(self.head))
             or self._is_command_output()
         ):
             return None
@@ -254,6 +254,8 @@ class Source:
         if not self.begins_with_status:
             return False
         text = strip_terminal_codes(self.head)
-        facts = sum(len(snapshot.facts) for snapshot in status.find(text.decode("utf-8", "replace").split("\n")))
+        facts = sum(
+            len(snapshot.facts) for snapshot in status.find_snapshots(text.decode("utf-8", "replace").split("\n"))
+        )
         logged = [line for line in text.split(b"\n") if b"notice: " in line and self.scanner.quotes.parse_message(line)]
         return len(logged) <= 2 * max(facts, 1)

@@ -23,7 +23,7 @@ from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.lead import LEAD
-from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, nil
+from pcmklog.parsers.records import LEVELS, MARKS, NOBODY, SUBSYSTEM, format_undated_record
 from pcmklog.parsers.timestamps.days import get_day
 from pcmklog.parsers.timestamps.spellings import ANCHOR
 from pcmklog.parsers.timestamps.times import Time, parse_time
@@ -75,7 +75,7 @@ class QuotedMessage(NamedTuple):
     def format_record(self, today: tuple[int, int, int]) -> bytes:
         """Format the message as a syslog line."""
         if self.time is None:
-            return nil(self.host, self.program, self.pid, b" " + self.text)
+            return format_undated_record(self.host, self.program, self.pid, b" " + self.text)
         number = b"[%s]" % self.pid if self.pid else b""
         return b"%s %s %s%s: %s" % (self.time.text(today), self.host, self.program, number, self.text)
 

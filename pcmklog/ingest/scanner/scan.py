@@ -36,7 +36,7 @@ from pcmklog.model import Block, Columns
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.parsers.sorting import Sorts, classify_lines
+from pcmklog.parsers.sorting import LineClassification, classify_lines
 from pcmklog.parsers.transform import Context
 
 if TYPE_CHECKING:
@@ -105,7 +105,7 @@ class _TaskResult(NamedTuple):
     """What was made of a block."""
 
     parts: list[_Part]
-    sorts: Sorts
+    sorts: LineClassification
     found: BlockRows
 
 
@@ -273,7 +273,7 @@ class _SourceScan:
             yield _Task(raw, None if text == raw else text, begun)
             begun = True
 
-    def _count_lines(self, sorts: Sorts) -> None:
+    def _count_lines(self, sorts: LineClassification) -> None:
         """Add the counts of parsed, continued and unknown lines to the summary."""
         summary = self.summary
         if sorts.unknown and not summary.first_unknown:

@@ -37,7 +37,7 @@ class _Set(NamedTuple):
 
 
 def read_constraints(cib: Cib) -> None:
-    """Fill the four lists of constraints."""
+    """Read the location, colocation, order and ticket constraints of a CIB into its four lists."""
     reader = _Reader(cib)
     for section in cib.root.find_all("configuration", "constraints"):
         for element in section.children:

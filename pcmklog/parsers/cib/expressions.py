@@ -33,7 +33,7 @@ SUBMATCH = re.compile(r"%(\d)")
 
 
 class Context(NamedTuple):
-    """What a rule is evaluated for; `match` is that of an `rsc-pattern`.
+    """The values against which a CIB rule is evaluated; `match` is the match of an `rsc-pattern`.
 
     `permanent` are the names of all node attributes if there is no status: any other may be set there, or not.
     """

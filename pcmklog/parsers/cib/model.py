@@ -153,7 +153,7 @@ class Order(NamedTuple):
 
 
 class Ticket(NamedTuple):
-    """A resource depends on a ticket."""
+    """A ticket constraint: a resource depends on a ticket."""
 
     id: str
     resource: str

@@ -14,7 +14,7 @@ MAX_REPLICAS = 1000
 
 
 def read_resources(cib: Cib) -> None:
-    """Fill `cib.resources` and `cib.implicit`."""
+    """Read the resources of a CIB into `cib.resources` and `cib.implicit`."""
     defaults = cib.root.find_all("configuration", "rsc_defaults", "meta_attributes")
     for section in cib.root.find_all("configuration", "resources"):
         for element in section.children:

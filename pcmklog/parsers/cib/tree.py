@@ -56,7 +56,10 @@ def parse_tree(text: CibText) -> Element:
 
 
 def read_elements(text: CibText, reader: _xml.SettingsReader | None = None) -> tuple[Element, tuple[ConfigError, ...]]:
-    """Return the root with what stands before an error, and that error.  A `reader` is shown each element too."""
+    """Parse XML up to its first error; return the root element and that error.
+
+    A `reader` is also given each element.
+    """
     stack = [Element("", {}, 0, [])]
 
     def opened(tag: str, attributes: dict[str, str], line: int) -> None:

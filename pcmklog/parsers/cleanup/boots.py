@@ -23,7 +23,7 @@ HOST = compile_lazily(rb"\d\S* (?:[A-Z]{3,5} )?(?!localhost\b)([A-Za-z][\w-]*|\d
 
 
 def clean(block: bytes) -> bytes:
-    """Give the markers of boots a timestamp and host, and remove the others."""
+    """Add a timestamp and host to journalctl's reboot markers, and remove its other markers."""
     if not any(mark in block for mark in MARKS):
         return block
     texts = _rewrite_markers(block)

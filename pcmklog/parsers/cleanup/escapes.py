@@ -26,7 +26,7 @@ AGAIN = compile_lazily(rb" \| repeated \d+ times$")
 
 
 def clean(block: bytes) -> bytes:
-    """Restore the lines as the daemons wrote them."""
+    """Undo syslog's escapes and counted repetitions, restoring the lines as the daemons wrote them."""
     for escaped, meant in CONTROL.items():
         block = block.replace(escaped, meant)
     if b"message repeated " in block:

@@ -24,7 +24,7 @@ FIRST = (b"totem {", b"<cluster ")
 
 
 class Hints(NamedTuple):
-    """Words of which a file that a module wants has one: in its path in lower case, or in its first bytes."""
+    """Keywords that preselect files for a parser: one must be in the lower-case path or the first bytes."""
 
     path: tuple[str, ...] = ()
     head: tuple[bytes, ...] = ()
@@ -55,13 +55,13 @@ def _load_parsers(name: str) -> tuple[ConfigParser, ...]:
     return getattr(module, "PARSERS", (module,))
 
 
-def parsers() -> tuple[ConfigParser, ...]:
-    """Import and return all parsers; they are also offered as `PARSERS`."""
+def load_parsers() -> tuple[ConfigParser, ...]:
+    """Import and return all parsers of configuration files; they are also offered as `PARSERS`."""
     return tuple(parser for name in _list_modules() for parser in _load_parsers(name))
 
 
-def find(path: str, head: bytes) -> ConfigParser | None:
-    """Return the parser for a file: `path` is where it stands in the bundle, `head` are its first bytes."""
+def find_parser(path: str, head: bytes) -> ConfigParser | None:
+    """Return the parser for a file, given its `path` in the bundle and its first bytes, `head`."""
     lower = path.lower()
 
     def is_hinted(hints: Hints | None) -> bool:
@@ -71,16 +71,19 @@ def find(path: str, head: bytes) -> ConfigParser | None:
     return next((parser for parser in candidates if parser.wants(path, head)), None)
 
 
-def pasted(data: bytes) -> ConfigResult | None:
-    """What a corosync.conf or cluster.conf between other text says; None where there is none."""
+def parse_pasted_config(data: bytes) -> ConfigResult | None:
+    """Parse a corosync.conf or cluster.conf that is pasted into other text; None if there is none."""
     if not any(mark in data for mark in MARKS):
         return None
     found: ConfigResult | None = importlib.import_module("pcmklog.parsers.pasted.configuration").parse_pasted(data)
     return found
 
 
-def excerpt(text: bytes, most: int) -> bytes:
-    """Return `most` bytes of a long text from where one of these files begins, on their lines; none without one."""
+def cut_config_excerpt(text: bytes, most: int) -> bytes:
+    """Return `most` bytes of a long text, from where a configuration file begins; empty if none does.
+
+    The lines keep their numbers.
+    """
     places = [at for mark in FIRST if (at := _begins_a_line(text, mark)) >= 0]
     if not places:
         return b""
@@ -107,5 +110,5 @@ def _begins_a_line(text: bytes, mark: bytes) -> int:
 
 def __getattr__(name: str) -> tuple[ConfigParser, ...]:
     if name == "PARSERS":
-        return parsers()
+        return load_parsers()
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

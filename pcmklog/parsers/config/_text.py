@@ -31,5 +31,5 @@ def get_file_name(path: str) -> str:
 
 
 def is_text(head: bytes) -> bool:
-    """Whether it may be read as lines."""
+    """Return whether the first bytes of a file are text, that is, have no NUL byte."""
     return b"\0" not in head

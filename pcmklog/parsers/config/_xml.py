@@ -25,7 +25,7 @@ class _RefusedError(Exception):
 
 
 class SettingsReader(Protocol):
-    """Collects settings from the elements that it is shown."""
+    """Collects settings from the XML elements that are passed to it."""
 
     found: list[Setting]
 
@@ -59,7 +59,9 @@ def read(
     said: Callable[[str], None] | None = None,
     lines: Sequence[int] = (),
 ) -> tuple[ConfigError, ...]:
-    """Calls `opened(tag, attributes, line)` and `closed(tag)` for each element; gives the error that stopped it.
+    """Parse XML as a stream with callbacks; return the error that stopped the parser, if any.
+
+    Calls `opened(tag, attributes, line)` and `closed(tag)` for each element.
 
     `said` gets the text in the elements, in pieces.  `lines` has the number to give for each line, if not its own.
     """

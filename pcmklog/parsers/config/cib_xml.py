@@ -44,7 +44,10 @@ PARAMETER = re.compile(r"pcmk_\w+|delay|directory")
 
 
 def wants(path: str, head: bytes) -> bool:
-    """XML whose root is `cib` and that is no older generation; XML that is too broken to tell, if it has the name."""
+    """Return whether a file is a current CIB: XML with the root `cib`, and no older generation.
+
+    XML that is too broken to tell is accepted by its name.
+    """
     name = get_file_name(path)
     if HISTORY.search(name) or COPY.search(name):
         return False
@@ -53,7 +56,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes, lines: Sequence[int] = ()) -> ConfigResult:
-    """What rules ask for, up to the error that stopped the reading; `lines` as for `_xml.read`."""
+    """Parse the CIB settings that rules need, up to the first XML error; `lines` is as for `_xml.read`."""
     return _xml.collect_settings(data, Reader(), lines)
 
 

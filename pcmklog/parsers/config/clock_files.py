@@ -48,12 +48,15 @@ NAME = re.compile(
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By name, if there is something of a clock in it; `sysconfig/clock` is one, a driver's `clock` is not."""
+    """Return whether a file has the name and the content of clock or time zone settings.
+
+    `sysconfig/clock` has, a driver's `clock` has not.
+    """
     return NAME.search(get_file_name(path)) is not None and is_text(head) and bool(settings(head).settings)
 
 
 def settings(data: bytes) -> ConfigResult:
-    """What the file says of the clock; the first word on each counts."""
+    """Parse the clock and time zone settings of a file; the first value of each counts."""
     found: dict[str, Setting] = {}
     peers = 0
     for number, line in number_lines(data):

@@ -30,7 +30,7 @@ HIDDEN = "(hidden)"
 
 
 def wants(path: str, head: bytes) -> bool:
-    """XML whose root is `cluster`; XML that is too broken to tell, if it has the name."""
+    """Return whether a file is a cluster.conf: XML with the root `cluster`, or broken XML with that name."""
     name = get_file_name(path)
     if COPY.search(name):
         return False
@@ -40,7 +40,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """All attributes as settings, up to the error that stopped the reading."""
+    """Parse all attributes of a cluster.conf into settings, up to the first XML error."""
     return _xml.collect_settings(data, _Reader())
 
 

@@ -24,7 +24,7 @@ COUNTERS = re.compile(r"(?:runtime\.(?:connections|services|blackbox)|stats)\.")
 
 
 def wants(path: str, head: bytes) -> bool:  # noqa: ARG001 - the names of such dumps vary, their content does not
-    """Three lines of a dump among the first ten."""
+    """Return whether a file is a dump of Corosync's runtime keys: three of its first ten lines are entries."""
     if not is_text(head):
         return False
     first = [line for _, line in zip(range(10), (text for _, text in number_lines(head[:8192])), strict=False)]
@@ -32,7 +32,7 @@ def wants(path: str, head: bytes) -> bool:  # noqa: ARG001 - the names of such d
 
 
 def settings(data: bytes) -> ConfigResult:
-    """All keys but counters."""
+    """Parse all keys of the dump into settings, except counters."""
     found: list[Setting] = []
     for number, line in number_lines(data):
         match = _entry(line)

@@ -54,7 +54,10 @@ MARK = b"\xef\xbb\xbf"
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By name, or by content: `corosync.conf.txt` is read, `corosync.conf.example` is not in force and is not."""
+    """Return whether a file is a Corosync configuration, by its name or content.
+
+    `corosync.conf.txt` is read; `corosync.conf.example` is not in force and is not read.
+    """
     name = get_file_name(path)
     if COPY.search(name) or head.lstrip().startswith(b"<"):
         return False

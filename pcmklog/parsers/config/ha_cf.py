@@ -27,7 +27,7 @@ SECRET = {"stonith_host": 2, "stonith": 1}  # words that may be shown
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By name, or by directives that hardly stand together elsewhere."""
+    """Return whether a file is a Heartbeat configuration, by its name or by directives typical of one."""
     if not is_text(head) or COPY.search(get_file_name(path)):
         return False
     if NAME.search(get_file_name(path)):
@@ -36,7 +36,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """Each directive; of `haresources` the node of each group and its resources."""
+    """Parse each directive of `ha.cf`, or the node and resources of each group in `haresources`."""
     found: list[Setting] = []
     counts: Counter[str] = Counter()
     groups = DIRECTIVE.search(data) is None

@@ -28,12 +28,12 @@ MOST_LINES = 20
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By name, if there is a host name in it."""
+    """Return whether a file is named like a source of the host name, and contains one."""
     return NAME.search(get_file_name(path)) is not None and is_text(head) and bool(settings(head).settings)
 
 
 def settings(data: bytes) -> ConfigResult:
-    """`hostname`, and `kernel` where the command tells it."""
+    """Parse the settings `hostname` and, if the output has it, `kernel`."""
     found: dict[str, Setting] = {}
     asked = True
     for number, line in number_lines(data):

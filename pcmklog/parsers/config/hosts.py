@@ -20,7 +20,10 @@ ADDRESS = re.compile(r"(?=[^\s#]*[.:])[0-9a-fA-F.:]+(?:%\w+)?$")
 
 
 def wants(path: str, head: bytes) -> bool:
-    """A file named `hosts` whose first entry is an address and names (Ansible has files of this name too)."""
+    """Return whether a file is named `hosts` and its first entry is an address with names.
+
+    Ansible has files of this name too.
+    """
     if not NAME.search(get_file_name(path)) or not is_text(head):
         return False
     first = next((words for _, line in number_lines(head) if (words := _words(line))), None)
@@ -28,7 +31,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """One setting for each name of each line."""
+    """Parse a hosts file into one setting for each name, with the address as its value."""
     found: list[Setting] = []
     for number, line in number_lines(data):
         address, *names = _words(line) or [""]

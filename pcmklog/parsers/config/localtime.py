@@ -18,11 +18,11 @@ RULES = re.compile(rb"\n(?P<zone>[A-Za-z<][\x21-\x7e]*)\n$")
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By name and content."""
+    """Return whether a file is named `localtime` and holds time zone data or a link to it."""
     return get_file_name(path) == "localtime" and (head.startswith(MAGIC) or LINK.search(head) is not None)
 
 
 def settings(data: bytes) -> ConfigResult:
-    """`timezone`; nothing where the zone has no rules that go on (the first version of the format)."""
+    """Parse the setting `timezone`; none if the file has no rule for future times (format version 1)."""
     match = (RULES if data.startswith(MAGIC) else LINK).search(data)
     return ConfigResult((Setting(FILE, "timezone", match["zone"].decode(), 1),) if match else ())

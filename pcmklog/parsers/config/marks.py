@@ -21,8 +21,8 @@ LONGEST_MARK = 256
 
 
 @dataclass(frozen=True)
-class Mark:
-    """A file that says something by its name alone."""
+class MarkerFile:
+    """A parser for a file whose mere presence states a fact about a node, such as `DC` or `RUNNING`."""
 
     name: str
     path: str
@@ -39,7 +39,7 @@ class Mark:
 
 @dataclass(frozen=True)
 class Members:
-    """Members as `crm_node -p` prints them in one line, or `crm_node -l` with ids."""
+    """A parser for the member list that `crm_node -p` prints in one line, or `crm_node -l` with ids."""
 
     name: re.Pattern[str]
 
@@ -62,7 +62,7 @@ class Members:
 
 @dataclass(frozen=True)
 class Uuid:
-    """The UUID by which heartbeat knows the node."""
+    """A parser for the file with the UUID by which Heartbeat knows the node."""
 
     name: str
 
@@ -83,9 +83,9 @@ def _members(line: str) -> list[dict[str, str | Any]]:
 
 
 PARSERS = (
-    Mark("DC", "dc"),
-    Mark("RUNNING", "running"),
-    Mark("STOPPED", "stopped"),
+    MarkerFile("DC", "dc"),
+    MarkerFile("RUNNING", "running"),
+    MarkerFile("STOPPED", "stopped"),
     Members(re.compile(r"^(?:members\.txt|crm_node(?:_info|[-_]-?[lp])(?:\.txt)?)$")),
     Uuid("hb_uuid.txt"),
 )

@@ -22,7 +22,9 @@ ASSIGNMENT = re.compile(r"\s*(?:export\s+)?(?P<name>[A-Za-z_]\w*)=(?P<value>.*)$
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By its place below `sysconfig` or `default`; by a name like it, if there are such assignments.
+    """Return whether a file holds the environment variables of a cluster daemon.
+
+    It does if it is below `sysconfig` or `default`, or has a similar name and such assignments.
 
     `crm report` keeps `/etc/sysconfig/sbd` as `sbd` beside the logs.
     """
@@ -34,7 +36,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """Each assignment that is not a comment, without its quotes."""
+    """Parse each variable assignment that is not commented out, removing its quotes."""
     found: list[Setting] = []
     errors: list[ConfigError] = []
     for number, line in number_lines(data):

@@ -77,7 +77,7 @@ RPM = re.compile(rb"[\w.+-]+-[^-\s]+-[^-\s]+\.(?:" + ARCH.encode() + rb")(?:\s|$
 
 
 def wants(path: str, head: bytes) -> bool:
-    """By the names that collectors give to such lists, or when the first lines are one."""
+    """Return whether a file is a package list, by the names that collectors use or by its first lines."""
     if not is_text(head) or not head.strip():
         return False
     if FILES.search(get_file_name(path)):
@@ -87,7 +87,7 @@ def wants(path: str, head: bytes) -> bool:
 
 
 def settings(data: bytes) -> ConfigResult:
-    """One setting for each release of a relevant package; the same release said twice is one setting."""
+    """Parse one setting for each distinct release of a relevant package."""
     found: dict[tuple[str, str], Setting] = {}
     for number, line in number_lines(data):
         release = _listed(line) or _banner(line)

@@ -29,7 +29,7 @@ def get_family(daemon: str) -> str:
 
 
 def is_needed(daemon: str) -> bool:
-    """Whether it is a program of the cluster, or one of the system on which that depends."""
+    """Return whether a program belongs to the cluster, or is a system program that the cluster depends on."""
     return bool(get_family(daemon)) and get_role(daemon) not in BYSTANDERS
 
 

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from html import unescape
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.sampling import HINT, PAGE, is_hinted
+from pcmklog.parsers.sampling import HINT, PAGE, has_cluster_hint
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.parsers.transform import Context
 
@@ -37,7 +37,7 @@ MAX_PARAGRAPH_LINES = 200  # lines of a paragraph
 
 def detect(head: bytes) -> bool:
     """Return whether it is a page, or most lines that may be records have HTML tags or entities."""
-    if not is_hinted(head) or not (TAG.search(head) or ENTITY.search(head)):
+    if not has_cluster_hint(head) or not (TAG.search(head) or ENTITY.search(head)):
         return False
     if PAGE.match(head):
         return True

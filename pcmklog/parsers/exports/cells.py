@@ -10,8 +10,8 @@ import csv
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.records import ANY_DAY, Finder
-from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.records import ANY_DAY, RecordFinder
+from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
@@ -29,7 +29,7 @@ def detect(head: bytes) -> bool:
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield the lines with single blanks between their words."""
     delimiter = spread = None
-    for block in chunks(blocks):
+    for block in merge_first_blocks(blocks):
         if spread is None:
             spread = _is_spread(context.sample or block)
             delimiter = "" if spread else _detect_delimiter(context.sample or block)
@@ -42,14 +42,14 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 def _is_spread(head: bytes) -> bool:
     """Return whether nearly all lines have more than one blank between any two words."""
-    lines = [text for text in lines_worth_a_look(head) if len(text.split()) >= MIN_WORDS]
+    lines = [text for text in sample_cluster_lines(head) if len(text.split()) >= MIN_WORDS]
     return len(lines) > 1 and sum(ONE_BLANK.search(text) is None for text in lines) * 10 >= len(lines) * 9
 
 
 def _detect_delimiter(head: bytes) -> str:
     """Return the character between the cells; empty if the lines have none."""
-    lines = lines_worth_a_look(head)
-    finder = Finder(ANY_DAY)
+    lines = sample_cluster_lines(head)
+    finder = RecordFinder(ANY_DAY)
     for delimiter in DELIMITERS:
         if delimiter.encode() not in head:
             continue
@@ -61,7 +61,7 @@ def _detect_delimiter(head: bytes) -> str:
     return ""
 
 
-def _is_cut(text: bytes, delimiter: str, finder: Finder) -> bool:
+def _is_cut(text: bytes, delimiter: str, finder: RecordFinder) -> bool:
     """Return whether the cells form a record whose timestamp is split over several of them."""
     first, found, _ = text.partition(delimiter.encode())
     if not found or len(first) > 16 or ((own := parse_time(text)) and own.end > len(first)):

@@ -26,7 +26,7 @@ def convert_document(document: Any, most: int | None = None) -> bytes | None:
 
 
 def convert_long_array(text: bytes) -> list[bytes] | None:
-    """Do the same for a long array of records, piece by piece; None for any other text."""
+    """Convert a long JSON array of records to JSON lines, piece by piece; None for any other text."""
     blocks = (text[at : at + PIECE_BYTES] for at in range(0, len(text), PIECE_BYTES))
     lines, has_columns = [], False
     for piece, objects in split_array(blocks, at_lines=False):
@@ -56,7 +56,7 @@ def _format_records(records: Sequence[Row]) -> bytes:
 
 
 def find_log_strings(document: Any) -> list[str]:
-    """Return the multi-line strings of a document that may tell of a cluster."""
+    """Return the multi-line strings of a document that may contain cluster logs."""
     found = (text for text in _walk_strings(document) if "\n" in text and HINT.search(text.encode("utf-8", "replace")))
     # Ansible has a text once more as a list of its lines.
     return list(dict.fromkeys("\n".join(text.strip("\r\n").splitlines()) for text in found))

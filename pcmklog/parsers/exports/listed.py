@@ -17,8 +17,8 @@ from typing import NamedTuple
 
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
-from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import HINT, chunks, lines_worth_a_look
+from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.sampling import HINT, merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
@@ -30,7 +30,7 @@ MIN_COLUMNS = 3  # columns
 
 
 class Record(NamedTuple):
-    """The columns of a record, on which line each stands, and where it begins."""
+    """A record printed with one column a line: its columns, the line of each, and where it begins."""
 
     row: dict[str, bytes]
     places: dict[str, int]
@@ -38,18 +38,18 @@ class Record(NamedTuple):
 
 
 def detect(head: bytes) -> bool:
-    """Return whether most lines that may tell of a cluster are columns of such records."""
-    lines = lines_worth_a_look(head)
+    """Return whether most lines that may concern a cluster belong to records printed with one column a line."""
+    lines = sample_cluster_lines(head)
     if not lines or sum(FIELD.match(text) is not None for text in lines) * 5 < len(lines) * 4:
         return False
-    finder = Finder()
+    finder = RecordFinder()
     if any((found := finder.find(text)) and not found.start and parse_time(text) for text in lines):
         return False
     return _detect_columns(head.split(b"\n"), None) is not None
 
 
 def describe(head: bytes, context: Context) -> str:
-    """Say which columns were read, and what is uncertain about their dates."""
+    """Return a note on which columns were read, and on ambiguous dates."""
     lines = head.split(b"\n")
     found = _detect_columns(lines, context.when)
     return describe_columns(found, _sample_rows(lines), context.when) if found else ""
@@ -57,9 +57,9 @@ def describe(head: bytes, context: Context) -> str:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    found, finder = None, Finder()
+    found, finder = None, RecordFinder()
     rest: list[bytes] = []
-    for block in chunks(blocks):
+    for block in merge_first_blocks(blocks):
         lines = rest + block.split(b"\n")[:-1]
         found = found or _detect_columns(context.sample.split(b"\n") if context.sample else lines, context.when)
         last = _split_records(lines)[-1:]
@@ -71,7 +71,7 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
         yield _convert_lines(rest, found, finder)
 
 
-def _convert_lines(lines: Sequence[bytes], found: columns.Columns | None, finder: Finder) -> bytes:
+def _convert_lines(lines: Sequence[bytes], found: columns.Columns | None, finder: RecordFinder) -> bytes:
     """Put each record on the line of its message, and empty the others."""
     texts = [b""] * len(lines)
     for record in _split_records(lines):

@@ -13,8 +13,8 @@ import io
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import HINT, is_hinted
+from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.sampling import HINT, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 BREAK = re.compile(r"[ \t]*(?:<br ?/?>|;(?=[ \t])|\r?\n)[ \t]*")
@@ -36,10 +36,10 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
 
 
 def split_shared_cells(text: bytes) -> bytes | None:
-    """Give each message a row; return None if no cell has several."""
+    """Split table cells that hold several messages into one row each; None if no cell does."""
     exported = b'"' in text and any(line.count(b'"') % 2 for line in text.split(b"\n"))  # a cell goes on below
     framed = b"|" in text and (b"<br" in text or b"; " in text)
-    if not (exported or framed) or not is_hinted(text) or (exported and _is_log(text)):
+    if not (exported or framed) or not has_cluster_hint(text) or (exported and _is_log(text)):
         return None
     whole = text.decode("utf-8", "surrogateescape")
     found = _split_csv(whole) if exported else _split_markdown(whole)
@@ -48,14 +48,14 @@ def split_shared_cells(text: bytes) -> bytes | None:
 
 def _is_log(text: bytes) -> bool:
     """Return whether lines have their own header, so that a quotation mark in a message opens no cell."""
-    finder = Finder()
+    finder = RecordFinder()
     return any(finder.starts(line[:WIDEST_HEADER])[:1] == [0] for line in text.split(b"\n"))
 
 
 def _split_markdown(text: str) -> str | None:
     """Split the cells of a Markdown table, and keep the lines around it."""
     lines: list[str] = []
-    finder = Finder()
+    finder = RecordFinder()
     for line in text.split("\n"):
         rows = _split_row(BAR.split(line), finder) if ROW.match(line) else []
         lines += ["|".join(row) for row in rows] or [line]
@@ -67,7 +67,7 @@ def _split_csv(text: str) -> str | None:
     delimiter = max(DELIMITERS, key=text.count)
     found, many = io.StringIO(), False
     write = csv.writer(found, delimiter=delimiter, lineterminator="\n").writerow
-    finder = Finder()
+    finder = RecordFinder()
     try:
         for cells in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter):
             rows = _split_row(cells, finder)
@@ -79,7 +79,7 @@ def _split_csv(text: str) -> str | None:
     return found.getvalue() if many else None
 
 
-def _split_row(cells: Sequence[str], finder: Finder) -> list[list[str]]:
+def _split_row(cells: Sequence[str], finder: RecordFinder) -> list[list[str]]:
     """Return a row for each message of the cell that has several; empty if none has."""
     for at, cell in enumerate(cells):
         parts = BREAK.split(cell)
@@ -91,7 +91,7 @@ def _split_row(cells: Sequence[str], finder: Finder) -> list[list[str]]:
     return []
 
 
-def _is_record(part: str, finder: Finder) -> bool:
+def _is_record(part: str, finder: RecordFinder) -> bool:
     """Return whether the text begins with a program or subsystem and its message."""
     text = part.strip(" `").encode("utf-8", "surrogateescape")
     return HINT.search(text) is not None and (found := finder.find(text)) is not None and not found.start

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
-from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
 FIELD = rb"(?:^|(?<=[\t ]))([@_A-Za-z][\w.@-]{0,60}):"
@@ -23,16 +23,16 @@ ADDED = {b"_index", b"_id", b"_type", b"_score"}  # by Elasticsearch, to each re
 
 def detect(head: bytes) -> bool:
     """Return whether most lines have the same fields, including some of Elasticsearch's own."""
-    return b"_index:" in head and _detect_columns(_parse_rows(lines_worth_a_look(head))) is not None
+    return b"_index:" in head and _detect_columns(_parse_rows(sample_cluster_lines(head))) is not None
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    names, found, finder = set[bytes](), None, Finder()
-    for block in chunks(blocks):
+    names, found, finder = set[bytes](), None, RecordFinder()
+    for block in merge_first_blocks(blocks):
         lines = block.split(b"\n")[:-1]
         if found is None:
-            first = lines_worth_a_look(context.sample or block)
+            first = sample_cluster_lines(context.sample or block)
             names, found = _find_common_fields(first), _detect_columns(_parse_rows(first), context.when)
         texts = []
         for text in lines:
@@ -42,8 +42,8 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 
 def describe(head: bytes, context: Context) -> str:
-    """Say which columns were read, and what is uncertain about their dates."""
-    rows = _parse_rows(lines_worth_a_look(head))
+    """Return a note on which columns were read, and on ambiguous dates."""
+    rows = _parse_rows(sample_cluster_lines(head))
     found = _detect_columns(rows, context.when)
     return describe_columns(found, rows, context.when) if found else ""
 

@@ -26,7 +26,7 @@ Fields = Mapping[bytes, bytes]
 
 
 class Boots:
-    """Sees where a host boots; a journal may have the records of several hosts, each with its own boot ids."""
+    """Detects reboots in journal records by their boot ids, separately for each host."""
 
     def __init__(self) -> None:
         self._seen: dict[bytes, set[bytes]] = {}

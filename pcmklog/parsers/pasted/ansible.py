@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.parsers.exports.embedded import find_log_strings
-from pcmklog.parsers.sampling import is_hinted
+from pcmklog.parsers.sampling import has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 ANSWER = re.compile(r"(?m)^[^\n{]{1,200}=> (?=\{)")  # `ok: [alpha] => {"stdout": "...` of Ansible
@@ -15,7 +15,7 @@ ANSWER = re.compile(r"(?m)^[^\n{]{1,200}=> (?=\{)")  # `ok: [alpha] => {"stdout"
 
 def detect(head: bytes) -> bool:
     """Return whether the text has results of Ansible and may have records."""
-    return is_hinted(head) and ANSWER.search(head.decode("utf-8", "replace")) is not None
+    return has_cluster_hint(head) and ANSWER.search(head.decode("utf-8", "replace")) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:

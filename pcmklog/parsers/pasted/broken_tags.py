@@ -37,7 +37,7 @@ FIXED_WIDTH_SHARE = 0.7  # of the broken lines; the others lost a blank at their
 
 
 class Tags(NamedTuple):
-    """The tags of a document on their lines, up to its end or to where it is cut; `lines` is how many that are."""
+    """The XML tags recovered from a paste, up to the document's end or cut; `lines` is how many lines they span."""
 
     xml: bytes
     lines: int
@@ -52,7 +52,9 @@ class _Wrap(NamedTuple):
 
 
 def join_tags(lines: Sequence[bytes], before: bytes) -> list[bytes]:
-    """Return as many lines, with each tag whole on the line where it begins; `before` stands before the first tag.
+    """Rejoin XML tags that were wrapped, each on the line where it begins; the number of lines stays.
+
+    `before` is the text before the first tag.
 
     From a tag on that has no end, the lines stay as they are.
     """
@@ -77,7 +79,7 @@ def join_tags(lines: Sequence[bytes], before: bytes) -> list[bytes]:
 
 
 def take_tags(lines: Sequence[bytes], before: bytes, root: bytes) -> Tags:
-    """Return the document that begins behind `before` in the first line, without all that stands between its tags."""
+    """Return the tags of the XML document that begins after `before` in the first line, without other text."""
     prefix = _find_prefix(before)
     text = COMMENT.sub(lambda comment: b"\n" * comment[0].count(b"\n"), b"\n".join(lines)[len(before) :])
     whole = join_tags((before + text).split(b"\n"), before)

@@ -33,7 +33,10 @@ Beginning = tuple[tuple[bytes, ...], Callable[[], re.Pattern[bytes]]]
 
 
 def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
-    """Return the bare lines; `first` is what may begin an output, anywhere in a line."""
+    """Remove what a web page, mail or terminal put around pasted lines.
+
+    `first` is what may begin an output, anywhere in a line.
+    """
     for transform in map(get_transform, ("rtf", "quoted-printable")):
         text = transform.apply_to(text) if transform.detect(text) else text
     if is_page := PAGE.match(text) is not None or BREAK.search(text) is not None:
@@ -55,7 +58,7 @@ def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
 
 
 def compile_prefix(before: bytes) -> re.Pattern[bytes]:
-    """Return an expression for what stands before a line, in which numbers may differ."""
+    """Return a regular expression for a line prefix, in which numbers may differ."""
     if not before.strip():
         return re.compile(re.escape(before))
     pieces = PIECES.findall(before.lstrip())

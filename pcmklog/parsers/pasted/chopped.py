@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
 MARKS = (b">", b"...", b"\xe2\x80\xa6")
@@ -26,15 +26,15 @@ FEW = 4
 
 def detect(head: bytes) -> bool:
     """Return whether the widest lines were cut."""
-    return _detect_mark(lines_worth_a_look(head)) is not None
+    return _detect_mark(sample_cluster_lines(head)) is not None
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """Yield the lines, with CUT where they were cut."""
+    """Yield the lines, with the marker CUT where they were truncated."""
     mark, width = None, 0
-    for block in chunks(blocks):
+    for block in merge_first_blocks(blocks):
         if not width:
-            lines = lines_worth_a_look(block)
+            lines = sample_cluster_lines(block)
             mark, width = _detect_mark(lines), max(map(_measure_width, lines), default=0)
         texts = (text.rstrip(b"\r") for text in block.split(b"\n")[:-1])
         yield b"".join(_mark_cut(text, mark, width) + b"\n" for text in texts)

@@ -34,7 +34,7 @@ STATEMENT = compile_lazily(rb"[ \t]*(?:#.*|[\w.-]+[ \t]*(?:\{|:.*)|\})?[ \t\r]*$
 
 
 def parse_pasted(data: bytes) -> ConfigResult | None:
-    """Parse these files in a text; return None if there is none."""
+    """Parse the corosync.conf and cluster.conf files pasted into a text; None if there is none."""
     begun = any(expression.search(data) for expression in BEGUN)
     if not begun and data.isascii():
         return None

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.parsers.sampling import is_hinted, lines_worth_a_look
+from pcmklog.parsers.sampling import has_cluster_hint, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
@@ -22,7 +22,7 @@ PADDED = re.compile(rb"(?=.{7} )[ ]+\d+ ")
 
 def detect(head: bytes) -> bool:
     """Return whether lines begin with counts, and not with a day or ascending line numbers."""
-    lines = lines_worth_a_look(head) if is_hinted(head) else []
+    lines = sample_cluster_lines(head) if has_cluster_hint(head) else []
     counts = [int(found[1]) for text in lines if (found := COUNT.match(text)) and not parse_time(text.lstrip())]
     if not counts or len(counts) < len(lines):
         return False

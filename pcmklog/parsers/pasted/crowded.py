@@ -9,7 +9,7 @@ from pcmklog.parsers.documents.html_text import BLOCK_END, break_paragraphs
 from pcmklog.parsers.exports.embedded import convert_document, convert_long_array
 from pcmklog.parsers.exports.json_records import START
 from pcmklog.parsers.exports.objects import parse_json
-from pcmklog.parsers.sampling import HEAD, HINT, PAGE, RECORD, find_cluster_record, is_hinted
+from pcmklog.parsers.sampling import HEAD, HINT, PAGE, RECORD, find_cluster_record, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 MIN_LINE_BYTES = 300  # bytes of a line that holds several records
@@ -20,7 +20,7 @@ FEW = 5  # paragraphs on one line
 def detect(head: bytes) -> bool:
     """Return whether the text is a page or JSON with long lines, or most of its records share a line."""
     long, is_json = _select_long_lines(head), START.match(head) is not None
-    if not long or not (is_hinted(head) or PAGE.match(head) or (is_json and len(head) >= HEAD)):
+    if not long or not (has_cluster_hint(head) or PAGE.match(head) or (is_json and len(head) >= HEAD)):
         return False
     if PAGE.match(head):  # its beginning may be style sheets only
         return True
@@ -29,10 +29,10 @@ def detect(head: bytes) -> bool:
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """Give each record a line."""
+    """Split long lines that hold many log records into one line for each record."""
     data = b"".join(blocks)
     head = data[:HEAD]
-    wanted = START.match(head) and (is_hinted(head) or find_cluster_record(data) is not None)
+    wanted = START.match(head) and (has_cluster_hint(head) or find_cluster_record(data) is not None)
     if PAGE.match(head):
         yield _divide_page(data)
     elif wanted and (pieces := convert_long_array(data)):

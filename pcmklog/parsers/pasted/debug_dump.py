@@ -22,7 +22,7 @@ NAMES = {b"dlm": b"dlm_controld", b"gfs": b"gfs_controld"}
 
 
 def detect(head: bytes) -> bool:
-    """Return whether all lines have this shape, and one names the daemon."""
+    """Return whether all lines have the shape of a debug dump, and one names the daemon."""
     if not LINE.match(head) or not DAEMON.search(head):
         return False
     lines = [text for text in head.split(b"\n") if text.strip()]

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.parsers.records import Finder
-from pcmklog.parsers.sampling import HEAD, PAGE, is_hinted
+from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.sampling import HEAD, PAGE, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
 MAX_LINES = 50
@@ -25,18 +25,22 @@ def detect(head: bytes) -> bool:
         or head.lstrip().startswith((b"[", b"{"))
     ):
         return False
-    return any(len(text) >= SHORT for text in head.split(b"\n")) and is_hinted(head) and _divide_lines(head) is not None
+    return (
+        any(len(text) >= SHORT for text in head.split(b"\n"))
+        and has_cluster_hint(head)
+        and _divide_lines(head) is not None
+    )
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
-    """Give each record a line."""
+    """Split lines that hold several log records into one line for each record."""
     text = b"".join(blocks)
     yield _divide_lines(text) or text
 
 
 def _divide_lines(text: bytes) -> bytes | None:
     """Give each record a line; return None if each has one."""
-    finder = Finder()
+    finder = RecordFinder()
     lines: list[bytes] = []
     for line in text.split(b"\n"):
         parts = _split_string(line) if b"\\n" in line else [line]

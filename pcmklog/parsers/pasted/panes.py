@@ -25,7 +25,7 @@ RECORD = re.compile(
 
 
 def detect(head: bytes) -> bool:
-    """Return whether the first lines show panes."""
+    """Return whether the first lines show terminal panes side by side."""
     return any(mark.encode() in head and _find_border(_decode_lines(head)[:-1], mark) > 0 for mark in BORDERS)
 
 

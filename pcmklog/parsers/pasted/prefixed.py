@@ -18,8 +18,8 @@ from collections.abc import Iterator, Sequence
 from string import ascii_letters, digits
 from typing import NamedTuple
 
-from pcmklog.parsers.records import ANY_DAY, Finder, Found
-from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.records import ANY_DAY, FoundRecord, RecordFinder
+from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
 
@@ -46,7 +46,7 @@ PIECES = re.compile(rb"\d+|[ \t]+|[^\d \t]+")
 
 
 class Wrapping(NamedTuple):
-    """What most lines have around their record: an expression for what stands before it, and the end.
+    """The prefix (a regular expression) and the suffix that most lines have around their log record.
 
     `quote` is the mark between which a program wrote the records, so that the same mark inside them is escaped.
     """
@@ -58,11 +58,11 @@ class Wrapping(NamedTuple):
 
 
 def detect(head: bytes) -> bool:
-    """Return whether many records have something before them, or the same behind them."""
-    lines = lines_worth_a_look(head)
+    """Return whether many log records have a prefix, or share a suffix."""
+    lines = sample_cluster_lines(head)
     if not lines:
         return False
-    finder = Finder(ANY_DAY)
+    finder = RecordFinder(ANY_DAY)
     found = [(text, record) for text in lines if (record := finder.find(text))]
     behind = [time for text, record in found if record.start and (time := parse_time(text, record.start) or UNTIMED)]
     dated = sum(time.month > 0 for time in behind)
@@ -73,10 +73,10 @@ def detect(head: bytes) -> bool:
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """Yield the lines without what stands around them."""
-    finder = Finder(ANY_DAY)
+    """Yield the lines without their prefix and suffix."""
+    finder = RecordFinder(ANY_DAY)
     wrapping = None
-    for block in chunks(blocks):
+    for block in merge_first_blocks(blocks):
         lines = block.split(b"\n")[:-1]
         if wrapping is None:
             wrapping = _detect_wrapping(context.sample.split(b"\n") if context.sample else lines, finder)
@@ -84,20 +84,20 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 
 def describe(head: bytes, _context: Context) -> str:
-    """Say what was removed."""
-    wrapping = _detect_wrapping(head.split(b"\n"), Finder(ANY_DAY))
+    """Return a note on the prefix and suffix that were removed from the lines."""
+    wrapping = _detect_wrapping(head.split(b"\n"), RecordFinder(ANY_DAY))
     places = ((wrapping.shown, "at the beginning"), (wrapping.end, "at the end"))
     parts = [f"`{text.decode('utf-8', 'replace').strip()}` {place}" for text, place in places if text.strip()]
     return f"Removed from its lines before they were read: {' and '.join(parts)}." if parts else ""
 
 
-def _detect_wrapping(lines: Sequence[bytes], finder: Finder) -> Wrapping:
+def _detect_wrapping(lines: Sequence[bytes], finder: RecordFinder) -> Wrapping:
     return _find_common_wrapping(
-        [(text, record) for text in lines_worth_a_look(b"\n".join(lines)) if (record := finder.find(text))]
+        [(text, record) for text in sample_cluster_lines(b"\n".join(lines)) if (record := finder.find(text))]
     )
 
 
-def _find_common_wrapping(found: Sequence[tuple[bytes, Found]]) -> Wrapping:
+def _find_common_wrapping(found: Sequence[tuple[bytes, FoundRecord]]) -> Wrapping:
     """Return what most of these lines have around their record."""
     before = Counter(_generalize_prefix(text[: record.start]) for text, record in found)
     shape, count = before.most_common(1)[0] if before else (b"", 0)
@@ -135,7 +135,7 @@ def _find_ending(text: bytes, *, quoted: bool) -> bytes:
     return end if quoted or end not in (b",", b";") else b""
 
 
-def _unwrap_line(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+def _unwrap_line(text: bytes, wrapping: Wrapping, finder: RecordFinder) -> bytes:
     """Remove the wrapping of a line, and the escapes that quoting added."""
     bare = _strip_wrapping(text, wrapping, finder)
     return _unescape(bare, wrapping.quote) if wrapping.quote else bare
@@ -152,7 +152,7 @@ def _unescape(text: bytes, quote: bytes) -> bytes:
         return text
 
 
-def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
+def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: RecordFinder) -> bytes:
     """Remove what stands around the text of a line."""
     if wrapping.end:
         whole = text.rstrip()

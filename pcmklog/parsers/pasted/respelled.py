@@ -15,8 +15,8 @@ from datetime import date, timedelta
 from itertools import pairwise
 
 from pcmklog.parsers.pasted.host_hints import find_host
-from pcmklog.parsers.records import NOBODY, Finder
-from pcmklog.parsers.sampling import chunks, lines_worth_a_look
+from pcmklog.parsers.records import NOBODY, RecordFinder
+from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
 from pcmklog.parsers.timestamps.days import choose_order, describe_ambiguity, get_day
 from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
@@ -26,16 +26,16 @@ SAMPLED_LINES = 400  # lines
 
 
 def detect(head: bytes) -> bool:
-    """Return whether many records have a header that no format knows as it stands."""
-    finder = Finder(get_day(None))
-    found = [(text, record) for text in lines_worth_a_look(head) if (record := finder.find(text))]
+    """Return whether many log records have a header that matches no known format as it is written."""
+    finder = RecordFinder(get_day(None))
+    found = [(text, record) for text in sample_cluster_lines(head) if (record := finder.find(text))]
     return sum(record.text != text for text, record in found) * 4 > len(found) > 0
 
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
-    """Yield the lines with usual headers."""
+    """Yield the lines with their headers rewritten into a known format."""
     finder, hour, undated = None, None, False
-    for block in chunks(blocks):
+    for block in merge_first_blocks(blocks):
         lines = block.split(b"\n")[:-1]
         if finder is None:
             finder = _make_finder(lines, context.when)
@@ -51,7 +51,7 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 
 def describe(head: bytes, context: Context) -> str:
-    """Say what is uncertain about the times."""
+    """Return a note if the date of the lines had to be assumed, or their dates are ambiguous."""
     times = _parse_times(head.split(b"\n"))
     if times and not any(time.month for time in times):
         first = _guess_first_day(times, context.when)
@@ -59,11 +59,11 @@ def describe(head: bytes, context: Context) -> str:
     return describe_ambiguity(times, context.when)
 
 
-def _make_finder(lines: Sequence[bytes], when: float | None) -> Finder:
+def _make_finder(lines: Sequence[bytes], when: float | None) -> RecordFinder:
     times = _parse_times(lines)
     first = _guess_first_day(times, when)
     host = find_host(b"\n".join(lines[:SAMPLED_LINES])) or NOBODY
-    return Finder((first.year, first.month, first.day), choose_order(times, when), host)
+    return RecordFinder((first.year, first.month, first.day), choose_order(times, when), host)
 
 
 def _parse_times(lines: Sequence[bytes]) -> list[Time]:

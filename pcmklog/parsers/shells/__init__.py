@@ -34,7 +34,7 @@ MARKS = compile_lazily(
 
 
 class Translation(NamedTuple):
-    """A listing as a CIB without status, one element a line.
+    """A crmsh or pcs listing translated into a CIB without status, one element a line.
 
     `lines[i]` is the 1-based line of the listing from which line i+1 of `xml` comes.  `unread` are the lines that were
     not understood, with their numbers; they may hold passwords.  `sections` are those of `SECTIONS` that the listing

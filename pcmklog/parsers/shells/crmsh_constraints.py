@@ -16,7 +16,7 @@ REFERENCE = compile_lazily(r"([\w.-]+)(?::([\w-]+))?")
 
 
 def read_location(element: Element, words: Words) -> None:
-    """Read `web role=Started -inf: node1`, with a pattern or sets for the resource, or with rules."""
+    """Read a location constraint: `web role=Started -inf: node1`, also with a pattern, sets or rules."""
     target = words.take()
     if target.text == "{":
         inside = []
@@ -38,13 +38,13 @@ def read_location(element: Element, words: Words) -> None:
 
 
 def read_colocation(element: Element, words: Words) -> None:
-    """Read `inf: web db:Promoted`, or sets."""
+    """Read a colocation constraint: `inf: web db:Promoted`, or resource sets."""
     element.update({"score": words.take_score()})
     _read_members(element, words, ("rsc", "with-rsc"), "role")
 
 
 def read_order(element: Element, words: Words) -> None:
-    """Read `Mandatory: db:promote web:start`, or sets."""
+    """Read an order constraint: `Mandatory: db:promote web:start`, or resource sets."""
     if words.peek().removesuffix(":") in ORDER_KINDS:
         element.update({"kind": words.take_label()})
     else:
@@ -53,7 +53,7 @@ def read_order(element: Element, words: Words) -> None:
 
 
 def read_ticket(element: Element, words: Words) -> None:
-    """Read `site-a: db:Promoted loss-policy=fence`, or sets."""
+    """Read a ticket constraint: `site-a: db:Promoted loss-policy=fence`, or resource sets."""
     if not (ticket := words.take_label()):
         raise UnreadableError
     element.update({"ticket": ticket})

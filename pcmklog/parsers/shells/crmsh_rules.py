@@ -62,7 +62,7 @@ class Words(deque[Word]):
 
 
 def read_rule(words: Words) -> Element:
-    """Take `rule` and all that belongs to it."""
+    """Consume a `rule` clause from the words of a statement, and return it as a CIB element."""
     rule = Element("rule", words.take().line).update(words.take_options("$id", "$id-ref", "$role"))
     if "id-ref" in rule.attributes:
         return rule

@@ -86,7 +86,10 @@ def set_operation_value(operation: Element, name: str, value: str, line: int) ->
 
 
 class Document:
-    """A CIB in the making.  `shown` are the sections that the listing has, `damaged` those that lack something."""
+    """A CIB being built from a crmsh or pcs listing.
+
+    `shown` are the sections that the listing has, `damaged` those that lack something.
+    """
 
     def __init__(self) -> None:
         self.parts: dict[str, list[Element]] = {part: [] for part in PARTS}

@@ -145,7 +145,7 @@ class ConstraintReader:
 
 
 def loosen_sorted_sets(document: Document, sets: list[Element]) -> None:
-    """Drop the sequence of sets whose members pcs may have sorted by name.
+    """Mark resource sets as not sequential if pcs may have sorted their members by name.
 
     Releases from 0.11.6 do so, up to 0.11.11 and 0.12.2.  One set that is not sorted shows that the order was kept.
     """

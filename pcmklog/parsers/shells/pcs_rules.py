@@ -95,7 +95,10 @@ def _read_expression(text: str, line: int) -> Element:
 
 
 def read_values(text: str, line: int) -> list[tuple[str, str]]:
-    """Return the pairs of a line.  Older releases do not escape quotes in a value, and the oldest quote no blanks."""
+    """Return the `name=value` pairs of a line.
+
+    Older releases do not escape quotes in a value, and the oldest quote no blanks.
+    """
     pairs: list[tuple[str, list[str]]] = []
     for word in split_words(text, line):
         name, equals, value = word.text.partition("=")

@@ -24,9 +24,18 @@ from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
 from pcmklog.parsers.status import answers
-from pcmklog.parsers.status._snapshot import Fact, Moment, Snapshot, TextLine
+from pcmklog.parsers.status._snapshot import Fact, PrintedTime, Snapshot, TextLine
 
-__all__ = ["Fact", "Moment", "Snapshot", "TextLine", "bare", "begins_output", "find", "is_status"]
+__all__ = [
+    "Fact",
+    "PrintedTime",
+    "Snapshot",
+    "TextLine",
+    "begins_output",
+    "find_snapshots",
+    "is_status",
+    "unwrap_output",
+]
 
 # What a mail, a chat or a ticket puts before each line.
 QUOTED = re.compile(r"^(?:[>|] ?)+")
@@ -52,7 +61,7 @@ ELSEWHERE = re.compile(r"(?:sudo )?ssh (?:-\S+ )*(?:[\w.-]+@)?(?P<host>[\w.-]+) 
 
 
 class StatusParser(Protocol):
-    """A module in `pcmklog.parsers.status`."""
+    """The interface of a module that parses the status output of one tool."""
 
     TOOL: str
     HOLDS: tuple[str, ...]
@@ -102,8 +111,8 @@ def _compile_start(start: _Start, template: str = "(?m)^(?:[>|] ?)*(?:{})") -> r
     return re.compile(template.format(expression.pattern).encode())
 
 
-def bare(text: bytes, *, by_hand: bool = True) -> bytes:
-    """The lines without what a page, a mail or a list put around them; they keep their numbers.
+def unwrap_output(text: bytes, *, by_hand: bool = True) -> bytes:
+    """Remove what a web page, mail or list put around status output; the lines keep their numbers.
 
     `by_hand`: somebody copied them, and they may be wrapped or quoted.
     """
@@ -131,7 +140,7 @@ def _words() -> tuple[Any, tuple[frozenset[_Start], ...]]:
     for start in _list_starts():
         for mark in start.marks:
             marks.setdefault(mark, set()).add(start)
-    return ahocorasick_rs.BytesAhoCorasick([*marks, *answers.literals()]), tuple(map(frozenset, marks.values()))
+    return ahocorasick_rs.BytesAhoCorasick([*marks, *answers.list_literals()]), tuple(map(frozenset, marks.values()))
 
 
 def _has_words(text: bytes) -> bool:
@@ -145,29 +154,29 @@ def _recognises(line: str) -> bool:
     found = {number for number, _, _ in words.find_matches_as_indexes(text, overlapping=True)}
     marked = {begin for number in found if number < len(begins) for begin in begins[number]}
     return any(_compile_start(begin).search(text) for begin in marked) or (
-        max(found, default=-1) >= len(begins) and answers.any_in(text)
+        max(found, default=-1) >= len(begins) and answers.has_command_error(text)
     )
 
 
 def is_status(text: bytes, *, by_hand: bool = True) -> bool:
-    r"""Whether a line in it begins a status output; `by_hand` as for `bare`.
+    r"""Return whether a line of a text begins status output; `by_hand` is as for `unwrap_output`.
 
     >>> is_status(b"$ pcs status\nCluster name: shop\nCurrent DC: node1\n"), is_status(b"Dear all,\n")
     (True, False)
     """
     wrapped = (by_hand and len(text) <= SMALL) or WRAPPED.search(text) is not None
-    return begins_output(text) or (wrapped and begins_output(bare(text, by_hand=by_hand)))
+    return begins_output(text) or (wrapped and begins_output(unwrap_output(text, by_hand=by_hand)))
 
 
 def begins_output(text: bytes) -> bool:
     """Return whether a line begins status output as it stands; this is quick enough for long texts."""
-    return answers.any_in(text) or any(
+    return answers.has_command_error(text) or any(
         start.is_marked_in(text) and _compile_start(start).search(text) for start in _list_starts()
     )
 
 
-def find(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
-    """The snapshots in the lines of a text, in their order."""
+def find_snapshots(lines: Sequence[str], first_line: int = 1) -> Iterator[Snapshot]:
+    """Yield a snapshot for each output of a status command in the lines, in their order."""
     parsers = _select_parsers("\n".join(lines).encode("utf-8", "replace"))
     host = elsewhere = command = ""
     said: list[Snapshot] = []

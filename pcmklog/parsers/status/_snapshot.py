@@ -25,15 +25,15 @@ class TextLine(NamedTuple):
     text: str
 
 
-class Moment(NamedTuple):
-    """A time as it is printed: its seconds since 1970 on the clock of the writer, and the zone if it is named."""
+class PrintedTime(NamedTuple):
+    """A time as a tool printed it: seconds since 1970 on the writer's clock, and the zone if it is named."""
 
     local: float
     zone: int | None
 
 
 class Fact(NamedTuple):
-    """One thing that a status output says.
+    """One statement of status output, such as the state of a node or a resource.
 
     `subject` is one of node, resource, operation, failures (the fail count of a resource), promotion, fencing, device
     (for fencing), quorum, quorum device, link, unit, pcsd, peer (whom a command talked to), replica (a copy of a DRBD
@@ -51,7 +51,7 @@ class Fact(NamedTuple):
     node: str = ""
     action: str = ""
     reason: str = ""
-    at: Moment | None = None
+    at: PrintedTime | None = None
 
 
 @dataclass
@@ -61,20 +61,20 @@ class Snapshot:
     tool: str
     line: int
     host: str = ""
-    at: Moment | None = None
+    at: PrintedTime | None = None
     cluster: str = ""
     version: str = ""
     dc: str = ""
     facts: list[Fact] = field(default_factory=list)
 
-    def add(self, line: int, subject: str, name: str, state: str, **more: str | Moment | None) -> None:
+    def add(self, line: int, subject: str, name: str, state: str, **more: str | PrintedTime | None) -> None:
         """Keeps a fact, with its texts no longer than a reader wants them."""
         texts = {key: value.strip()[:LONGEST] if isinstance(value, str) else value for key, value in more.items()}
         self.facts.append(Fact(line, subject, name.strip()[:LONGEST], state, **texts))  # type: ignore[arg-type]
 
 
-def without_spares(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:
-    """The facts without the stopped replicas of bundles that run: there may be more of them than nodes."""
+def drop_spare_replicas(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:
+    """Return the facts without the stopped replicas of running bundles, which may outnumber the nodes."""
     found = list(facts)
     for bundle in bundles:
         parts = [fact for fact in found if fact.subject == "resource" and fact.name.startswith(f"{bundle}-")]
@@ -83,7 +83,7 @@ def without_spares(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:
     return found
 
 
-def find_time(text: str) -> Moment | None:
+def find_time(text: str) -> PrintedTime | None:
     """Return the first time in a text, as `date` prints it or in ISO 8601; None if there is none.
 
     >>> moment("Wed Jan  7 09:17:50 2026"), moment("at 2026-01-07 09:17:50 +01:00")
@@ -96,7 +96,7 @@ def find_time(text: str) -> Moment | None:
     match = ISO.search(text)
     try:
         stamp = stamps.parse_iso(match[0].encode()) if match else None
-        return None if stamp is None else Moment(_seconds(stamp), stamp.offset)
+        return None if stamp is None else PrintedTime(_seconds(stamp), stamp.offset)
     except ValueError:
         return None
 

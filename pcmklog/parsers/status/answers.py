@@ -70,7 +70,7 @@ NODE = re.compile(r"\s*(?!(?i:error|warning|info|notice|sudo|stderr|stdout):)(?P
 
 
 class Template(NamedTuple):
-    """A text with holes, and what it says."""
+    """A pattern for a command's error message, with the fact about the cluster that it implies."""
 
     text: str
     fact: Mapping[str, str]
@@ -90,7 +90,7 @@ def _longest(text: str) -> str:
 
 
 class Answer(NamedTuple):
-    """What a line says, who printed it, and where it was so if that is told."""
+    """A fact read from a command's error message, with the tool that printed it and the host if it is named."""
 
     fact: Fact
     tool: str
@@ -146,13 +146,13 @@ def _literal(text: str) -> str:
     return r"[ \t]+".join(re.escape(piece) for piece in re.split(" +", text))
 
 
-def literals() -> list[bytes]:
-    """Words of which each such answer has some."""
+def list_literals() -> list[bytes]:
+    """Return the literal text of each known error message of a command, for a quick search."""
     return [one.literal.encode() for one in _catalogue().templates]
 
 
-def any_in(text: bytes) -> bool:
-    """Whether a line of a text is such an answer."""
+def has_command_error(text: bytes) -> bool:
+    """Return whether a line of a text is a known error message of a cluster command."""
     known = _catalogue().templates
     here: dict[str, bool] = {}  # whether the name of a command is in the text
     for number, begin in _catalogue().hits(text):
@@ -173,7 +173,7 @@ def any_in(text: bytes) -> bool:
 
 
 def read(number: int, line: str, command: str = "") -> Iterator[Answer]:
-    """What the line with this number says below the prompt with this command."""
+    """Yield the facts that a line states if it is a known error message of `command`, typed at the prompt above."""
     line = line[:LONGEST]
     told: set[tuple[str, str]] = set()  # the first text of the table that fits says most
     for which in sorted({which for which, _ in _catalogue().hits(line.encode("utf-8", "replace"))}):

@@ -37,7 +37,7 @@ WAY = re.compile(r"\s*LINK: (?P<link>\d+) \S+ \([^)]*\) ?(?P<said>.*)$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """One fact for each link and peer."""
+    """Parse `corosync-cfgtool` output into one fact for each link and peer."""
     found, link, peer = Snapshot(TOOL, lines[0].number), "", ""
     for line in lines:
         if ring := LINK.match(line.text):

@@ -62,7 +62,7 @@ def _listed(lines: Sequence[TextLine]) -> Iterator[TextLine]:
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Quorum, members and services."""
+    """Parse `clustat` output into facts on quorum, members and services."""
     found = Snapshot(TOOL, lines[0].number)
     for line in _listed(lines):
         if head := HEAD.match(line.text):

@@ -23,7 +23,7 @@ STATES = {"M": "online", "X": "offline", "J": "pending", "d": "disallowed"}
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Quorum and members."""
+    """Parse `cman_tool` output into facts on quorum and members."""
     known, found = read_pairs(lines), Snapshot(TOOL, lines[0].number)
     if "membership state" in known and "quorum" in known:
         found.cluster = known["cluster name"].text if "cluster name" in known else ""

@@ -26,7 +26,10 @@ NODE = re.compile(r"nodelist\.node\.(?P<place>\d+)\.nodeid$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The members that left, by their names if the list of nodes is there, and the links that are enabled and down."""
+    """Parse `corosync-cmapctl` output into facts on members that left and enabled links that are down.
+
+    Members are named if the output has the list of nodes.
+    """
     found = Snapshot(TOOL, lines[0].number)
     settings = [(line.number, setting) for line in lines if (setting := SETTING.match(line.text))]
     values = {setting["key"]: setting["value"] for _, setting in settings}

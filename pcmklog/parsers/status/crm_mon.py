@@ -17,7 +17,14 @@ from typing import NamedTuple
 
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._failed_list import FailedList
-from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine, find_time, join_continued_lines, without_spares
+from pcmklog.parsers.status._snapshot import (
+    Fact,
+    Snapshot,
+    TextLine,
+    drop_spare_replicas,
+    find_time,
+    join_continued_lines,
+)
 
 TOOL = "crm_mon"
 HOLDS = ("stonith_admin --history",)
@@ -115,13 +122,13 @@ UNIT = re.compile(
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """What is said about the cluster, its nodes, resources, failed operations and fencing."""
+    """Parse `crm_mon` text into facts on the cluster, its nodes, resources, failed operations and fencing."""
     reader = _Reader(Snapshot(TOOL, lines[0].number))
     for line in join_continued_lines(_whole(lines), CONTINUED):
         reader.line(line)
     reader.close()
     found = reader.snapshot
-    found.facts = [*_single(without_spares(found.facts, reader.bundles)), *_unclean(found.facts)]
+    found.facts = [*_single(drop_spare_replicas(found.facts, reader.bundles)), *_unclean(found.facts)]
     return found if found.facts or found.dc or found.at else None
 
 
@@ -268,7 +275,9 @@ class _Reader:
             return False
         said = match["state"].removesuffix(":").split(", feature set")[0]
         self.node = name = match["name"].split("@")[0]
-        self.snapshot.add(number, "node", name, node_state(said), said=said, action=(match["type"] or "").lower())
+        self.snapshot.add(
+            number, "node", name, classify_node_state(said), said=said, action=(match["type"] or "").lower()
+        )
         return True
 
     def _nodes(self, number: int, text: str) -> bool:
@@ -277,7 +286,7 @@ class _Reader:
             state = match["state"] if match else ""
             kind = next((kind for kind in ("remote", "guest") if state.lower().startswith(kind)), "")
             said = state.removeprefix("Remote").removeprefix("Guest")
-            self.snapshot.add(number, "node", name.split("@")[0], node_state(said), said=said, action=kind)
+            self.snapshot.add(number, "node", name.split("@")[0], classify_node_state(said), said=said, action=kind)
         return match is not None
 
     def _members(self, number: int, text: str) -> bool:
@@ -305,7 +314,13 @@ class _Reader:
         nodes = ((place["many"] or place["one"] or "") if place else "").split() or [here]
         for node in nodes:
             self.snapshot.add(
-                number, "resource", match["name"], resource_state(said), said=said, node=node, action=match["agent"]
+                number,
+                "resource",
+                match["name"],
+                classify_resource_state(said),
+                said=said,
+                node=node,
+                action=match["agent"],
             )
         return True
 
@@ -324,7 +339,7 @@ class _Reader:
             self._half(clone)
         for number, said, node in runs or clone.states[:1]:
             self.snapshot.add(
-                number, "resource", clone.name, resource_state(said), said=said, node=node if runs else ""
+                number, "resource", clone.name, classify_resource_state(said), said=said, node=node if runs else ""
             )
 
     def _half(self, clone: _Set) -> None:
@@ -343,10 +358,10 @@ class _Reader:
         )
 
 
-def node_state(said: str) -> str:
-    """One word for the state of a node: unclean, offline, standby, maintenance, pending or online.
+def classify_node_state(said: str) -> str:
+    """Return a node's state as one word: unclean, offline, standby, maintenance, pending or online.
 
-    >>> node_state("UNCLEAN (offline)"), node_state("OFFLINE (standby)"), node_state("standby (on-fail)")
+    >>> classify_node_state("UNCLEAN (offline)"), classify_node_state("OFFLINE (standby)"), classify_node_state("standby (on-fail)")
     ('unclean', 'offline', 'standby')
     """
     lower = said.lower()
@@ -355,10 +370,10 @@ def node_state(said: str) -> str:
     )
 
 
-def resource_state(said: str) -> str:
-    """One word for the state of a resource: blocked, failed, disabled, stopped, unmanaged or started.
+def classify_resource_state(said: str) -> str:
+    """Return a resource's state as one word: blocked, failed, disabled, stopped, unmanaged or started.
 
-    >>> resource_state("Stopped (disabled)"), resource_state("FAILED db1 (blocked)"), resource_state("Started db1")
+    >>> classify_resource_state("Stopped (disabled)"), classify_resource_state("FAILED db1 (blocked)"), classify_resource_state("Started db1")
     ('disabled', 'blocked', 'started')
     """
     lower = said.lower()

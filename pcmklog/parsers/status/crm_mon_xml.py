@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.status._operations import TASK, name_task
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, find_time, without_spares
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, drop_spare_replicas, find_time
 
 TOOL = "crm_mon"
 HOLDS = ()
@@ -30,14 +30,14 @@ KEY = re.compile(rf"(?P<rsc>.+)_(?P<task>{TASK})_(?P<every>\d+)$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The same facts as of the text; a document that was cut gives what stands before the cut."""
+    """Parse `crm_mon` XML into the same facts as its text output; truncated XML is read up to the cut."""
     last = next((n for n, line in enumerate(lines, 1) if END.search(line.text)), len(lines))
     reader = _Reader(Snapshot(TOOL, lines[0].number))
     text = CUT.sub(r"\1/>", "\n".join(line.text for line in lines[:last]))
     text = text if BEGINS.match(text) else f"<{PART}>{text}"
     _xml.read(text.encode("utf-8", "replace"), reader.opened, reader.closed)
     found = reader.snapshot
-    found.facts = without_spares(found.facts, reader.bundles)
+    found.facts = drop_spare_replicas(found.facts, reader.bundles)
     return found if found.facts or found.dc else None
 
 

@@ -30,7 +30,7 @@ HEALTHY = ("0", "7", "8")  # of a monitor: running, stopped, promoted; unless th
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The operation, if it failed, with what its agent wrote."""
+    """Parse `pcs resource debug-start` output into a fact on the operation, if it failed, with the agent's words."""
     match = RETURNED.match(lines[0].text)
     if match is None:
         return None

@@ -80,7 +80,7 @@ class _Copy:
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """One fact for each resource; its `reason` has the nodes that it is not connected to."""
+    """Parse DRBD status into one fact for each resource, whose `reason` lists the disconnected peers."""
     found = Snapshot(TOOL, lines[0].number)
     for copy in (*_listed(lines), *_on_a_line(lines)):
         state = copy.state()

@@ -21,7 +21,7 @@ COUNT = re.compile(r"\s*(?P<node>[\w.-]+): (?P<count>[1-9]\d*|INFINITY)\s*$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """One fact for each node on which it failed; INFINITY keeps it from running there."""
+    """Parse the fail counts of a resource into one fact for each node; INFINITY keeps it from running there."""
     found, name = Snapshot(TOOL, lines[0].number), ""
     for line in lines:
         if heading := HEADING.match(line.text):

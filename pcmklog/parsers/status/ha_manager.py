@@ -31,7 +31,7 @@ STATES = {"error": "failed", "recovery": "stopped", "stopped": "disabled", "disa
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Quorum, the managers of the nodes and the guests.
+    """Parse Proxmox's `ha-manager status` into facts on quorum, the managers of the nodes and the guests.
 
     A manager that no longer writes its state is that of a node that is off, or of one that is being fenced.
     """

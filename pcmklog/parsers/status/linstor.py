@@ -41,7 +41,7 @@ Row = Mapping[str, str]
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """One fact for each node, or for each copy of a resource."""
+    """Parse LINSTOR's lists into one fact for each node, or for each copy of a resource."""
     found = Snapshot(TOOL, lines[0].number)
     rows = [*_rows(lines)]
     copies = Counter(row.get("resource") for _, row in rows)

@@ -31,7 +31,7 @@ GROUP = re.compile(r"\s*(?:fence|dlm|gfs) +[012] +\S+ +[\da-f]{8} +(?P<event>FAI
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Quorum, and the nodes whose fencing the locks wait for."""
+    """Parse the status of DLM or fenced into facts on quorum and on the fencing that locks wait for."""
     found = Snapshot(TOOL, lines[0].number)
     waits = any(WAITING.match(line.text) for line in lines)
     for line in lines:

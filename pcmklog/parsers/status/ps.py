@@ -34,7 +34,7 @@ SEVERAL = 3  # daemons: a search for one does not show the parent
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The daemons that were left over."""
+    """Parse a process list into facts on cluster daemons that outlived their parent."""
     found = Snapshot(TOOL, lines[0].number)
     children = [(line, child) for line in lines if (child := CHILD.match(line.text))]
     orphans = [(line, child) for line, child in children if child["parent"] == "1"]

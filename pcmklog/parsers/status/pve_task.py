@@ -44,7 +44,7 @@ LEAD = re.compile(rf"(?:{DATED})?(?:(?:TASK )?ERROR: )?")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The tasks that failed, each as an operation of its guest."""
+    """Parse Proxmox VE task logs into one failed operation of a guest for each failed task."""
     found = Snapshot(TOOL, lines[0].number)
     for task in _tasks(lines):
         errors = [(line, match) for line in task if (match := ERROR.match(line.text))]

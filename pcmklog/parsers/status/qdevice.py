@@ -25,7 +25,7 @@ NOBODY = re.compile(r"\s*Connected clients:\s+0\b")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Whether nodes and server are connected, and whether a node gets the vote."""
+    """Parse quorum device status into facts on the connection to its server and on whether a node gets the vote."""
     found, node = Snapshot(TOOL, lines[0].number), ""
     for line in lines:
         if state := STATE.match(line.text):

@@ -28,7 +28,7 @@ MEMBER = re.compile(
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """Whether there is quorum, with how many votes, and who the members are."""
+    """Parse `corosync-quorumtool` output into facts on quorum, votes and members."""
     known = read_pairs(lines)
     quorate = known.get("quorate") or known.get("quorum")
     cluster = known.get("name") if "cluster information" in lines[0].text.lower() else None

@@ -29,7 +29,10 @@ OTHERWISE = "msgwait ({msgwait} s) has to be longer than watchdog ({watchdog} s)
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The nodes that were told to end themselves; sbd clears the message when it starts there again."""
+    """Parse sbd's slots into facts on the nodes that were told to fence themselves.
+
+    sbd clears the message when it starts on that node again.
+    """
     found, seconds = Snapshot(TOOL, lines[0].number), {}
     for line in lines:
         if timeout := TIMEOUT.match(line.text):

@@ -25,7 +25,7 @@ CONTINUED = re.compile(r"\s*(?:last-failed|last-successful|completed)=")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """One fact for each entry."""
+    """Parse the fencing history into one fact for each entry."""
     found = Snapshot(TOOL, lines[0].number)
     for line in join_continued_lines(lines, CONTINUED):
         read_fencing_entry(found, line.number, line.text.strip().removeprefix("* "))

@@ -31,7 +31,7 @@ PROCESS = re.compile(r"\s*(?:Main PID|Process): .*code=(?P<code>\w+), (?:status|
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
-    """The state of each unit, and how its process ended."""
+    """Parse `systemctl status` output into facts on the state of each unit and on how its process ended."""
     found, unit = Snapshot(TOOL, lines[0].number), ""
     for at, line in enumerate(lines):
         if named := UNIT.match(line.text):

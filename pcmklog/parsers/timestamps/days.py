@@ -18,7 +18,9 @@ def get_day(when: float | None) -> tuple[int, int, int]:
 
 
 def choose_order(times: Sequence[Time], when: float | None) -> str:
-    """Choose the order that fits all dates; of several, the one whose last date is nearest before `when`.
+    """Choose the order of day, month and year that fits all dates.
+
+    Of several, choose the one whose last date is nearest before `when`.
 
     A clock with `PM` in capitals is American: there the month stands first.
     """
@@ -36,7 +38,7 @@ def choose_order(times: Sequence[Time], when: float | None) -> str:
 
 
 def list_orders(dated: Sequence[Time], when: float | None) -> list[str]:
-    """Return the orders that fit all of these dates in numbers, that of `choose_order` first."""
+    """Return the orders of day, month and year that fit all numeric dates, that of `choose_order` first."""
     return [*dict.fromkeys([choose_order(dated, when), *_list_fitting_orders(dated, when)])]
 
 
@@ -45,7 +47,7 @@ def _list_fitting_orders(dated: Sequence[Time], when: float | None) -> list[str]
 
 
 def describe_ambiguity(times: Sequence[Time], when: float | None) -> str:
-    """Say which dates are ambiguous and how they were read; empty if none is."""
+    """Return a note on which dates are ambiguous and how they were read; empty if none is."""
     dated = [time for time in times if time.numbers]
     chosen = choose_order(times, when)
     for one in (DAY_FIRST, MONTH_FIRST, YEAR_FIRST):

@@ -68,7 +68,7 @@ class Timestamp(NamedTuple):
 
 
 def remove_colours(line: str) -> str:
-    """Return a line without what controls a terminal."""
+    """Return a line without colour codes and other terminal control sequences."""
     return strip_terminal_codes(line.encode(errors="replace")).decode() if "\x1b" in line else line
 
 

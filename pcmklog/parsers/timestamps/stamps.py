@@ -16,7 +16,7 @@ from pcmklog.lazy_regex import compile_lazily
 
 
 class Stamp(NamedTuple):
-    """What a stamp says, see above; all in the zone of the writer."""
+    """The fields of a parsed timestamp, in the writer's time zone; the module's docstring describes them."""
 
     year: int
     month: int

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_role, parse_score
-from pcmklog.parsers.status import Moment, Snapshot
+from pcmklog.parsers.status import PrintedTime, Snapshot
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.operations import TIMED_OUT, Failure
 from pcmklog.state.placement.status import ResourceState
@@ -35,8 +35,8 @@ def build_snapshot(placement: Placement) -> Snapshot:
     return snapshot
 
 
-def _to_moment(ts: float | None) -> Moment | None:
-    return Moment(ts, 0) if ts else None
+def _to_moment(ts: float | None) -> PrintedTime | None:
+    return PrintedTime(ts, 0) if ts else None
 
 
 def _add_resource(snapshot: Snapshot, placement: Placement, state: ResourceState) -> None:

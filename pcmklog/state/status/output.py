@@ -20,7 +20,7 @@ from pcmklog.parsers.sorting import STAMPED
 from pcmklog.store import Row, Store
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.status import Moment, Snapshot
+    from pcmklog.parsers.status import PrintedTime, Snapshot
 
 SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
 MAX_SNAPSHOTS = 400
@@ -88,7 +88,9 @@ def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
             b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run)
         )
         if status.is_status(text):
-            yield from status.find(status.bare(text).decode("utf-8", "replace").split("\n"), run[0].first_line)
+            yield from status.find_snapshots(
+                status.unwrap_output(text).decode("utf-8", "replace").split("\n"), run[0].first_line
+            )
         if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
             what = "seems to have status output that was wrapped or quoted"
             store.execute(NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
@@ -100,11 +102,11 @@ def _find_unrepaired_status(text: bytes) -> int:
 
     between = {n: line for n, line in enumerate(text.split(b"\n"), 1) if line and not STAMPED.match(line)}
     short = b"\n".join(between.values())[: status.SMALL]
-    forms = status.bare(short), status.bare(short, by_hand=False)
+    forms = status.unwrap_output(short), status.unwrap_output(short, by_hand=False)
     if forms[0] == forms[1]:
         return 0
     repaired, as_is = (
-        {fact.line for one in status.find(form.decode("utf-8", "replace").split("\n")) for fact in one.facts}
+        {fact.line for one in status.find_snapshots(form.decode("utf-8", "replace").split("\n")) for fact in one.facts}
         for form in forms
     )
     gained = repaired - as_is
@@ -152,7 +154,7 @@ def _write(store: Store, found: list[tuple[int, Snapshot]]) -> None:
     store.insert("snapshot_fact", _columns(names, facts))
 
 
-def _clock(at: Moment | None) -> tuple[float | None, int | None]:
+def _clock(at: PrintedTime | None) -> tuple[float | None, int | None]:
     return (None, None) if at is None else (at.local, at.zone)
 
 

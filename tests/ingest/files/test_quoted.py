@@ -156,8 +156,8 @@ ON_ONE_LINE = {
 def test_a_status_on_one_line_tells_what_its_lines_do(form):
     flat = ON_ONE_LINE[form](STATUS.splitlines())
     text = extract_records(f"$ pcs status {flat}\n".encode(), io.BytesIO()).text.decode()
-    text = status.bare(text.encode()).decode()
-    (whole,), (found,) = (list(status.find(each.splitlines())) for each in (STATUS, text))
+    text = status.unwrap_output(text.encode()).decode()
+    (whole,), (found,) = (list(status.find_snapshots(each.splitlines())) for each in (STATUS, text))
     assert [fact[1:] for fact in found.facts] == [fact[1:] for fact in whole.facts] != []
 
 

@@ -75,8 +75,8 @@ def test_different_addresses_stay_different_and_networks_stay_together(addresses
 )
 def test_parsers_of_configuration_and_status_take_any_bytes(name, parts):
     data = b"".join(parts)
-    parser = config.find(f"node1/etc/{name}", data)
+    parser = config.find_parser(f"node1/etc/{name}", data)
     if parser is not None:
         result = parser.settings(data)
         assert all(setting.line >= 1 for setting in result.settings)
-    assert all(snapshot is not None for snapshot in status.find(data.decode("utf-8", "replace").split("\n")))
+    assert all(snapshot is not None for snapshot in status.find_snapshots(data.decode("utf-8", "replace").split("\n")))
