@@ -25,7 +25,7 @@ from pathlib import Path
 
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
-from pcmklog.rules.advice.arguments import Arguments, Proofs
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
@@ -109,17 +109,17 @@ class Rule:
     def findings(self, store: Store) -> Iterator[Finding]:
         """The findings with code, name, default severity, explanation and advice filled in."""
         every = [*self.find(store)]
-        proofs = Proofs(store, every)
+        proofs = EvidenceEvents(store, every)
         yield from (self.complete(store, found, proofs) for found in every)
 
-    def complete(self, store: Store, found: Finding, proofs: Proofs | None = None) -> Finding:
+    def complete(self, store: Store, found: Finding, proofs: EvidenceEvents | None = None) -> Finding:
         """The finding with what the rule says of it, for the stack of its nodes; `proofs` are its own and others'."""
         stack = find_stack(store, found)
         by_pacemaker = has_pacemaker(store, stack) and self.code.startswith(("RSC", "FEN"))
         own = {} if by_pacemaker else self._templates_on(stack)
         variant = self.table.variants.get(found.variant, {})
         template = own.get("advice") or found.advice or variant.get("advice") or self._sections.get(REMEDY, "")
-        steps = render_for_finding(template, Arguments(proofs or Proofs(store, [found]), found))
+        steps = render_for_finding(template, Arguments(proofs or EvidenceEvents(store, [found]), found))
         return replace(
             found,
             title=TWO_ENDS.sub("", _remove_stand_in(store, dated(found.title), found.evidence)),

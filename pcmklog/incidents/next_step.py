@@ -17,7 +17,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.arguments import Arguments, Proofs
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
 from pcmklog.rules.advice.render import render_steps
@@ -233,7 +233,7 @@ def _name_program(cause: LogLine, finding: Finding) -> str:
 
 
 def _render(store: Store, finding: Finding, step: str, values: Mapping[str, str]) -> AdviceStep | None:
-    arguments = Arguments(Proofs(store, [finding]), finding)
+    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
     environment = detect_environment(store, finding)
     return find_first_safe_step(
         render_steps(f"1. {step}", environment, lambda name: values.get(name) or arguments.get(name))

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.incidents.aftermath import find_aftermath
 from pcmklog.incidents.window import Window
 from pcmklog.model import Finding
-from pcmklog.rules.engine.suppress import usual_errors, why_harmless
+from pcmklog.rules.engine.suppress import explain_harmless, list_usual_errors
 from pcmklog.store import Store
 
 MAX_LISTED_TEXTS = 20
@@ -59,16 +59,18 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
     aftermath = sorted({*find_aftermath(store, findings)})
-    rows = store.rows(OPEN, used, [] if findings else [*LEFT], sorted(usual_errors()), since, since, until, aftermath)
+    rows = store.rows(
+        OPEN, used, [] if findings else [*LEFT], sorted(list_usual_errors()), since, since, until, aftermath
+    )
     first = store.known([row.event for row in rows if row.events])
     return [
         OpenLine(row.daemon, row.level, row.text, row.often, row.event, row.ts, tuple(n for n in row.nodes if n))
         for row in rows
-        if not (row.events and why_harmless(store, first[row.event]) and _are_harmless(store, row.events[1:]))
+        if not (row.events and explain_harmless(store, first[row.event]) and _are_harmless(store, row.events[1:]))
     ]
 
 
 def _are_harmless(store: Store, ids: Sequence[int]) -> bool:
     """Return whether all these known messages are normal among their neighbours."""
     batches = (store.known(ids[start : start + BATCH]) for start in range(0, len(ids), BATCH))
-    return all(why_harmless(store, event) for batch in batches for event in batch.values())
+    return all(explain_harmless(store, event) for batch in batches for event in batch.values())

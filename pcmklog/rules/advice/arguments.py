@@ -73,8 +73,8 @@ select 1 as one from setting where path like 'quorum.device.%' or path like 'clu
 """Where members are not as many as votes."""
 
 
-class Proofs:
-    """The events that prove some findings; all are looked up when the first is asked for."""
+class EvidenceEvents:
+    """The events that are the evidence of some findings, all loaded when the first is needed."""
 
     def __init__(self, store: Store, findings: Sequence[Finding]) -> None:
         self.store, self._findings = store, findings
@@ -92,7 +92,7 @@ class Proofs:
 class Arguments:
     """Finds the values for the placeholders in the advice of one finding."""
 
-    def __init__(self, proofs: Proofs, finding: Finding) -> None:
+    def __init__(self, proofs: EvidenceEvents, finding: Finding) -> None:
         self._proofs, self.store, self.finding = proofs, proofs.store, finding
         self._found: dict[str, str | None] = {}
 

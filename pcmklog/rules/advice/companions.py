@@ -30,7 +30,10 @@ from event
 
 @once
 def list_companion_units(store: Store) -> tuple[str, ...] | None:
-    """Return such units of systemd; None if the bundle shows none, and lacks the configuration that would tell."""
+    """Return the systemd units that a node runs beside Corosync and Pacemaker, and that these do not start.
+
+    Return None if the bundle shows none, and lacks the configuration that would tell.
+    """
     descriptions = {row.description for row in store.rows(STARTED)}
     seen = {unit for description, unit in UNITS.items() if description in descriptions}
     if configured := store.one(CONFIGURED):

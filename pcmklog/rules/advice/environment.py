@@ -69,7 +69,10 @@ PACKAGING = {
 
 @dataclass(frozen=True)
 class Environment:
-    """What is known about a node; a missing fact or release is not known.  `companions` fill that placeholder."""
+    """The facts and releases of a node that decide which commands advice shows.
+
+    A missing fact or release is not known. `companions` fill the placeholder of that name.
+    """
 
     facts: Mapping[str, str] = field(default_factory=dict)
     releases: Mapping[str, Bounds] = field(default_factory=dict)
@@ -105,7 +108,7 @@ class Environment:
 
 
 def stack_environment(stack: str | None, *, pacemaker: bool = True) -> Environment:
-    """Return what follows from a stack alone; Heartbeat runs with Pacemaker and without."""
+    """Return the environment that a cluster stack alone implies; Heartbeat runs with Pacemaker and without."""
     if stack is None:
         return Environment()
     managed = pacemaker and stack not in ("proxmox", "rgmanager")

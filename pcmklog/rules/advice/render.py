@@ -45,7 +45,7 @@ DANGER = "Danger:"
 
 
 class Reference(NamedTuple):
-    """A line that names an entry of the table."""
+    """A line of advice, `@name key=value`, that refers to an entry in the table of commands."""
 
     name: str
     arguments: Mapping[str, str]
@@ -127,7 +127,7 @@ def fill_command(command: str, lookup: Lookup) -> str:
 
 
 def describe_place(on: str, node: str | None) -> str:
-    """Say where a command runs, to follow the word "on"."""
+    """Return the words for where a command runs, such as `another node`, to follow the word "on"."""
     if on == "node":
         return node or "the affected node"
     if on == "other":

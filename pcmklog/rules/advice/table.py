@@ -37,7 +37,7 @@ EFFECTS = ("reads", "changes", "interrupts", "loses-data")
 
 @dataclass(frozen=True)
 class Spelling:
-    """One way to type a command, with what it does there."""
+    """One variant of a command, for certain tools or releases, with its purpose and effect."""
 
     run: tuple[str, ...]
     purpose: str
@@ -59,7 +59,7 @@ class Spelling:
 
 
 class Choice(NamedTuple):
-    """The spelling for an environment, and the labelled ones that the environment does not rule out."""
+    """The variant of a command chosen for an environment, and the labelled alternatives that may also apply."""
 
     spelling: Spelling
     alternatives: tuple[Spelling, ...]
@@ -67,7 +67,7 @@ class Choice(NamedTuple):
 
 @dataclass(frozen=True)
 class Command:
-    """An entry of the table."""
+    """An entry in the table of commands that advice may refer to."""
 
     name: str
     default: Spelling
@@ -89,7 +89,7 @@ class Command:
 
 @cache
 def load_commands() -> Mapping[str, Command]:
-    """Return all entries by name."""
+    """Load the table of commands, by name."""
     names = sorted(file.name for file in files(PACKAGE).iterdir() if file.name.endswith(".toml"))
     return {name: _parse_entry(name, entry) for file in names for name, entry in packaged.table(PACKAGE, file).items()}
 

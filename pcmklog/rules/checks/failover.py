@@ -14,7 +14,7 @@ from pcmklog.words import natural
 
 
 class Stranded(NamedTuple):
-    """Resources that one set of root reasons leaves no node for a role."""
+    """Resources that have no node left for a role, all for the same root reasons."""
 
     resources: tuple[str, ...]
     role: str

@@ -225,7 +225,7 @@ def locate_row(row: Row) -> tuple[Line, ...]:
 
 
 def join_proofs(numbers: Iterable[Number]) -> tuple[Line, ...]:
-    """Return the lines of several settings."""
+    """Return the configuration lines of several settings, as evidence."""
     return tuple(line for number in numbers for line in number.proofs)
 
 

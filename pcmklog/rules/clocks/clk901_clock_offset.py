@@ -41,7 +41,7 @@ order by e.ts, e.id limit 24
 
 @rule("CLK901", "clock-offset", "warning", reads=("totem.membership_formed", "plugin.membership_stable"))
 def clock_offset(store: Store) -> Iterator[Finding]:
-    """Offsets that the common rings prove."""
+    """Report nodes whose clock was offset, as shown by the times at which they logged the same memberships."""
     stepped = {row.node for row in store.table("clock_step")}
     for row in sort_rows(store.table("clock"), "node"):
         if abs(row.offset_s) <= LEAST or row.reference in (None, row.node) or row.node in stepped:

@@ -77,7 +77,7 @@ ALIVE = "select 1 from life where node = ? and role = 'messaging' and began <= ?
 
 @rule("CLK902", "clock-jump", "warning", reads=("totem.membership_formed", "plugin.membership_stable", "clock.stepped"))
 def clock_jump(store: Store) -> Iterator[Finding]:
-    """Jumps that other nodes prove, and those that the node's own files show."""
+    """Report clock jumps that the logs of other nodes prove, or that the node's own files show."""
     told: set[str] = set()
     for step in store.rows(STEPS):
         told.add(step.node)

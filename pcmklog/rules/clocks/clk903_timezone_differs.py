@@ -31,7 +31,7 @@ order by e.ts, e.id limit 24
 
 @rule("CLK903", "timezone-differs", "info", reads=("totem.membership_formed", "plugin.membership_stable"))
 def timezone_differs(store: Store) -> Iterator[Finding]:
-    """The zones of the nodes, as their files name them or their stamps show."""
+    """Report nodes that log in different time zones, according to their files or their timestamps."""
     zones: dict[float, list[str]] = {}
     east = {row.node: row.utc_offset for row in store.table("node_zone")}
     apart = {row.node: row.zone_s for row in store.table("clock")}

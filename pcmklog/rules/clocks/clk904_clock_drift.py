@@ -40,7 +40,7 @@ PPM = 1e6
 
 @rule("CLK904", "clock-drift", "warning", reads=("totem.membership_formed", "plugin.membership_stable"))
 def clock_drift(store: Store) -> Iterator[Finding]:
-    """Clocks with a rate."""
+    """Report nodes whose clock steadily gained or lost time against another node's."""
     for row in store.rows(DRIFTS, LEAST):
         rate = row.drift_ppm / PPM * 1000
         yield Finding(

@@ -28,8 +28,8 @@ class SharedId(NamedTuple):
 
 
 @once
-def shared_ids(store: Store) -> list[SharedId]:
-    """Every node that used an id while another node had it, once for each id."""
+def find_shared_ids(store: Store) -> list[SharedId]:
+    """Return the nodes that used a node id while another node had it, once for each id."""
     seen: dict[str, list[Row]] = {}
     told: set[tuple[str, str]] = set()
     found: list[SharedId] = []

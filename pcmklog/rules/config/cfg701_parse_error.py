@@ -83,7 +83,7 @@ CHECK = """1. Correct the line, on every node that has it.
 
 @rule("CFG701", "parse-error", "critical", reads=("corosync.started", "cman.started", *REFUSALS))
 def parse_error(store: Store) -> Iterator[Finding]:
-    """Attempts to start that ended with the configuration, then files that would end so."""
+    """Report starts that failed on an invalid configuration, then files that would make a start fail."""
     told: set[str | None] = set()
     for group in _attempts(store):
         first = group[0]

@@ -36,7 +36,7 @@ from pcmklog.database.rows import add_columns, coalesce, get_first_field
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.config._ids import shared_ids
+from pcmklog.rules.config._ids import find_shared_ids
 from pcmklog.state.config import config_files
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
@@ -82,7 +82,7 @@ LOWER = "1. Use lower case when you name new nodes; this one need not be renamed
 
 @rule("CFG702", "nodename-mismatch", "error", reads=("corosync.started", "pacemakerd.invoked", "cman.started"))
 def nodename_mismatch(store: Store) -> Iterator[Finding]:
-    """What the daemons say, names in the files, and ids and addresses against the files."""
+    """Report node names, ids and addresses that do not match the host, from the daemons' messages and the files."""
     said: dict[str | None, list[Row]] = {}
     for row in store.rows(SAID):
         said.setdefault(row.node, []).append(row)
@@ -116,7 +116,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
                 at=row.began,
                 evidence=tuple(row.ids[:6]),
             )
-    for later, earlier, _ in shared_ids(store):
+    for later, earlier, _ in find_shared_ids(store):
         if {later.node, earlier.node} <= cman and not {later.node, earlier.node} & told:
             told.add(later.node)
             yield Finding(

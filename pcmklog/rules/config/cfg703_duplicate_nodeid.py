@@ -26,7 +26,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.config._ids import SharedId, shared_ids
+from pcmklog.rules.config._ids import SharedId, find_shared_ids
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing, times
@@ -67,7 +67,7 @@ COPIED = """1. Set `nodename` in the `cman` section of corosync.conf to the name
     reads=("quorum.sync_members", "plugin.local_nodeid", "corosync.started", "node.id_shared"),
 )
 def duplicate_nodeid(store: Store) -> Iterator[Finding]:
-    """Refused starts, ids that two nodes used, what Pacemaker said, and files."""
+    """Report duplicate node ids, from refused starts, ids in use twice, Pacemaker's messages and the files."""
     refused = store.rows(REFUSED)
     for row in refused:
         echoes = store.rows(EXITED, row.node, row.ts, row.ts)
@@ -77,7 +77,7 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
             at=row.ts,
             evidence=(row.id, *(echo.id for echo in echoes), *_listed(store, row.nodeid, row.node)),
         )
-    shared = shared_ids(store)
+    shared = find_shared_ids(store)
     yield from (_ran(store, pair) for pair in shared)
     nodes = {pair.later.node for pair in shared}
     said: dict[str | None, list[Row]] = {}

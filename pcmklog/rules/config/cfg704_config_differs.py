@@ -98,7 +98,7 @@ Facts = dict[str, tuple[str, tuple[Line, ...]]]
     reads=("corosync.started", "cman.started", "pacemakerd.started", "cman.config_read"),
 )
 def config_differs(store: Store) -> Iterator[Finding]:
-    """The files of one kind, compared setting by setting."""
+    """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
     for kind in ("corosync.conf", "cluster.conf"):
         own = {file.node: _facts(file) for file in config_files.read_files(store, kind) if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})

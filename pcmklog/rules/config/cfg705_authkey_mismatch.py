@@ -66,7 +66,7 @@ CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
     "CFG705", "authkey-mismatch", "critical", reads=("corosync.started", "knet.decrypt_failed", "totem.digest_invalid")
 )
 def authkey_mismatch(store: Store) -> Iterator[Finding]:
-    """One finding for the cluster."""
+    """Report that the nodes' keys or `secauth` settings differ, in one finding for the cluster."""
     keys: dict[str, Row] = {}
     for row in store.rows(KEYS):
         keys.setdefault(row.node, row)

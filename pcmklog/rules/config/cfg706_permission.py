@@ -70,7 +70,7 @@ EPISODE = 300.0  # seconds
     reads=("corosync.started", "pacemakerd.started", "cib.reading", *ALWAYS, *WITH_REASON),
 )
 def permission(store: Store) -> Iterator[Finding]:
-    """Denials, one for each node and episode."""
+    """Report daemons that were denied access, in one finding for each node and episode."""
     groups: list[list[Event]] = []
     last: dict[str | None, list[Event]] = {}
     for event in store.events(*ALWAYS, *WITH_REASON):

@@ -51,7 +51,7 @@ LIKENESS = 0.84  # `tokn` and `token` have 0.89
 
 @rule("CFG707", "unknown-option", "warning", reads=("corosync.started", "corosync.config_read"))
 def unknown_option(store: Store) -> Iterator[Finding]:
-    """Keys that nearly are a known one."""
+    """Report options in corosync.conf that look like a misspelling of a known one."""
     for file in config_files.read_files(store, "corosync.conf"):
         for path in file.values:
             match = re.fullmatch(r"(totem|quorum|logging)\.([^.\[]+)", path)

@@ -48,7 +48,7 @@ TO_FILE = ("logging.to_logfile", "logging.to_file")
     reads=("corosync.started", "plugin.config_error", "daemon.log_disabled"),
 )
 def logging_misconfigured(store: Store) -> Iterator[Finding]:
-    """What the plugin says, else what the file says; one finding a node."""
+    """Report faulty logging settings, once for each node: from the daemons' messages, else from corosync.conf."""
     told: set[str | None] = set()
     for row in store.rows(SAID):
         if row.node not in told:

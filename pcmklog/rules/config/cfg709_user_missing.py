@@ -49,7 +49,7 @@ WORDS = (
     "CFG709", "user-missing", "critical", reads=("pacemakerd.started", "pacemakerd.invoked", "plugin.started", *KINDS)
 )
 def user_missing(store: Store) -> Iterator[Finding]:
-    """One finding a node."""
+    """Report a missing cluster user or group, in one finding for each node."""
     groups: dict[str | None, list[Event]] = {}
     for event in store.events(*KINDS):
         if event.kind == "corosync.config_error" and "user" not in event.text and "group" not in event.text:

@@ -86,7 +86,7 @@ STRONGEST = (
     reads=("cib.reading", "cib.not_found", "cib.written", "cib.digest_wrong"),
 )
 def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
-    """One finding for each node and episode."""
+    """Report a CIB that was edited, damaged or lost on disk, in one finding for each node and episode."""
     groups: list[list[Row]] = []
     rows = sorted(
         (*store.rows(DAMAGED), *store.rows(VANISHED)), key=lambda row: (row.node or "", row.ts or 0.0, row.id)
@@ -139,7 +139,7 @@ def _title(row: Row, at: float | None) -> str:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """A CIB that `crm_verify` refused for another reason than a missing fencing device."""
+    """Report a CIB that `crm_verify` refused for another reason than a missing fencing device."""
     for facts in by_snapshot(store):
         warnings = {fact.name: fact for fact in facts if fact.subject == "warning"}
         if fact := warnings.get("invalid configuration"):

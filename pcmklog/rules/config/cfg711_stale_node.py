@@ -44,7 +44,7 @@ TWO_IDS = """1. Find the id that <node> uses now:
     "CFG711", "stale-node", "warning", reads=("corosync.started", "pacemakerd.started", "node.id_changed", "node.state")
 )
 def stale_node(store: Store) -> Iterator[Finding]:
-    """Left-overs in the files, then changes in the logs; each name once."""
+    """Report stale node entries in the CIB, then changed node ids in the logs; each name once."""
     told: set[str] = set()
     members = _members(store)
     for file in config_files.read_files(store, "cib.xml"):

@@ -56,7 +56,7 @@ WHAT = {"corosync.not_realtime": "get real-time priority", "corosync.memory_not_
 
 @rule("CFG712", "realtime-refused", "warning", reads=("corosync.started", "corosync.not_realtime"))
 def realtime_refused(store: Store) -> Iterator[Finding]:
-    """One finding a node."""
+    """Report that Corosync was refused real-time priority or locked memory, in one finding for each node."""
     told: set[str] = set()
     for row in store.rows(REFUSED):
         paused = store.rows(PAUSED, row.node)

@@ -73,7 +73,7 @@ order by began nulls first, name, node
     reads=("node.name_shared", "cman.node_name", "node.has_id", "node.state"),
 )
 def duplicate_node_name(store: Store) -> Iterator[Finding]:
-    """One finding for each name."""
+    """Report each node name that two hosts use."""
     told: set[str] = set()
     for finding, name in (*_said(store), *_called(store), *_flipped(store)):
         if name not in told:

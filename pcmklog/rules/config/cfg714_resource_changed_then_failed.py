@@ -46,7 +46,7 @@ select 1 from event where kind = 'resource.ok' and ts < ?
 
 @rule("CFG714", "resource-changed-then-failed", "warning", reads=READS)
 def resource_changed_then_failed(store: Store) -> Iterator[Finding]:
-    """Each change that a resource did not survive."""
+    """Report each configuration change that was soon followed by a failure of the changed resource."""
     by_hand = [change for change in read_changes(store) if change.by_hand]
     if not by_hand:
         return

@@ -52,7 +52,7 @@ class Edge:
 
 
 class Bystander(NamedTuple):
-    """An entry `[[bystander]]` of `causes.toml`: when a fault of the machine is none of the cluster."""
+    """A `[[bystander]]` entry of `causes.toml`: when a fault of the machine did not affect the cluster."""
 
     quiet_s: float
     effects: Mapping[str, float]
@@ -125,7 +125,10 @@ def is_remark(finding: Finding) -> bool:
 
 
 def is_setting(finding: Finding) -> bool:
-    """Return whether a finding is about configuration or versions, however grave: it lasts until it is corrected."""
+    """Return whether a finding is about configuration or versions, whatever its severity.
+
+    Such a fault lasts until it is corrected.
+    """
     return finding.code.startswith(load_graph().remarks)
 
 

@@ -19,7 +19,10 @@ OLD_S = 30 * 86400.0
 
 
 def date_by_crash_dump(store: Store, finding: Finding) -> Finding:
-    """Give an undated finding the time of its dump; one older than the logs is a remark, one undated a warning."""
+    """Return an undated finding with the time of the kernel crash dump that it comes from.
+
+    A dump older than the logs makes it a remark, and an undated dump a warning.
+    """
     dumps = find_crash_dumps(store)
     if not dumps or finding.at is not None or not finding.evidence:
         return finding

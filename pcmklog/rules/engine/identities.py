@@ -30,7 +30,7 @@ BY_TIME = Link("inferred", "time window")
 
 
 def add_identities(store: Store, findings: Sequence[Finding]) -> list[Finding]:
-    """Return the findings with the `ids` that their leading evidence has."""
+    """Return the findings with `ids` filled in from the identifiers in their leading evidence."""
     leading = [[proof for proof in one.evidence[:LEADING_PROOFS] if isinstance(proof, int)] for one in findings]
     events = store.known({proof for proofs in leading for proof in proofs})
     fencings = {event: row for row in store.table("fencing") for event in row.events or ()} if events else {}

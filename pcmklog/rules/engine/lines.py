@@ -18,7 +18,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
-from pcmklog.rules.engine.suppress import find_excuse, usual_errors
+from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.state.recoveries import add_recovery
@@ -35,7 +35,7 @@ OPERATION_KEY = re.compile(r"(?P<rsc>.+?)_(?P<task>migrate_to|migrate_from|[a-z-
 
 
 class InputSize(Enum):
-    """How deliberately the lines of the input were chosen."""
+    """Whether the input is an excerpt, a paste or a whole log: how deliberately its lines were chosen."""
 
     EXCERPT = auto()
     PASTE = auto()  # one file of a few screens in which no other detector found a fault
@@ -66,7 +66,7 @@ def classify_input(store: Store, *, has_fault: bool) -> InputSize:
 
 
 def applies_to(entry: LineEntry, size: InputSize) -> bool:
-    """Return whether an entry can find anything in an input of this size."""
+    """Return whether a `[[line]]` entry of a rule applies to an input of this size."""
     return entry.scope == "any" or size is InputSize.EXCERPT or (size is InputSize.PASTE and entry.scope != "excerpt")
 
 
@@ -95,7 +95,7 @@ def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: 
 
 def _is_rare_error(event: Event) -> bool:
     """Return whether it is an error of the catalogue that healthy clusters do not log."""
-    return event.level in ERROR_LEVELS and event.kind != UNRECOGNISED and event.kind not in usual_errors()
+    return event.level in ERROR_LEVELS and event.kind != UNRECOGNISED and event.kind not in list_usual_errors()
 
 
 def _group_episodes(lines: Sequence[_Line]) -> Iterator[list[_Line]]:

@@ -76,7 +76,7 @@ class Context(NamedTuple):
 
 
 @cache
-def named_contexts() -> Mapping[str, Context]:
+def load_named_contexts() -> Mapping[str, Context]:
     """Return the contexts of `contexts.toml` by name."""
     with read_section(packaged.table(__package__, "contexts.toml"), "contexts.toml") as table:
         return {
@@ -92,10 +92,10 @@ def read_contexts(section: Section, key: str, default: tuple[str, ...] = ()) -> 
     for item in items:
         if isinstance(item, dict):
             contexts.append(Context(" or ".join(item), section.regexes(key, item)))
-        elif isinstance(item, str) and item in named_contexts():
-            contexts.append(named_contexts()[item])
+        elif isinstance(item, str) and item in load_named_contexts():
+            contexts.append(load_named_contexts()[item])
         else:
-            raise section.error(f"`{key}` may list {', '.join(named_contexts())}, and tables of kinds")
+            raise section.error(f"`{key}` may list {', '.join(load_named_contexts())}, and tables of kinds")
     return tuple(contexts)
 
 

@@ -29,14 +29,17 @@ AFTER_FACTS is for what is concluded from several facts."""
 
 @once
 def status_facts(store: Store) -> list[Stated]:
-    """Return all facts; a guest of Proxmox VE that a task names by number only gets the name that others use."""
+    """Return all facts of status output.
+
+    A guest of Proxmox VE that a task names by number only gets the name that others use.
+    """
     facts = stated(store)
     names = {f"guest {guest['id']}": fact.name for fact in facts if (guest := GUEST.fullmatch(fact.name))}
     return [fact._replace(name=names.get(fact.name, fact.name)) for fact in facts] if names else facts
 
 
 def facts_about(store: Store, subject: str, *states: str) -> list[Stated]:
-    """Return the facts of a subject, in any of these states if some are given."""
+    """Return the facts of status output on a subject such as `node`, only those in these states if any are given."""
     return [fact for fact in status_facts(store) if fact.subject == subject and (not states or fact.state in states)]
 
 
@@ -87,7 +90,10 @@ def status_candidate(
     same_resources: bool = False,
     stage: int = NORMAL,
 ) -> Candidate:
-    """Wrap the finding of a fact; `superseded_by` are the other codes under which logs may report the same."""
+    """Wrap a finding from status output as a candidate, to be merged with the findings from logs.
+
+    `superseded_by` are the other codes under which logs may report the same.
+    """
     # A lost node stays lost until somebody brings it back, so the status may be taken hours later.
     after_s = NEAR_S if same_resources else DAY_S
     merge = MergeRule(tuple(superseded_by), before_s=NEAR_S, after_s=after_s, same_resources=same_resources)

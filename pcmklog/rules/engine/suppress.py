@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import Event
-from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, named_contexts
+from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, load_named_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.tables import RESTART, LineEntry
 from pcmklog.state.nodes.members import map_node_ids
@@ -20,7 +20,7 @@ SAME_GROUP = "same"  # a named group of an entry's `text`, and no hole of the ca
 
 
 class Excuse(NamedTuple):
-    """An entry of `harmless.toml`, whose head describes the keys."""
+    """An entry of `harmless.toml`: when an alarming log line is harmless. The file's head describes the keys."""
 
     reason: str
     pattern: EventPattern
@@ -46,13 +46,13 @@ class _HarmlessTable(NamedTuple):
 
 
 def find_excuse(store: Store, entry: LineEntry, event: Event, subject: str | None, *, in_paste: bool) -> str:
-    """Return why an entry must not report an event about the node `subject`; an empty string if it may."""
+    """Return why a rule's entry must not report an event about the node `subject`; "" if it may."""
     if entry.peer_only and _is_writer(store, entry, event):
         return "it is about the node that wrote it"
-    if entry.scope != "any" and (reason := why_harmless(store, event)):
+    if entry.scope != "any" and (reason := explain_harmless(store, event)):
         return reason
     # Only in an excerpt is a line beside a startup or shutdown known to have been chosen.
-    restart = [named_contexts()[name] for name in RESTART] if in_paste else []
+    restart = [load_named_contexts()[name] for name in RESTART] if in_paste else []
     for context in (*entry.ignore_near, *restart):
         if context.surrounds(store, event, subject=subject):
             return f"it is normal near {context.name}"
@@ -65,15 +65,15 @@ def _is_writer(store: Store, entry: LineEntry, event: Event) -> bool:
     return bool(name) and map_node_ids(store).get(name, name).casefold() == (event.node or "").casefold()
 
 
-def why_harmless(store: Store, event: Event) -> str:
-    """Return why a line reports no trouble, whichever rule it would belong to; an empty string if it may."""
+def explain_harmless(store: Store, event: Event) -> str:
+    """Return why a log line is harmless, whichever rule it would belong to; "" if it may report trouble."""
     if is_from_success(store, event):
         return "an agent wrote it in an operation that succeeded"
     return next((excuse.reason for excuse in _load().by_kind.get(event.kind, ()) if excuse.covers(store, event)), "")
 
 
-def usual_errors() -> frozenset[str]:
-    """Return the kinds that healthy clusters log at the level of an error."""
+def list_usual_errors() -> frozenset[str]:
+    """Return the kinds of events that healthy clusters log at the level of an error."""
     return _load().usual_errors
 
 

@@ -21,7 +21,10 @@ ADVICE = """1. Read the entry itself, and see whether the failure is still liste
 
 
 def detect_unread_actions(store: Store, kind: Literal["resource", "fencing"]) -> Iterator[Candidate]:
-    """Yield a candidate for each distinct entry of one list."""
+    """Yield a candidate for each distinct entry under "Failed ... Actions" that no parser understood.
+
+    `kind` selects the list.
+    """
     entries = {fact.said: fact for fact in facts_about(store, "unread action", kind)}
     for text, fact in entries.items():
         finding = Finding(

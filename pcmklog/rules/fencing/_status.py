@@ -11,8 +11,13 @@ from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 
 
-def history_candidate(store: Store, fact: Stated, finding: Finding, superseded_by: Sequence[str] = ()) -> Candidate:
-    """Wrap the finding of an entry of the fencing history; an old one is not what the status was taken for."""
+def make_history_candidate(
+    store: Store, fact: Stated, finding: Finding, superseded_by: Sequence[str] = ()
+) -> Candidate:
+    """Wrap a finding from the fencing history as a candidate, suppressed if it is over a day older than the output.
+
+    An old entry is not what the status was taken for.
+    """
     candidate = status_candidate(store, fact, finding, superseded_by)
     is_old = fact.ts is not None and fact.taken is not None and fact.taken - fact.ts > DAY_S
     return candidate._replace(suppressed="it was more than a day before the status was taken") if is_old else candidate

@@ -31,7 +31,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
-from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
+from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS
@@ -67,8 +67,8 @@ BY_HAND = """
 """.strip()
 
 
-class Note(NamedTuple):
-    """What else there is to say of a fencing, what to do about that, and the lines that say it."""
+class FencingRemark(NamedTuple):
+    """Extra text for the finding of a fencing, with its own advice and the events that support it."""
 
     title: str = ""
     advice: str = ""
@@ -78,7 +78,7 @@ class Note(NamedTuple):
 
 @rule("FEN601", "node-fenced", "critical", reads=FENCING_KINDS)
 def node_fenced(store: Store) -> Iterator[Finding]:
-    """One finding for each operation that succeeded."""
+    """Report each fencing operation that succeeded."""
     for episode in list_fencing_episodes(store):
         if not episode.successes:
             yield from _under_way(store, episode)
@@ -100,17 +100,19 @@ def node_fenced(store: Store) -> Iterator[Finding]:
         )
 
 
-def _special(store: Store, episode: FencingEpisode) -> Note:
+def _special(store: Store, episode: FencingEpisode) -> FencingRemark:
     if episode.is_confirmed:
-        return Note(advice=CONFIRMED)
+        return FencingRemark(advice=CONFIRMED)
     power = find_power_failure(store, episode)
     if power and not (power.worked or power.has_booted):
-        return Note("; it could not be switched on again", WAS_OFF if power.has_returned else LEFT_OFF, power.events)
+        return FencingRemark(
+            "; it could not be switched on again", WAS_OFF if power.has_returned else LEFT_OFF, power.events
+        )
     note = _explain_occasion(store, episode)
     if power is None:
         return note
     why = f"{note.explanation or _why(episode, _last_request(episode))} {_describe_power(power)}".strip()
-    return Note(note.title, note.advice or PARTLY_ON, (*note.events, *power.events), why)
+    return FencingRemark(note.title, note.advice or PARTLY_ON, (*note.events, *power.events), why)
 
 
 def _describe_power(power: PowerFailure) -> str:
@@ -118,18 +120,18 @@ def _describe_power(power: PowerFailure) -> str:
     return f"{listing(power.failed)} failed to switch it on again, but {all_the_same}."
 
 
-def _explain_occasion(store: Store, episode: FencingEpisode) -> Note:
+def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
     if episode.manual_command:
-        return Note(advice=BY_HAND)
+        return FencingRemark(advice=BY_HAND)
     nodes = dict.fromkeys(row.node or "" for row in episode.rows)
     for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
-        return Note(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
+        return FencingRemark(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
     if any(words in row.text for row in episode.rows for words in TERMINATED):
-        return Note(", on request: its node attribute terminate was set", BY_HAND)
+        return FencingRemark(", on request: its node attribute terminate was set", BY_HAND)
     if is_startup_fencing(store, episode.select_lines(PLAN_KINDS)):
         why = f"This is startup fencing: the DC could not know whether {episode.target} still ran resources."
-        return Note(": it had not joined since the cluster started", UNSEEN, explanation=why)
-    return Note()
+        return FencingRemark(": it had not joined since the cluster started", UNSEEN, explanation=why)
+    return FencingRemark()
 
 
 @once
@@ -205,7 +207,7 @@ def _why(episode: FencingEpisode, began: float | None) -> str:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Successful fencing in the history of the last day, and unclean nodes whose fencing was under way."""
+    """Report successful fencing in the history of the last day, and unclean nodes whose fencing was under way."""
     for fact in facts_about(store, "fencing", "successful"):
         if fact.action not in ("on", "unfencing", "list", "status", "monitor"):
             by_hand = "stonith_admin" in fact.said
@@ -214,7 +216,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
                 finding = status_finding(fact, fact.name, f"{what} by hand", variant="by-hand", severity="info")
             else:
                 finding = status_finding(fact, fact.name, what)
-            yield history_candidate(store, fact, finding)
+            yield make_history_candidate(store, fact, finding)
     for fact in facts_about(store, "node", "unclean"):
         if fact.says_online and is_being_fenced(store, fact):
             what = f"{fact.name} was being fenced, and was still online"

@@ -33,7 +33,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
-from pcmklog.rules.fencing._status import history_candidate, is_being_fenced, name_executioner, name_target
+from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.fencing.requests import FENCING_KINDS
@@ -57,7 +57,7 @@ NOT_TOLD = """
 
 @rule("FEN602", "fencing-failed", "critical", reads=FENCING_KINDS)
 def fencing_failed(store: Store) -> Iterator[Finding]:
-    """One finding for each target and episode."""
+    """Report failed fencing, in one finding for each target and episode."""
     yield from _not_told(store)
     for episode in list_fencing_episodes(store):
         failed = episode.failures
@@ -135,7 +135,7 @@ def _then(episode: FencingEpisode) -> str:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Failed or unfinished fencing in the history of the last day, and unclean nodes that were still online."""
+    """Report failed or unfinished fencing in the last day's history, and unclean nodes that were still online."""
     yield from detect_unread_actions(store, "fencing")
     for fact in facts_about(store, "fencing"):
         what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
@@ -144,10 +144,10 @@ def detect_status(store: Store) -> Iterator[Candidate]:
             what = f"{what} failed{f' ({fact.reason})' if fact.reason else ''}"
             finding = status_finding(fact, fact.name, what, severity="warning" if later else None)
             finding = replace(finding, title=f"{finding.title.removesuffix('.')}{later}.")
-            yield history_candidate(store, fact, finding)
+            yield make_history_candidate(store, fact, finding)
         elif fact.state == "pending":
             finding = status_finding(fact, fact.name, f"{what} had not finished", variant="pending", severity="warning")
-            yield history_candidate(store, fact, finding, ("FEN",))
+            yield make_history_candidate(store, fact, finding, ("FEN",))
     for fact in facts_about(store, "node", "unclean"):
         if fact.says_online and not is_being_fenced(store, fact):
             what = f"{fact.name} had to be fenced, and was still online"

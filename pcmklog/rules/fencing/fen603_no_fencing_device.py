@@ -150,8 +150,8 @@ where d.kind = 'heartbeat.node_dead' group by all order by d.ts
 )
 
 
-class Need(NamedTuple):
-    """Why fencing was needed, when, and what proves it."""
+class FencingNeed(NamedTuple):
+    """An occasion on which fencing was needed: its time, node, reason and evidence."""
 
     ts: float
     node: str
@@ -164,7 +164,7 @@ class Need(NamedTuple):
     reads=("scheduler.no_fencing", "scheduler.unseen_trusted", "node.unclean", "transition.calculated"),
 )  # fmt: skip
 def no_fencing_device(store: Store) -> Iterator[Finding]:
-    """One for the cluster: the first need, and the proof that there was no fencing."""
+    """Report, once for the cluster, the first time fencing was needed, with evidence that it was unavailable."""
     yield from _nothing_started(store)
     yield from _heartbeat(store)
     if not (was_fencing_ever_disabled(store) or _list_complaints(store)):
@@ -226,7 +226,7 @@ def _heartbeat(store: Store) -> Iterator[Finding]:
         )
 
 
-def _distinct(needs: list[Need]) -> list[Need]:
+def _distinct(needs: list[FencingNeed]) -> list[FencingNeed]:
     return list({(need.node, need.why): need for need in reversed(needs)}.values())[::-1]
 
 
@@ -249,27 +249,27 @@ def _has_devices(store: Store) -> bool:
     return store.one(DEVICES) is not None
 
 
-def _needs(store: Store) -> Iterator[Need]:
+def _needs(store: Store) -> Iterator[FencingNeed]:
     for episode in episodes(store, lambda failure: failure.task == "stop"):
         if episode.at is not None:
-            yield Need(episode.at, episode.node, "could not stop a resource", episode.events)
+            yield FencingNeed(episode.at, episode.node, "could not stop a resource", episode.events)
     for row in store.rows(LOST):
         events = tuple(event for event in (row.id, row.last_event) if event is not None)
-        yield Need(row.ts, row.node, "lost Corosync while Pacemaker ran", events)
+        yield FencingNeed(row.ts, row.node, "lost Corosync while Pacemaker ran", events)
     for row in store.rows(UNCLEAN):
         why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
-        yield Need(row.ts, row.node, why, (row.id,))
+        yield FencingNeed(row.ts, row.node, why, (row.id,))
     unheeded = {(row.node, row.observer, round(row.ts)) for row in store.rows(UNHEEDED)}
     lost = list_unexpected_losses(store)  # without Corosync's lines they are no rows of `departure`
     for loss in compress(lost, judge_losses(store, [(loss.observer, loss.ts) for loss in lost])):
         if any((loss.peer, loss.observer, round(loss.ts) + near) in unheeded for near in (-1, 0, 1)):
             continue
         if loss.back > loss.ts and store.one(MET, loss.observer, loss.peer, loss.ts):
-            yield Need(loss.ts, loss.peer, "dropped out of the cluster", loss.events)
+            yield FencingNeed(loss.ts, loss.peer, "dropped out of the cluster", loss.events)
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """The warning that fencing is enabled and no device is configured, with the resources that wait for one."""
+    """Report the warning that fencing is enabled without a device, with the resources that wait for one."""
     for facts in by_snapshot(store):
         for fact in facts:
             if fact.subject == "warning" and fact.name == "no fencing device":

@@ -120,7 +120,7 @@ STILL_ALIVE = """
     ),
 )
 def fenced_self(store: Store) -> Iterator[Finding]:
-    """What a node says of this within a minute is one."""
+    """Report nodes that fenced themselves or outlived their fencing; a node's lines within a minute are one finding."""
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(QUERY):
         if row.node is None:

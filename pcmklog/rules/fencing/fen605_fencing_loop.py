@@ -42,7 +42,7 @@ ABSENT = (UNCLEAN, UNSEEN, "no longer part of the cluster", "un-expectedly down"
 
 @rule("FEN605", "fencing-loop", "critical", reads=FENCING_KINDS)
 def fencing_loop(store: Store) -> Iterator[Finding]:
-    """Pairs of operations, each asked for by the target of the other; one finding for each pair of nodes."""
+    """Report each pair of nodes that requested each other's fencing, in one finding for the pair."""
     known = [(episode, _askers(episode)) for episode in list_fencing_episodes(store) if episode.began is not None]
     told: set[frozenset[str]] = set()
     for n, (one, askers) in enumerate(known):

@@ -38,7 +38,7 @@ MILD = "Shutting down instead"
     reads=("pacemakerd.panicked", "pacemakerd.started", "plugin.started", "heartbeat.started"),
 )
 def self_reboot(store: Store) -> Iterator[Finding]:
-    """What a node says of one reboot is one."""
+    """Report each reboot of a node by its own Pacemaker or Heartbeat."""
     for node, group in group_episodes(
         store.events("pacemakerd.panicked", "pacemakerd.panic_failed", "heartbeat.rebooting"), EPISODE
     ):

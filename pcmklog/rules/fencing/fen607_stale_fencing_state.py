@@ -52,7 +52,7 @@ where node = ? and ts > ?::double + 1 and ts < ?::double and role in ('messaging
     reads=("fencing.cleaned", "fencing.recent", "fencing.late", "fencing.succeeded"),
 )  # fmt: skip
 def stale_fencing_state(store: Store) -> Iterator[Finding]:
-    """Records that are used after the node came back, or cleaned long after the fencing."""
+    """Report fencing records that were used after the node came back, or cleaned up long after the fencing."""
     fenced = [
         (episode.target, row.ts)
         for episode in list_fencing_episodes(store)

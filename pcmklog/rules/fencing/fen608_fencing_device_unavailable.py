@@ -82,8 +82,8 @@ OF_PROXMOX = "the watchdog of Proxmox HA"
 AT_ONCE = 2.0  # seconds between the words of an agent and the failure of its device
 
 
-class Trouble(NamedTuple):
-    """A line that says that a device cannot do its work."""
+class DeviceError(NamedTuple):
+    """A log line that says that a fencing device cannot do its work."""
 
     event: int
     ts: float | None
@@ -99,12 +99,12 @@ class Trouble(NamedTuple):
            "sbd.disk_failed", "sbd.started", "ha.watchdog_failed"),
 )  # fmt: skip
 def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
-    """One for each node and device, as long as the complaints go on."""
+    """Report unusable fencing devices, in one finding for each node and device while the errors continue."""
     known = list_fencing_episodes(store)
     busy = [(op.began, op.rows[-1].ts) for op in known if op.successes or op.failures]  # FEN601 and FEN602 report these
     failed = [ts for op in known if not op.successes and (ts := (op.failures or op.rows)[0].ts) is not None]
     yield from _second_choice(known)
-    groups: dict[tuple[str, str], list[list[Trouble]]] = {}
+    groups: dict[tuple[str, str], list[list[DeviceError]]] = {}
     for trouble in _with_devices([*_troubles(store)]):
         if any(a is not None and b is not None and trouble.ts is not None and a - 1 <= trouble.ts <= b + 2
                for a, b in busy):  # fmt: skip
@@ -128,32 +128,32 @@ def _second_choice(known: list[FencingEpisode]) -> Iterator[Finding]:
                 yield Finding(row.node, title, at=row.ts, evidence=(row.id,), confidence=0.7)
 
 
-def _troubles(store: Store) -> Iterator[Trouble]:
+def _troubles(store: Store) -> Iterator[DeviceError]:
     for said in list_agent_errors(store):
         if said.node is not None:
-            yield Trouble(said.event, said.ts, said.node, f"the fence agent {said.agent}", said.text, "")
+            yield DeviceError(said.event, said.ts, said.node, f"the fence agent {said.agent}", said.text, "")
     for row in store.rows(OTHERS):
         if row.node is None:
             continue
         if row.kind == "kernel.io_error":
-            yield Trouble(row.id, row.ts, row.node, DISK, row.text, f"/dev/{row.device}")
+            yield DeviceError(row.id, row.ts, row.node, DISK, row.text, f"/dev/{row.device}")
         elif row.kind.startswith("sbd."):
             disk = next((name for name in (row.device, row.servant) if name and name.startswith("/")), "")
             what = WATCHDOG if row.kind.startswith("sbd.watchdog") else DISK
-            yield Trouble(row.id, row.ts, row.node, what, row.text, disk)
+            yield DeviceError(row.id, row.ts, row.node, what, row.text, disk)
         elif row.kind.startswith(("ha.", "pve.")):
-            yield Trouble(row.id, row.ts, row.node, OF_PROXMOX, row.text, "")
+            yield DeviceError(row.id, row.ts, row.node, OF_PROXMOX, row.text, "")
         elif row.kind == "drbd.fencing_failed":
-            yield Trouble(row.id, row.ts, row.node, "the fence-peer handler of DRBD", f"it returned {row.rc}", "")
+            yield DeviceError(row.id, row.ts, row.node, "the fence-peer handler of DRBD", f"it returned {row.rc}", "")
         else:
             name = row.device or row.agent
             what = f"{DEVICE} {name}" if name else "a fencing device"
             returned = f"its {row.action} returned {row.rc}" if row.rc else row.text
             reason = row.reason if row.reason and row.reason != "error" else returned
-            yield Trouble(row.id, row.ts, row.node, what, strip_log_prefix(reason), "")
+            yield DeviceError(row.id, row.ts, row.node, what, strip_log_prefix(reason), "")
 
 
-def _with_devices(troubles: list[Trouble]) -> Iterator[Trouble]:
+def _with_devices(troubles: list[DeviceError]) -> Iterator[DeviceError]:
     """What an agent says in the seconds in which its device failed is said of the device."""
     devices = [trouble for trouble in troubles if trouble.what.startswith(DEVICE)]
     for trouble in sorted(troubles, key=lambda one: (one.ts or 0.0, one.event)):
@@ -164,7 +164,7 @@ def _with_devices(troubles: list[Trouble]) -> Iterator[Trouble]:
         yield trouble._replace(what=device)
 
 
-def _finding(group: list[Trouble], failed: list[float]) -> Finding:
+def _finding(group: list[DeviceError], failed: list[float]) -> Finding:
     first, last = group[0], group[-1]
     at = first.ts
     needed = at is not None and any(at - 60 <= ts <= (last.ts or at) + NEEDED for ts in failed)

@@ -23,7 +23,7 @@ FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "sbd")
 
 @dataclass(eq=False)
 class Ending:
-    """The end of one daemon: by a signal, or by itself with a status; `ordered` inside a stop that was asked for."""
+    """The exit of a daemon, by a signal or with a status; `ordered` if it was part of a requested stop."""
 
     node: str
     daemon: str
@@ -51,7 +51,7 @@ class Ending:
 
 @dataclass
 class Endings:
-    """All ends of all nodes in the order of time, and the ordered stops of each node."""
+    """The daemon exits of all nodes in order of time, and the requested stops of each node."""
 
     ends: list[Ending] = field(default_factory=list)
     stops: dict[str, list[tuple[float, float]]] = field(default_factory=dict)
@@ -71,8 +71,8 @@ def _time(end: Ending) -> float:
     return end.ts
 
 
-def of_program(program: str) -> str:
-    """The daemon behind the name of a process, which the kernel cuts to 15 characters; empty if it is none of ours."""
+def find_daemon_by_process(program: str) -> str:
+    """Return the cluster daemon with this process name, which the kernel cuts to 15 characters; "" if none."""
     for name in daemons.get_roles():
         if name[:15] == program[:15] and daemons.get_family(name) in FAMILIES:
             return name
@@ -85,6 +85,6 @@ def parse_leading_number(text: str | None) -> int | None:
     return parse_int(head) if head.isdigit() else None
 
 
-def of_unit(unit: str) -> str:
-    """The daemon that a unit of systemd runs; empty if it is none of the cluster."""
+def find_daemon_by_unit(unit: str) -> str:
+    """Return the cluster daemon that a systemd unit runs; "" if it runs none."""
     return UNITS.get(unit.removesuffix(".service"), "")

@@ -15,7 +15,13 @@ from typing import TypeVar
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.rules.forks._ending import Ending, Endings, of_program, of_unit, parse_leading_number
+from pcmklog.rules.forks._ending import (
+    Ending,
+    Endings,
+    find_daemon_by_process,
+    find_daemon_by_unit,
+    parse_leading_number,
+)
 from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
@@ -99,7 +105,7 @@ class _Node:
         if event.kind in ("unit.main_exited", "daemon.asserted"):
             self.unit(event) if event.kind == "unit.main_exited" else self.aborted(event)
             return
-        name = event.fields.get("child") or of_program(event.fields.get("program", ""))
+        name = event.fields.get("child") or find_daemon_by_process(event.fields.get("program", ""))
         role, pid = daemons.get_role(name), parse_leading_number(event.fields.get("pid"))
         if not role or (event.kind == "process.killed" and event.daemon not in ("pacemakerd", "crmd", "heartbeat")):
             return
@@ -113,7 +119,7 @@ class _Node:
     def unit(self, event: Event) -> None:
         """The main process of a unit is gone; systemd's own SIGKILL after a timeout is no crash."""
         unit = event.fields.get("unit", "")
-        name = of_unit(unit)
+        name = find_daemon_by_unit(unit)
         code, status = event.fields.get("code", ""), parse_leading_number(event.fields.get("status"))
         if not name or code not in ("killed", "dumped") or status == SIGTERM:
             return

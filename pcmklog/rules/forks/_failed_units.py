@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import LAST, NORMAL, facts_about, status_candidate, status_finding
-from pcmklog.rules.forks._ending import of_unit
+from pcmklog.rules.forks._ending import find_daemon_by_unit
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 
@@ -22,12 +22,15 @@ ENDINGS = {
 }
 
 
-def failed_units(store: Store, ending: str) -> Iterator[Candidate]:
-    """Yield the failed units with one of the ENDINGS, or with `exited` all others."""
+def detect_failed_units(store: Store, ending: str) -> Iterator[Candidate]:
+    """Yield a candidate for each systemd unit that status output shows as failed in a given way.
+
+    The way is one of `ENDINGS`, or `exited` for all others.
+    """
     for fact in facts_about(store, "unit", "failed"):
         if ENDINGS.get(fact.action, "exited") == ending:
             finding = status_finding(fact, fact.host, _describe(fact), variant="unit-failed")
-            finding = replace(finding, extra={"unit": fact.name}, daemon=of_unit(fact.name) or fact.name)
+            finding = replace(finding, extra={"unit": fact.name}, daemon=find_daemon_by_unit(fact.name) or fact.name)
             stage = LAST if ending == "blocked" else NORMAL  # the unit that could not start wins
             candidate = status_candidate(store, fact, finding, SUPERSEDED_BY, stage=stage)
             # `systemctl status` names year and zone, the log lines below it do not: one moment may have two times.

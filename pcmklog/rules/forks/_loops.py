@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.rules.forks._ending import Ending, of_unit
+from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
 from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store, once
 
@@ -18,8 +18,8 @@ RESTART_GAP = 180.0
 
 
 @dataclass
-class Loop:
-    """A daemon that came back `len(ends)` times, or that systemd restarted; `limit` are the lines about the limit."""
+class RespawnLoop:
+    """A daemon that was respawned `len(ends)` times or restarted by systemd; `limit` has the lines on the limit."""
 
     node: str
     daemon: str
@@ -40,17 +40,17 @@ class Loop:
 
 
 @once
-def find_loops(store: Store) -> list[Loop]:
+def find_loops(store: Store) -> list[RespawnLoop]:
     """Return all respawn loops in order of time."""
     return sorted([*_children(store), *_units(store)], key=lambda loop: loop.first)
 
 
-def list_loop_endings(found: list[Loop]) -> set[int]:
+def list_loop_endings(found: list[RespawnLoop]) -> set[int]:
     """Return the ids of the endings that a loop reports, and so no other rule."""
     return {id(end) for loop in found for end in loop.ends}
 
 
-def _children(store: Store) -> list[Loop]:
+def _children(store: Store) -> list[RespawnLoop]:
     kept: dict[tuple[str, str], list[Ending]] = defaultdict(list)
     for end in list_endings(store).ends:
         if not end.ordered and end.role in (*daemons.PACEMAKER_CHILDREN, "mgmtd") and end.status not in (0, 100):
@@ -66,16 +66,16 @@ def _children(store: Store) -> list[Loop]:
             mine = [event for event in rest if ends[0].ts - 1 <= (event.ts or 0.0) <= ends[-1].ts + GAP]
             rest = [event for event in rest if event not in mine]
             if len(ends) >= OFTEN or mine:
-                found.append(Loop(key[0], ends[-1].daemon, key[1], ends, limit=mine))
+                found.append(RespawnLoop(key[0], ends[-1].daemon, key[1], ends, limit=mine))
         if rest:
-            found.append(Loop(key[0], rest[0].fields.get("child", ""), key[1], limit=rest))
+            found.append(RespawnLoop(key[0], rest[0].fields.get("child", ""), key[1], limit=rest))
     return found
 
 
-def _units(store: Store) -> list[Loop]:
+def _units(store: Store) -> list[RespawnLoop]:
     kept: dict[tuple[str, str], list[Event]] = defaultdict(list)
     for event in store.events("unit.restart_scheduled", "unit.start_limit_hit"):
-        name = of_unit(event.fields.get("unit", ""))
+        name = find_daemon_by_unit(event.fields.get("unit", ""))
         if name and event.node is not None and event.ts is not None:
             kept[event.node, name].append(event)
     found = []
@@ -85,7 +85,7 @@ def _units(store: Store) -> list[Loop]:
             restarts = [event for event in group if event.kind == "unit.restart_scheduled"]
             if len(restarts) >= RESTARTS or (limit and restarts):
                 found.append(
-                    Loop(node, name, daemons.get_role(name), _deaths(store, node, name, group), restarts, limit)
+                    RespawnLoop(node, name, daemons.get_role(name), _deaths(store, node, name, group), restarts, limit)
                 )
     return found
 

@@ -60,7 +60,7 @@ FACES = {
     reads=("child.forked", "child.fork_failed", "process.fork_failed", "cib.writes_disabled", "kernel.fork_refused"),
 )
 def fork_failed(store: Store) -> Iterator[Finding]:
-    """One finding for each face of an episode on a node."""
+    """Report failed forks, in one finding for each node, episode and kind of symptom."""
     kept: dict[tuple[str, str], list[tuple[float, Event]]] = defaultdict(list)
     for event in store.events(
         "child.fork_failed",

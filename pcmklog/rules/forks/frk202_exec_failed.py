@@ -30,7 +30,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.forks._ending import Ending, of_unit
+from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
 from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, times
@@ -53,8 +53,8 @@ from event where kind in ('child.forked', 'child.respawn_inhibited')
 _forked = index_by_time(FORKED)
 
 
-class Failure(NamedTuple):
-    """What could not be executed, why, and the proofs."""
+class ExecFailure(NamedTuple):
+    """A program that could not be executed, with the reason, time and evidence."""
 
     what: str
     why: str
@@ -69,8 +69,8 @@ class Failure(NamedTuple):
     reads=("child.forked", "child.exec_failed", "child.exited", "unit.main_exited", "pacemakerd.started"),
 )
 def exec_failed(store: Store) -> Iterator[Finding]:
-    """One finding for each daemon and episode."""
-    kept: dict[tuple[str, str], list[tuple[float, Failure]]] = defaultdict(list)
+    """Report daemons that could not be executed, in one finding for each daemon and episode."""
+    kept: dict[tuple[str, str], list[tuple[float, ExecFailure]]] = defaultdict(list)
     for node, failure in (*_said(store), *_silent(store)):
         kept[node, failure.what].append((failure.ts, failure))
     for (node, what), failures in kept.items():
@@ -88,7 +88,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
             )
 
 
-def _said(store: Store) -> Iterator[tuple[str, Failure]]:
+def _said(store: Store) -> Iterator[tuple[str, ExecFailure]]:
     for event in store.events("child.exec_failed", "unit.main_exited"):
         if event.node is None or event.ts is None:
             continue
@@ -96,13 +96,13 @@ def _said(store: Store) -> Iterator[tuple[str, Failure]]:
         if event.kind == "child.exec_failed":
             why = fields.get("reason") or "no reason logged"
             what = fields.get("path") or fields.get("child", "")
-            yield event.node, Failure(what.rsplit("/", 1)[-1], why, event.ts, (event.id,))
-        elif of_unit(fields.get("unit", "")) and fields.get("status", "").partition("/")[0] in SYSTEMD:
+            yield event.node, ExecFailure(what.rsplit("/", 1)[-1], why, event.ts, (event.id,))
+        elif find_daemon_by_unit(fields.get("unit", "")) and fields.get("status", "").partition("/")[0] in SYSTEMD:
             why = SYSTEMD[fields["status"].partition("/")[0]]
-            yield event.node, Failure(of_unit(fields["unit"]), why, event.ts, (event.id,))
+            yield event.node, ExecFailure(find_daemon_by_unit(fields["unit"]), why, event.ts, (event.id,))
 
 
-def _silent(store: Store) -> Iterator[tuple[str, Failure]]:
+def _silent(store: Store) -> Iterator[tuple[str, ExecFailure]]:
     """Children of which only the status tells."""
     for end in list_endings(store).ends:
         why = SHELL.get(end.status or 0, "")
@@ -116,7 +116,7 @@ def _silent(store: Store) -> Iterator[tuple[str, Failure]]:
         if why and not end.ordered:
             forks = _forked(store).between([end.node], end.ts - 60, end.ts + 2)
             ours = (row.id for row in forks if row.pid == str(end.pid) or row.child == end.daemon)
-            yield end.node, Failure(end.daemon, why, end.ts, (*end.events, *sorted(ours, reverse=True)))
+            yield end.node, ExecFailure(end.daemon, why, end.ts, (*end.events, *sorted(ours, reverse=True)))
 
 
 def _by_corosync(store: Store, end: Ending) -> bool:

@@ -32,7 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import group_episodes, list_endings
-from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.forks._loops import GAP, find_loops, list_loop_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -66,7 +66,7 @@ SIGNALS = {4: "SIGILL", 6: "SIGABRT", 7: "SIGBUS", 8: "SIGFPE", 9: "SIGKILL", 11
     ),
 )
 def child_killed_by_signal(store: Store) -> Iterator[Finding]:
-    """One finding for each death; a daemon that dies of the same again within a minute is one."""
+    """Report each daemon that a signal killed; repeats with the same cause within a minute are one finding."""
     told = list_loop_endings(find_loops(store))
     alike: dict[tuple[str, str, int | None, str], list[Ending]] = defaultdict(list)
     for end in list_endings(store).ends:
@@ -124,5 +124,5 @@ def _teller(end: Ending) -> str:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Units whose process was killed or dumped core."""
-    return failed_units(store, "killed")
+    """Report systemd units whose process was killed or dumped core."""
+    return detect_failed_units(store, "killed")

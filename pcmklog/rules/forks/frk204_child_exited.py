@@ -36,7 +36,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import list_endings
-from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.forks._loops import find_loops, list_loop_endings
 from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
@@ -104,8 +104,8 @@ order by n.began, c.id
 
 
 @dataclass
-class Group:
-    """What went together on one node."""
+class ExitGroup:
+    """The daemons of one node that exited at about the same time."""
 
     node: str
     first: float
@@ -130,7 +130,7 @@ class Group:
     ),
 )
 def child_exited(store: Store) -> Iterator[Finding]:
-    """One finding for what went in the same moment."""
+    """Report daemons that exited with an error; those that exited together are one finding."""
     known = list_endings(store)
     groups = _reported(store, known)
     _own_words(store, known, groups)
@@ -157,18 +157,18 @@ def child_exited(store: Store) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def _reported(store: Store, known: Endings) -> dict[str, list[Group]]:
+def _reported(store: Store, known: Endings) -> dict[str, list[ExitGroup]]:
     """Groups of what the parents report."""
     told = list_loop_endings(find_loops(store))
     asked = {(row.node, row.pid): row for row in store.rows(ASKED, list(daemons.PACEMAKER_CHILDREN))}
-    groups: dict[str, list[Group]] = defaultdict(list)
+    groups: dict[str, list[ExitGroup]] = defaultdict(list)
     for end in known.ends:
         sign = asked.get((end.node, end.pid)) if end.status == 0 and not end.ordered else None
         if sign is None and (end.ordered or end.status in (None, 0, 100) or id(end) in told):
             continue
         found = groups[end.node]
         if not found or end.ts - found[-1].first > TOGETHER:
-            found.append(Group(end.node, end.ts, end.ts))
+            found.append(ExitGroup(end.node, end.ts, end.ts))
         found[-1].last = end.ts
         found[-1].processes.append((end.daemon, end.pid))
         found[-1].names.append(f"{end.name} ({f'status {end.status}' if sign is None else 'on SIGTERM'})")
@@ -176,7 +176,7 @@ def _reported(store: Store, known: Endings) -> dict[str, list[Group]]:
     return groups
 
 
-def _own_words(store: Store, known: Endings, groups: dict[str, list[Group]]) -> None:
+def _own_words(store: Store, known: Endings, groups: dict[str, list[ExitGroup]]) -> None:
     """Adds what the daemons say themselves: as further proof, or as a group when no parent was left to report."""
     heard: dict[str, list[list[Row]]] = defaultdict(list)
     for row in store.rows(WORDS, list(daemons.PACEMAKER_CHILDREN)):
@@ -194,10 +194,10 @@ def _own_words(store: Store, known: Endings, groups: dict[str, list[Group]]) -> 
                 names = dict.fromkeys(row.daemon if row.pid is None else f"{row.daemon}[{row.pid}]" for row in rows)
                 proofs = [row.id for row in rows]
                 processes = [*dict.fromkeys((row.daemon, row.pid) for row in rows)]
-                groups[node].append(Group(node, rows[0].ts, rows[-1].ts, list(names), proofs, processes))
+                groups[node].append(ExitGroup(node, rows[0].ts, rows[-1].ts, list(names), proofs, processes))
 
 
-def _because(known: Endings, store: Store, group: Group) -> tuple[str, str, int | None]:
+def _because(known: Endings, store: Store, group: ExitGroup) -> tuple[str, str, int | None]:
     """Return the variant, the same in words, and the pid of a daemon whose death came first."""
     for end in known.between(group.first - CAUSE, group.first + CAUSE):
         if end.node == group.node and end.died and not end.ordered:
@@ -223,5 +223,5 @@ def _unseen(store: Store) -> Iterator[Finding]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Units whose process exited with an error or is gone."""
-    return failed_units(store, "exited")
+    """Report systemd units whose process exited with an error or is gone."""
+    return detect_failed_units(store, "exited")

@@ -30,7 +30,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending
-from pcmklog.rules.forks._loops import Loop, find_loops
+from pcmklog.rules.forks._loops import RespawnLoop, find_loops
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
@@ -49,7 +49,7 @@ from pcmklog.words import clock, duration, times
     ),
 )
 def respawn_loop(store: Store) -> Iterator[Finding]:
-    """One finding for each loop."""
+    """Report daemons that failed and were restarted repeatedly, in one finding for each loop."""
     for loop in find_loops(store):
         ends = [event for end in _sample(loop.ends) for event in end.events]
         lines = (*loop.limit[:3], *loop.restarts[:MAX_REPEATS])
@@ -69,7 +69,7 @@ def _sample(ends: list[Ending]) -> list[Ending]:
     return ends if len(ends) <= MAX_REPEATS else [*ends[:4], *middle[:: -(-len(middle) // 8)], *ends[-4:]]
 
 
-def _told(loop: Loop) -> str:
+def _told(loop: RespawnLoop) -> str:
     spread = f" in {duration(loop.last - loop.first)}"
     if loop.restarts:
         return f"systemd restarted {loop.daemon} on {loop.node} {times(len(loop.restarts))}{spread}"
@@ -83,7 +83,7 @@ def _how(ends: list[Ending]) -> str:
     return kinds.most_common(1)[0][0]
 
 
-def _limit(loop: Loop) -> str:
+def _limit(loop: RespawnLoop) -> str:
     if not loop.limit:
         return ""
     return " and gave up" if loop.restarts else "; it is no longer restarted"

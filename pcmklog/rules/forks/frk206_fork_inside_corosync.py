@@ -68,7 +68,7 @@ _ended = index_by_time(ENDED)
 
 @rule("FRK206", "fork-inside-corosync", "warning", reads=("child.forked", "corosync.started"))
 def fork_inside_corosync(store: Store) -> Iterator[Finding]:
-    """One finding for each node."""
+    """Report each node on which Corosync itself forked Pacemaker's daemons."""
     kept: dict[str, list[Event]] = defaultdict(list)
     for event in store.events("child.forked"):
         if event.daemon in ("corosync", "aisexec", "openais") and event.node is not None and event.ts is not None:

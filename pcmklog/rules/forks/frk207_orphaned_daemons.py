@@ -32,7 +32,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import of_program
+from pcmklog.rules.forks._ending import find_daemon_by_process
 from pcmklog.rules.forks._endings import group_episodes
 from pcmklog.state.nodes.upgrades import find_upgrade_restarts
 from pcmklog.store import Query, Store
@@ -96,7 +96,7 @@ class Orphan(NamedTuple):
     reads=("child.forked", "pacemakerd.started", "corosync.started", *FOUND),
 )
 def orphaned_daemons(store: Store) -> Iterator[Finding]:
-    """One finding for each episode of a node."""
+    """Report daemons that outlived their parent, in one finding for each node and episode."""
     kept: dict[str, list[tuple[float, Orphan]]] = defaultdict(list)
     for node, orphan in (*_found(store), *_heard(store)):
         kept[node].append((orphan.ts, orphan))
@@ -130,7 +130,9 @@ def _found(store: Store) -> Iterator[tuple[str, Orphan]]:
         if event.node is None or event.ts is None or event.id in upgraded:
             continue
         fields = event.fields
-        name = fields.get("child") or (of_program(fields["program"]) if "program" in fields else event.daemon)
+        name = fields.get("child") or (
+            find_daemon_by_process(fields["program"]) if "program" in fields else event.daemon
+        )
         if event.kind.startswith("unit.") and ("pid" not in fields or _is_helper(store, event, name)):
             continue
         if event.kind == "child.adopt_failed" and "foreign process" in event.text:

@@ -29,7 +29,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.forks._ending import Ending, of_program
+from pcmklog.rules.forks._ending import Ending, find_daemon_by_process
 from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -46,7 +46,7 @@ SIGKILL = 9
     reads=("child.stopping", "child.forced", "unit.killing", "pacemakerd.stopping"),
 )
 def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
-    """One finding for each stop."""
+    """Report daemons that were killed because they did not stop in time, in one finding for each shutdown."""
     kept: dict[str, list[tuple[float, Event]]] = defaultdict(list)
     for event in store.events("child.forced", "unit.killing", "child.stopping"):
         if event.node is not None and event.ts is not None and _name(event):
@@ -107,7 +107,7 @@ def _name(event: Event) -> str:
     if event.kind != "unit.killing":
         return event.fields.get("child", "")
     stop = event.fields.get("signame", "SIGKILL").removeprefix("SIG") == "KILL" and "client request" not in event.text
-    name = of_program(event.fields.get("program", "")) if stop else ""
+    name = find_daemon_by_process(event.fields.get("program", "")) if stop else ""
     return name if daemons.get_role(name) in daemons.PACEMAKER_CHILDREN else ""
 
 

@@ -44,7 +44,7 @@ KILLED = "child.killed_unresponsive"
 
 @rule("FRK209", "child-unresponsive", "error", reads=("child.unresponsive", KILLED, "pacemakerd.ready", "child.forked"))
 def child_unresponsive(store: Store) -> Iterator[Finding]:
-    """One finding for each daemon and episode."""
+    """Report daemons that did not respond to pacemakerd, in one finding for each daemon and episode."""
     kept: dict[tuple[str, str], list[tuple[float, Event]]] = defaultdict(list)
     for event in store.events("child.unresponsive", KILLED):
         if event.node is not None and event.ts is not None:

@@ -44,7 +44,7 @@ PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
     reads=("child.forked", "child.exited", "child.fatal", "child.respawn_inhibited", "pacemakerd.started"),
 )
 def child_disabled(store: Store) -> Iterator[Finding]:
-    """One finding for each episode of a node."""
+    """Report daemons that were not restarted after a fatal exit, in one finding for each node and episode."""
     kept: dict[str, list[tuple[float, Event]]] = defaultdict(list)
     for event in store.events("child.exited", *PARENT, "pacemakerd.respawn_inhibited", "daemon.respawn_inhibited"):
         fatal = event.kind != "child.exited" or event.fields.get("status") == "100"

@@ -60,7 +60,7 @@ order by ts, id limit 12
 
 @rule("LOG001", "node-missing", "warning")
 def node_missing(store: Store) -> Iterator[Finding]:
-    """Nodes without logs, with the lines that name them."""
+    """Report cluster members without logs in the bundle, with the lines that name them."""
     for row in store.rows(MISSING):
         named = [Line(found.source, found.line) for found in store.rows(SETTINGS, row.name)]
         seen = [found.id for found in store.rows(SEEN, row.name, row.name)]

@@ -95,7 +95,7 @@ LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.lo
 
 @rule("LOG002", "log-gap", "warning")
 def log_gap(store: Store) -> Iterator[Finding]:
-    """What loggers say they dropped, what one log has and another lacks, and rotated files that are missing."""
+    """Report lines that loggers dropped, lines that one log has and another lacks, and missing rotated files."""
     dropped: list[tuple[str, float, float]] = []
     for node, group in group_episodes(store.events(*LOST), EPISODE):
         said = (event.fields.get("lost") or event.fields.get("count") or "" for event in group)

@@ -34,7 +34,7 @@ select id, lines from source where starts_with(path, ?) and role = 'log' and lin
 
 @rule("LOG003", "truncated", "warning")
 def truncated(store: Store) -> Iterator[Finding]:
-    """The notes of the reader."""
+    """Report the files and archives that were found to be truncated or damaged when the bundle was read."""
     for note in store.rows("select distinct path, text from note where code = 'LOG003' order by path"):
         stem = PurePosixPath(note.path).name.split(".")[0]
         own = store.one(INSIDE, note.path) or store.one("select node from node_alias where host = ? limit 1", stem)

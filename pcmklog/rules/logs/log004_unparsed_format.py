@@ -45,7 +45,7 @@ order by id
 
 @rule("LOG004", "unparsed-format", "warning")
 def unparsed_format(store: Store) -> Iterator[Finding]:
-    """Files that look like logs and were not understood."""
+    """Report files that look like logs but have no known format."""
     told = _find_logs_of_services(store)
     for row in store.rows(FILES, LEAST):
         if row.path in told or NOT_LOGS.search(row.path) or not _records(store.raw_lines(row.id, 1, SHOWN)):

@@ -31,7 +31,7 @@ LEAST = 60.0  # seconds; less is a quiet moment
 
 @rule("LOG005", "no-overlap", "warning")
 def no_overlap(store: Store) -> Iterator[Finding]:
-    """Pairs of nodes without a common moment."""
+    """Report pairs of nodes whose logs have no time in common."""
     for a, b in combinations(_spans(store), 2):
         early, late = (a, b) if a.begin <= b.begin else (b, a)
         if late.begin - early.finish < LEAST:

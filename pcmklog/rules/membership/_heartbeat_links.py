@@ -25,8 +25,8 @@ def _link(event: Event) -> str:
     return f"to the ping node {peer}" if peer == interface else f"{interface} to {peer}"
 
 
-def dead_links(store: Store) -> Iterator[Finding]:
-    """Links that failed while both ends were to run."""
+def find_dead_links(store: Store) -> Iterator[Finding]:
+    """Report Heartbeat links that failed while the nodes at both ends should have been running."""
     logged = {node.name for node in store.table("node") if node.has_logs}
     cards = TimeIndex(store.events("kernel.link_down"))
     for node, lines in group_episodes(store.events("heartbeat.link_dead"), TAKEOVER_S):
@@ -53,8 +53,8 @@ def dead_links(store: Store) -> Iterator[Finding]:
             )
 
 
-def cut_off(store: Store) -> Iterator[Finding]:
-    """Nodes that gave up their resources because ipfail reached too few ping nodes."""
+def find_isolated_nodes(store: Store) -> Iterator[Finding]:
+    """Report nodes that gave up their resources because ipfail reached too few ping nodes."""
     for node, lines in group_episodes(_given_up(store), TAKEOVER_S):
         gone = any(event.kind == "heartbeat.ipfail_gave_up" for event in lines)
         yield Finding(

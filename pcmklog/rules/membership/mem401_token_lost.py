@@ -51,7 +51,7 @@ BEFORE = 10.0  # seconds before a loss in which the token was late
 
 @rule("MEM401", "token-lost", "error", reads=("totem.membership_formed", "totem.token_lost"))
 def token_lost(store: Store) -> Iterator[Finding]:
-    """Losses of the token, those of one ring and moment together."""
+    """Report losses of Corosync's token; those of one ring at about the same time are one finding."""
     groups: list[list[tuple[Event, float]]] = []
     for event, ts in pair_with_times(store.events("totem.token_lost")):
         if groups and ts - groups[-1][-1][1] <= EPISODE:

@@ -48,7 +48,7 @@ EPISODE = 60.0
     reads=("totem.membership_formed", "plugin.membership_stable", "membership.dirty_rejoin"),
 )
 def partition(store: Store) -> Iterator[Finding]:
-    """Losses that two members saw of each other."""
+    """Report network partitions: members that each saw the other one leave."""
     found = find_partitions(store)
     if not found:
         yield from _unnoticed(store)

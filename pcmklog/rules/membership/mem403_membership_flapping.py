@@ -44,7 +44,7 @@ order by 1
 
 @rule("MEM403", "membership-flapping", "warning", reads=("totem.membership_formed",))
 def membership_flapping(store: Store) -> Iterator[Finding]:
-    """The longest run of dense memberships of each node; those of all nodes at one time are one."""
+    """Report each node's longest burst of membership changes; simultaneous bursts are one finding."""
     runs: list[list[Event]] = []
     per_node: dict[str, list[Event]] = {}
     changes = [row.ts for row in store.rows(CHANGES)]

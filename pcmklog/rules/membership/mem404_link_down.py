@@ -37,7 +37,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
-from pcmklog.rules.membership._heartbeat_links import cut_off, dead_links
+from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.member_losses import PlannedStops
 from pcmklog.state.nodes.members import map_member_names
@@ -133,7 +133,7 @@ RUNNING = ("knet.link_up", "totem.token_late", "totem.token_lost", "totem.left_w
     ),
 )
 def link_down(store: Store) -> Iterator[Finding]:
-    """Failed links, those that follow each other closely together."""
+    """Report failed network links; failures in close succession are one finding."""
     known = map_member_names(store)
     stops = PlannedStops(store, known)
     logged = {row.name for row in store.rows("select name from node where has_logs")}
@@ -158,8 +158,8 @@ def link_down(store: Store) -> Iterator[Finding]:
     fallen = [(event.ts or 0.0, {event.node, _peer(event, known)}) for group in groups for event in group]
     yield from _unplugged(store, fallen)
     yield from _unusable(store, known)
-    yield from dead_links(store)
-    yield from cut_off(store)
+    yield from find_dead_links(store)
+    yield from find_isolated_nodes(store)
 
 
 def _late_network(store: Store, moments: list[list[Event]]) -> Finding | None:
@@ -376,7 +376,7 @@ def _between(group: list[Event], known: dict[str, str]) -> str:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Links and rings that were down or faulty."""
+    """Report links and rings that were down or faulty."""
     for fact in facts_about(store, "link", "faulty", "down"):
         link = f"Link {fact.name}" if fact.name else "A link"
         to = f" to node {fact.node}" if fact.node else ""

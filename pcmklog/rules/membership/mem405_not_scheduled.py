@@ -34,7 +34,7 @@ GROWING = 3  # pauses in a row that are one pause counted up
 
 @rule("MEM405", "not-scheduled", "warning", reads=("totem.not_scheduled", "totem.paused", "totem.membership_formed"))
 def not_scheduled(store: Store) -> Iterator[Finding]:
-    """Pauses of each node, those of a minute together."""
+    """Report that Corosync got no CPU time; a node's pauses within a minute are one finding."""
     groups: dict[str, list[list[Event]]] = {}
     # From 2.3 on this stands beside `not scheduled`, which says the same better.
     new = {row.name for row in store.rows("select name from node where corosync not like '1.%'")}

@@ -42,7 +42,7 @@ CHOSEN = 3600.0  # seconds between lines that somebody chose because they come a
     reads=("totem.retransmit", "totem.failed_to_receive", "totem.membership_formed"),
 )
 def retransmit_storm(store: Store) -> Iterator[Finding]:
-    """Dense runs of retransmissions of each node."""
+    """Report each node's bursts of Corosync retransmissions."""
     groups: dict[str, list[list[Event]]] = {}
     gap = CHOSEN if is_excerpt(store) else WITHIN / MANY
     for event in store.events("totem.retransmit", "totem.failed_to_receive"):

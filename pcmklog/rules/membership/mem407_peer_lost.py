@@ -93,7 +93,7 @@ WHY_GONE = ("MEM402", "ORD109", "ORD101", "FEN601", "FEN604", "FEN606", "SYS955"
     ),
 )
 def peer_lost(store: Store) -> Iterator[Finding]:
-    """Losses that no stop and no partition explains, by the lost node."""
+    """Report lost members, by lost node, unless a planned stop or a partition explains the loss."""
     stops = PlannedStops(store, map_member_names(store))
     divided = [(group[0].ts, group[-1].ts, {loss.observer for loss in group}) for group in find_partitions(store)]
     apart = {(loss.observer, loss.peer, loss.ts) for group in find_partitions(store) for loss in group}
@@ -232,7 +232,7 @@ def _afterwards(store: Store) -> set[int]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Nodes that were offline and unclean."""
+    """Report nodes that were offline and unclean."""
     for fact in facts_about(store, "node", "unclean"):
         if not fact.says_online:
             finding = status_finding(fact, fact.name, f"{fact.name} was offline and unclean", variant="unclean")

@@ -74,7 +74,7 @@ limit 30
 
 @rule("MEM408", "cannot-form", "error", reads=("totem.membership_formed", "totem.cannot_form"))
 def cannot_form(store: Store) -> Iterator[Finding]:
-    """Nodes that ran side by side and never saw each other; what Totem itself says."""
+    """Report nodes that ran at the same time without seeing each other, and Totem's errors on forming a cluster."""
     runs = sort_rows(_logged(store), "began", "node")
     lonely = _lonely(store, runs)
     if lonely:

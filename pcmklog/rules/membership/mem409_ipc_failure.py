@@ -57,7 +57,7 @@ from life where role in ('messaging', 'mcp') group by node
     reads=("cpg.send_failed", "cpg.overloaded", "cpg.joined", "messaging.connected", *EVICTED),
 )
 def ipc_failure(store: Store) -> Iterator[Finding]:
-    """Failures to send, by node, away from deaths and stops."""
+    """Report failures to send messages through Corosync, by node, except around its crashes and stops."""
     stops = PlannedStops(store, map_node_ids(store))
     told = store.events("cpg.send_failed", "cpg.overloaded", *EVICTED)
     said = [event for event in told if event.level not in ("debug", "trace", "info") and event.ts is not None]

@@ -34,7 +34,7 @@ MOMENT = 10.0  # seconds between two nodes that speak of one ring
 
 @rule("MEM410", "membership-views-differ", "critical", reads=("quorum.members",))
 def membership_views_differ(store: Store) -> Iterator[Finding]:
-    """The lists of members that follow one ring id, by node."""
+    """Report nodes that logged different lists of members for the same ring id."""
     known = map_node_ids(store)
     formed: dict[str, Event] = {}
     views: dict[str, list[tuple[Event, frozenset[str]]]] = defaultdict(list)

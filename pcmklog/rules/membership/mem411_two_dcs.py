@@ -52,7 +52,7 @@ order by node, ts
 
 @rule("MEM411", "two-dcs", "critical", reads=("dc.taken", "dc.conflict", "dc.another"))
 def two_dcs(store: Store) -> Iterator[Finding]:
-    """Reigns of two DCs that overlap inside one ring."""
+    """Report two nodes of one membership that were DC at the same time."""
     reigns = list(_reigns(store))
     apart = [(group[0].ts - 30, group[-1].ts + 60) for group in find_partitions(store)]
     told: set[frozenset[str]] = set()

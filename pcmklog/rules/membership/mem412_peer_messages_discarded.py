@@ -36,7 +36,7 @@ UNREADABLE = ("Invalid message", "Nodeid mismatch", "CPG message")
 
 @rule("MEM412", "peer-messages-discarded", "error", reads=("cib.message_discarded", "cpg.message_invalid", "dc.set"))
 def peer_messages_discarded(store: Store) -> Iterator[Finding]:
-    """Discarded messages by receiver and sender."""
+    """Report messages that a node discarded, in one finding for each receiver and sender."""
     groups: dict[tuple[str, str], list[Event]] = {}
     for event in store.events("cib.message_discarded", "cpg.message_invalid"):
         sender = _sender(event)

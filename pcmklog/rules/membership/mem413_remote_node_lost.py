@@ -80,7 +80,7 @@ _services = index_by_time(SERVICES)
     reads=("controller.remote_lost", "remote.taken_over", "fencing.scheduled", "remote.announced"),
 )
 def remote_node_lost(store: Store) -> Iterator[Finding]:
-    """The losses of each remote node."""
+    """Report lost connections to Pacemaker Remote nodes, by node and episode."""
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(LOST):
         if not row.node:

@@ -50,7 +50,7 @@ TURNS = ("pacemakerd.started", "pacemakerd.stopping", "pacemaker.shutdown_asked"
 
 @rule("MEM414", "member-not-active", "info")
 def member_not_active(store: Store) -> Iterator[Finding]:
-    """One finding for each node and state, at the first time that it is shown."""
+    """Report members that are offline, in standby or in maintenance, once for each node and state, when first shown."""
     told: set[tuple[str, str]] = set()
     facts = stated(store)
     alone = not has_dated_logs(store)

@@ -24,8 +24,8 @@ NEAR = 3.0  # seconds within which bounds are one time
 UNASKED = "went down uncleanly"
 
 
-class Break(NamedTuple):
-    """Where the life of a node, or of its pacemakerd, breaks off, and when it was seen again."""
+class UncleanStop(NamedTuple):
+    """An abrupt end of a node or of its pacemakerd, with the time at which it was seen again."""
 
     node: str
     what: str
@@ -43,7 +43,7 @@ class Break(NamedTuple):
         return self.at if self.last is None else self.last
 
 
-def find_node_breaks(store: Store) -> list[Break]:
+def find_node_breaks(store: Store) -> list[UncleanStop]:
     """Find the nodes that came back without having been stopped, and those that their peers lost."""
     found = []
     lost = (run for run in read_runs(store) if run.role in ("mcp", "messaging") and run.how == "lost")
@@ -53,13 +53,13 @@ def find_node_breaks(store: Store) -> list[Break]:
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
         found.append(
             _date_break(
-                store, Break(node, f"Node {node}", last, back, "", proofs, ended=_ended(stop and stop.stopping))
+                store, UncleanStop(node, f"Node {node}", last, back, "", proofs, ended=_ended(stop and stop.stopping))
             )
         )
     for (last, node), rows in sorted(group_rows(_vanished(store), "last", "node").items()):
         how = f"the other nodes lost it at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
-        found.append(_date_break(store, Break(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
+        found.append(_date_break(store, UncleanStop(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
     return found
 
 
@@ -70,7 +70,7 @@ def _index_losses(store: Store) -> TimeIndex:
     )
 
 
-def _date_break(store: Store, found: Break) -> Break:
+def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     """Return a break that is dated by the last line of the cluster's daemons with the time when the node went down."""
     last, back, found = found.at, coalesce(found.back, inf), found._replace(last=found.at)
     row = _index_losses(store).first(found.node, last - NEAR, back + NEAR)
@@ -98,7 +98,7 @@ def _ended(stopping: float | None) -> str:
     return UNASKED if stopping is None else "terminated during its shutdown"
 
 
-def find_pacemakerd_breaks(store: Store, gone: list[Break]) -> Iterator[Break]:
+def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[UncleanStop]:
     """Find where pacemakerd alone was killed or vanished, while its node ran on."""
     for row in _killed(store):
         covered = any(
@@ -113,7 +113,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[Break]) -> Iterator[Break]:
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             stopping = row.stopping if row.stopping is not None and row.stopping <= row.moment else None
-            yield Break(
+            yield UncleanStop(
                 row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when, _ended(stopping)
             )
     for row in sort_rows(_speechless(store), "moment"):
@@ -121,7 +121,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[Break]) -> Iterator[Break]:
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
             proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
-            yield Break(row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}")
+            yield UncleanStop(
+                row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}"
+            )
 
 
 def _last_word(store: Store, node: str, before: float = inf) -> float | None:

@@ -85,7 +85,7 @@ order by ts nulls first, e.node
     reads=("corosync.started", "corosync.exited", "pacemaker.messaging_lost", "pacemakerd.lost_messaging"),
 )
 def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
-    """Lives of Corosync that end inside a life of Pacemaker."""
+    """Report each time that Corosync ended while Pacemaker was running on the node."""
     for run in _ended(store):
         moment = run.ended if run.stopping is None or run.refused is not None else run.stopping
         losses = _losses(store).between([run.node], moment - BEFORE, run.ended + BEHIND)

@@ -49,7 +49,7 @@ MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the sa
     reads=("plugin.refused", "pacemaker.shutdown_asked", "cman.shutdown_asked", "corosync.started"),
 )
 def messaging_shutdown_refused(store: Store) -> Iterator[Finding]:
-    """Refusals of one node that follow each other closely are one."""
+    """Report that Corosync or CMAN refused to stop; a node's refusals in close succession are one finding."""
     asked = store.events("plugin.refused", "pacemaker.shutdown_asked", "cman.shutdown_asked")
     for node, group in group_episodes(filter(_held_back, asked), EPISODE):
         yield _finding(store, node, group)

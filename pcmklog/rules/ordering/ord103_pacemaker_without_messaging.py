@@ -93,7 +93,7 @@ LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
     ),
 )
 def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
-    """Attempts to start pacemakerd that found nobody; on Proxmox VE those of its cluster file system."""
+    """Report starts of pacemakerd, or of Proxmox VE's cluster file system, while Corosync or CMAN was not running."""
     yield from find_waits_for_corosync(store)
     for group in _episodes(store):
         found = _waited(store, group)

@@ -91,7 +91,7 @@ where node = ? and kind = 'plugin.send_failed' and text like '%local.%' and ts b
 
 @rule("ORD104", "pacemaker-never-started", "error", reads=("corosync.started", "corosync.synced", "plugin.mcp_mode"))
 def pacemaker_never_started(store: Store) -> Iterator[Finding]:
-    """Lives of Corosync without a Pacemaker, while peers had one."""
+    """Report nodes that ran Corosync without Pacemaker while their peers ran both."""
     for run in _waiting(store):
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up

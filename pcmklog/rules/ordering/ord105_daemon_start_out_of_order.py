@@ -39,7 +39,7 @@ BURST = 10.0  # seconds in which a parent has forked all of its children
 
 @rule("ORD105", "daemon-start-out-of-order", "warning", reads=("child.forked",))
 def daemon_start_out_of_order(store: Store) -> Iterator[Finding]:
-    """Starts whose forks do not rise in the order of the release."""
+    """Report startups in which the daemons were not forked in the order of their release."""
     told: dict[str, list[Event]] = {}
     for event in store.events("child.forked", "child.exited", "child.signalled", "child.respawned"):
         if event.node is not None and event.ts is not None:

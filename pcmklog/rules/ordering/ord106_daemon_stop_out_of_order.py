@@ -68,7 +68,7 @@ qualify row_number() over (partition by p.id order by c.ended, c.id) = 1
 
 @rule("ORD106", "daemon-stop-out-of-order", "warning", reads=("child.stopping", "child.exited", "child.stop_confirmed"))
 def daemon_stop_out_of_order(store: Store) -> Iterator[Finding]:
-    """Stops whose order is not the reverse of the start's."""
+    """Report shutdowns in which the daemons did not stop in the reverse order of the startup."""
     told: dict[str | None, list[Event]] = defaultdict(list)
     for event in store.events("child.stopping"):
         if event.ts is not None:

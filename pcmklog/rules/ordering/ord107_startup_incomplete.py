@@ -41,7 +41,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Query, Row, Store
@@ -109,8 +109,8 @@ UNIT = """1. Read what the daemon itself said:
    @start-service"""
 
 
-class Start(NamedTuple):
-    """A start that came to nothing: when, until when, why, and the proof."""
+class FailedStart(NamedTuple):
+    """A startup that did not complete: its node, time range, reason and evidence."""
 
     node: str
     at: float | None
@@ -137,12 +137,12 @@ class Start(NamedTuple):
     ),
 )
 def startup_incomplete(store: Store) -> Iterator[Finding]:
-    """Starts that came to nothing, those of one node that follow each other as one."""
+    """Report startups that did not complete; consecutive ones of a node are one finding."""
     starts = sorted(
         [*_unjoined(store), *_unforked(store), *_timed_out(store), *_cman(store)],
         key=lambda start: (start.node, start.at or 0.0),
     )
-    episodes: list[list[Start]] = []
+    episodes: list[list[FailedStart]] = []
     for start in starts:
         last = episodes[-1][-1] if episodes else None
         if last is not None and last.node == start.node and (start.at or 0.0) - (last.until or 0.0) < EPISODE:
@@ -167,12 +167,12 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def _unjoined(store: Store) -> Iterator[Start]:
+def _unjoined(store: Store) -> Iterator[FailedStart]:
     for row in sort_rows(_controllers(store), "began", "node"):
         why = _why(row)
         if why is not None:
             proofs = (*row.proofs[:40], *([row.began_event] if row.began_event is not None else []))
-            yield Start(row.node, row.began, row.until, why, proofs)
+            yield FailedStart(row.node, row.began, row.until, why, proofs)
 
 
 def _why(row: Row) -> str | None:
@@ -193,24 +193,24 @@ def _why(row: Row) -> str | None:
     return None
 
 
-def _unforked(store: Store) -> Iterator[Start]:
+def _unforked(store: Store) -> Iterator[FailedStart]:
     for row in store.rows(UNFORKED):
         near = [] if row.ts is None else _around(store).between([row.node], row.ts - 2, row.ts + 5)
         around = (event.id for event in near[:20])
         began = () if row.began_event is None else (row.began_event,)
-        yield Start(
+        yield FailedStart(
             row.node, row.ts, row.ts, f"{row.daemon} could not start all of its daemons", (row.event, *around, *began)
         )
 
 
-def _cman(store: Store) -> Iterator[Start]:
+def _cman(store: Store) -> Iterator[FailedStart]:
     for row in store.rows(CMAN):
-        yield Start(row.node, row.ts, row.ts, row.text.rstrip(". "), (row.id,), "CMAN")
+        yield FailedStart(row.node, row.ts, row.ts, row.text.rstrip(". "), (row.id,), "CMAN")
 
 
-def _timed_out(store: Store) -> Iterator[Start]:
+def _timed_out(store: Store) -> Iterator[FailedStart]:
     for row in store.rows(TIMED_OUT):
-        yield Start(row.node, row.ts, row.ts, f"systemd's start timeout for {row.unit} expired", (row.id,))
+        yield FailedStart(row.node, row.ts, row.ts, f"systemd's start timeout for {row.unit} expired", (row.id,))
 
 
 def _controllers(store: Store) -> Iterator[Row]:
@@ -243,5 +243,5 @@ def _tries(events: list[Row]) -> int:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Units that could not be started, or timed out."""
-    return failed_units(store, "not-started")
+    """Report systemd units that could not be started, or timed out."""
+    return detect_failed_units(store, "not-started")

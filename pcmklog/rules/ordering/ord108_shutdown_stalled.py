@@ -33,7 +33,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
@@ -88,7 +88,7 @@ MOST_STEPS = 15
     reads=("pacemakerd.stopping", "pacemakerd.stopped", "plugin.stopping", "corosync.unloading", "child.waiting"),
 )
 def shutdown_stalled(store: Store) -> Iterator[Finding]:
-    """Stops with a sign of trouble or without an end."""
+    """Report shutdowns that hung, were forced or did not end."""
     told: dict[str, list[Row]] = defaultdict(list)
     for sign in store.rows(SIGNS):
         told[sign.node].append(sign)
@@ -172,5 +172,5 @@ def _proofs(store: Store, stop: Row, signs: list[int]) -> tuple[int, ...]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Units that could not be stopped."""
-    return failed_units(store, "not-stopped")
+    """Report systemd units that could not be stopped."""
+    return detect_failed_units(store, "not-stopped")

@@ -30,7 +30,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.ordering._breaks import Break, find_node_breaks, find_pacemakerd_breaks
+from pcmklog.rules.ordering._breaks import UncleanStop, find_node_breaks, find_pacemakerd_breaks
 from pcmklog.store import Store
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
@@ -73,7 +73,7 @@ order by place, peer, abs(ts - last), id
     reads=("corosync.started", "pacemakerd.started", "system.booted", "totem.left_without_leave"),
 )
 def unclean_stop(store: Store) -> Iterator[Finding]:
-    """Nodes first; the death of pacemakerd is told where it was not the whole node."""
+    """Report nodes that went down uncleanly, then deaths of pacemakerd on nodes that stayed up."""
     gone = find_node_breaks(store)
     ends = [*gone, *find_pacemakerd_breaks(store, gone)]
     around = _around(store, ends[:MOST_AROUND])
@@ -88,7 +88,7 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
         )
 
 
-def _around(store: Store, ends: Sequence[Break]) -> dict[int, list[int]]:
+def _around(store: Store, ends: Sequence[UncleanStop]) -> dict[int, list[int]]:
     """The events around each end, by its place in the list."""
     around: dict[int, list[int]] = {}
     if ends:

@@ -77,7 +77,7 @@ _daemons = {role: make_run_lookup(RUNNING.format(role)) for role in ("messaging"
     ),
 )
 def double_start(store: Store) -> Iterator[Finding]:
-    """Refused attempts, those of one daemon that follow each other as one."""
+    """Report starts that were refused because the daemon was running; consecutive ones of a daemon are one finding."""
     groups: list[list[Event]] = []
     for event in store.events(*KINDS):
         if event.node is None or event.ts is None or not _refusal(event):

@@ -70,7 +70,7 @@ class Overlap(NamedTuple):
     reads=("pacemakerd.stopping", "corosync.unloading", "controller.stop_unexpected"),
 )
 def restart_overlap(store: Store) -> Iterator[Finding]:
-    """Starts inside the stop of an older process of the same daemon."""
+    """Report daemons that were started while their previous process was still stopping."""
     yield from _told(store)
     found = list(_overlaps(store))
     wanted = [

@@ -79,7 +79,7 @@ order by e.ts, e.id
     reads=("cman.started", "fenced.started", "dlm.started", "gfs.started", "cman.down"),
 )
 def cman_daemon_order(store: Store) -> Iterator[Finding]:
-    """One finding a node for the start, one for refusals, one for the stop."""
+    """Report CMAN's daemons running in the wrong order: a node's startup, refusals and shutdown get a finding each."""
     yield from _early(store)
     yield from _refused(store)
     yield from _left(store)

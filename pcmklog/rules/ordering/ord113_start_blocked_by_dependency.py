@@ -29,7 +29,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.forks._failed_units import failed_units
+from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
@@ -53,7 +53,7 @@ _failures = index_by_time(FAILURES)
     reads=("unit.dependency_failed", "unit.job_failed", "unit.starting", "unit.started", *REFUSED),
 )
 def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
-    """Refusals of one daemon on one node that follow each other are one."""
+    """Report starts blocked by a failed dependency; consecutive ones of a daemon on a node are one finding."""
     groups: dict[tuple[str, str], list[list[Event]]] = {}
     said = [*store.events("unit.dependency_failed")]
     whole = {(event.node, _name(event)) for event in said}  # of systemd's two lines an excerpt may have the second only
@@ -112,5 +112,5 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Units that were not started because one that they require failed."""
-    return failed_units(store, "blocked")
+    """Report systemd units that were not started because a unit that they require failed."""
+    return detect_failed_units(store, "blocked")

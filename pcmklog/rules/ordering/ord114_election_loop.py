@@ -58,7 +58,7 @@ STARTS = (
 
 @rule("ORD114", "election-loop", "error", reads=("controller.state", "election.storm", "dc.timeout"))
 def election_loop(store: Store) -> Iterator[Finding]:
-    """Loops first, then single long elections, then what Pacemaker says itself."""
+    """Report repeated DC elections, then single long ones, then Pacemaker's own warnings about elections."""
     anywhere = [row.ts for row in store.rows(ANY) if row.ts is not None]
     own: dict[str, list[float]] = {}
     for row in store.rows(OWN):

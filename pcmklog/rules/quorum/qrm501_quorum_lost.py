@@ -59,7 +59,7 @@ _members = index_by_time("select id, node, ts from event where kind in ('quorum.
 
 @rule("QRM501", "quorum-lost", "critical", reads=("quorum.gained", "quorum.lost", "quorum.retained"))
 def quorum_lost(store: Store) -> Iterator[Finding]:
-    """From the first line about the loss to the return of quorum, per node."""
+    """Report each node's losses of quorum, from the first line about the loss to the return of quorum."""
     stops = PlannedStops(store, map_node_ids(store))
     missed = {(loss.observer, round(loss.ts)) for loss in list_unexpected_losses(store)}
     under = [*_under_pacemaker(store)]
@@ -147,7 +147,7 @@ def _under_pacemaker(store: Store) -> Iterator[Row]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """A partition without quorum, unless the host's logs of that time say whether it was lost or not yet there."""
+    """Report a partition without quorum, unless the host's logs of that time show it as lost or not yet attained."""
     for fact in facts_about(store, "quorum", "no"):
         votes = f" ({fact.said})" if fact.said.endswith("votes") else ""
         finding = status_finding(fact, fact.host, f"{fact.host or 'The partition'} had no quorum{votes}")

@@ -107,7 +107,7 @@ _words = index_by_time(WORDS)
     ),
 )
 def quorum_never_attained(store: Store) -> Iterator[Finding]:
-    """Startups without quorum; those of one node that follow each other are one."""
+    """Report startups that never reached quorum; consecutive ones of a node are one finding."""
     waiting: dict[str, list[tuple[Row, list[Row]]]] = {}
     for run in sort_rows(_inquorate(store), "node", "began"):
         words = _words(store).between([run.node], run.began - 0.5, run.ended + 0.5)

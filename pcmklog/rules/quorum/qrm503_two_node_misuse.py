@@ -40,7 +40,7 @@ select * from setting where source = ? and (path = 'quorum.expected_votes' or pa
 
 @rule("QRM503", "two-node-misuse", "error", reads=("quorum.provider", "cman.started", "quorum.config_warned"))
 def two_node_misuse(store: Store) -> Iterator[Finding]:
-    """All files that set two_node, as one finding for one reason."""
+    """Report `two_node` where it does not fit, in one finding with one reason for all files that set it."""
     rows = [*store.settings("corosync.conf"), *store.settings("cluster.conf")]
     named = (row for row in rows if row.path == "quorum.two_node" or row.path.endswith("cman.two_node"))
     settings = [row for row in named if row.value in ("1", "yes", "on")]

@@ -52,7 +52,7 @@ order by node, source
 
 @rule("QRM504", "expected-votes-differ", "error", reads=("quorum.provider", "cman.started", "quorum.waiting_for_all"))
 def expected_votes_differ(store: Store) -> Iterator[Finding]:
-    """The files side by side, then each against its own node list."""
+    """Report expected votes that differ between the nodes' files, or from a file's own node list."""
     settings = (*store.settings("corosync.conf"), *store.settings("cluster.conf"))
     if not any(row.path.endswith(".expected_votes") for row in settings):
         return

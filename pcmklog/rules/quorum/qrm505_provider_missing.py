@@ -40,7 +40,7 @@ ECHOES = "select id from event where node = ? and kind = 'corosync.failed' and t
     reads=("quorum.not_configured", "quorum.provider_failed", "quorum.provider", "corosync.engine_failed"),
 )
 def provider_missing(store: Store) -> Iterator[Finding]:
-    """What the controller or Corosync said of it, by node."""
+    """Report each node whose controller or Corosync logged that the quorum provider is missing."""
     groups: dict[str, list[Event]] = {}
     for event in store.events("quorum.not_configured", "quorum.provider_failed", "corosync.engine_failed"):
         if event.node is not None and (event.kind != "corosync.engine_failed" or "quorum" in event.fields["name"]):

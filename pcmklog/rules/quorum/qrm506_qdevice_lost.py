@@ -56,7 +56,7 @@ LOST = (
     reads=(*LOST, TIMED_OUT, "quorum.device_awaited", "quorum.device_registered", "qdisk.started"),
 )
 def qdevice_lost(store: Store) -> Iterator[Finding]:
-    """What is logged about the loss within two minutes, by node."""
+    """Report the loss of the quorum device or disk; a node's lines within two minutes are one finding."""
     known = map_node_ids(store)
     stops = PlannedStops(store, known)
     yield from _evicted(store, known)

@@ -40,7 +40,7 @@ _said = index_by_time(SAID)
 
 @rule("QRM507", "quorum-delayed", "info", reads=("quorum.waiting_for_all", "quorum.still_lost", "quorum.gained"))
 def quorum_delayed(store: Store) -> Iterator[Finding]:
-    """The time from the start to the first quorum of each life."""
+    """Report each startup after which quorum came late, with the time from the start to the first quorum."""
     for row in _waits(store):
         said = [word.id for word in _said(store).between([row.node], row.began, row.gained)[:10]]
         yield Finding(

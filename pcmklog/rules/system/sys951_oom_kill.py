@@ -47,7 +47,7 @@ KINDS = ("kernel.oom_killed", "kernel.oom_invoked", "unit.oom_killed")
 
 @rule("SYS951", "oom-kill", "critical", reads=(*KINDS, "kernel.booted", "unit.started"))
 def oom_kill(store: Store) -> Iterator[Finding]:
-    """Kills of one node that follow each other closely."""
+    """Report processes killed for lack of memory; a node's kills in close succession are one finding."""
     for node, group in group_episodes(fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE):
         yield _finding(node, [event for event in group if event.kind != "kernel.oom_invoked"], group)
 

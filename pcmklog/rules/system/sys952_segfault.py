@@ -39,7 +39,7 @@ OTHER = "The cluster itself is not affected, unless one of its resources needs t
 
 @rule("SYS952", "segfault", "error", reads=("kernel.segfault", "kernel.booted"))
 def segfault(store: Store) -> Iterator[Finding]:
-    """The crashes of many programs in one library, then those of each program of a node."""
+    """Report segmentation faults: those of many programs in one library, then those of each program on a node."""
     crashes = [event for event in store.events("kernel.segfault") if event.node is not None]
     told: set[int] = set()
     for library, group in _group_by_library(store, crashes):

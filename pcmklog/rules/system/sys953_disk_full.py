@@ -55,7 +55,7 @@ order by first, node
     reads=("system.disk_full", "pacemakerd.started", "corosync.started", "plugin.started"),
 )
 def disk_full(store: Store) -> Iterator[Finding]:
-    """One finding for each node."""
+    """Report each node on which a file system was full."""
     told = store.has("system.disk_full", "corosync.blackbox_unavailable") or store.one(NO_SPACE)
     for row in store.rows(QUERY) if told else ():
         count = f", {times(row.count)}" if row.count > 1 else ""

@@ -39,7 +39,7 @@ EPISODE = 600.0  # seconds; the kernel looks every 120 s
 
 @rule("SYS954", "hung-task", "warning", reads=("kernel.hung_task", "kernel.booted"))
 def hung_task(store: Store) -> Iterator[Finding]:
-    """What the kernel of one node says within minutes."""
+    """Report blocked processes and stuck CPUs; a node's kernel messages within minutes are one finding."""
     for node, group in group_episodes(fill_in_times(store.events("kernel.hung_task")), EPISODE):
         names = listing(event.fields["program"] for event in group if event.fields.get("program"))
         first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)

@@ -98,7 +98,7 @@ SERVANTS = {"cluster": "Corosync", "pcmk": "Pacemaker"}
     ),
 )
 def watchdog_reset(store: Store) -> Iterator[Finding]:
-    """What a node logs about its watchdog within two minutes."""
+    """Report that a watchdog reset a node or was about to; a node's lines within two minutes are one finding."""
     yield from _near(store)
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(QUERY):

@@ -44,7 +44,7 @@ order by first, l.node
 
 @rule("SYS956", "load-high", "info", reads=("system.load_high", "controller.state"))
 def load_high(store: Store) -> Iterator[Finding]:
-    """One finding for each node."""
+    """Report each node on which Pacemaker detected high load."""
     for row in store.rows(QUERY):
         count = f" ({times(len(set(row.events)))})" if len(set(row.events)) > 1 else ""
         highest = f" (up to {row.load:.1f})" if row.load is not None else ""

@@ -41,7 +41,7 @@ BEFORE = 10.0
     reads=("cib.writes_disabled", "cib.written", "daemon.started", "cib.reading"),
 )
 def cib_writes_disabled(store: Store) -> Iterator[Finding]:
-    """The first such line of each node and life."""
+    """Report that the CIB was no longer written to disk, once for each node and run of the CIB manager."""
     failed = [event for event in store.events("cib.write_failed") if event.ts is not None]
     told: dict[tuple[str, int | None], list[Event]] = {}
     for event in store.events("cib.writes_disabled"):

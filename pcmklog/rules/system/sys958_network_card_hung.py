@@ -44,7 +44,7 @@ _noticed = index_by_time(NOTICED)
 
 @rule("SYS958", "network-card-hung", "error", reads=("kernel.nic_hung", "kernel.booted"))
 def network_card_hung(store: Store) -> Iterator[Finding]:
-    """What the kernel of one node logs within minutes."""
+    """Report network cards that hung or were reset; a node's kernel messages within minutes are one finding."""
     for node, group in group_episodes(fill_in_node(fill_in_times(store.events("kernel.nic_hung")), UNNAMED), EPISODE):
         first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         cards = listing(event.fields["interface"] for event in group if event.fields.get("interface"))

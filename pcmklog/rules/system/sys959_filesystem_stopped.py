@@ -40,7 +40,7 @@ KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
 
 @rule("SYS959", "filesystem-stopped", "error", reads=(*KINDS, "kernel.booted"))
 def filesystem_stopped(store: Store) -> Iterator[Finding]:
-    """What the kernel of one node says within minutes."""
+    """Report file systems that the kernel stopped or found damaged; a node's lines within minutes are one finding."""
     told = list(fill_in_node(fill_in_times(store.events(*KINDS, "kernel.io_error")), UNNAMED))
     for node, group in group_episodes((event for event in told if event.kind in KINDS), EPISODE):
         stopped = [event for event in group if event.kind != ERROR]

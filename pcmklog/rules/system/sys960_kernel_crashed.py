@@ -59,7 +59,7 @@ BY_HAND = "It was triggered by hand (sysrq)."
     reads=("kernel.oops", "kernel.panicked", "kernel.trace_ended", "kernel.booted"),
 )  # fmt: skip
 def kernel_crashed(store: Store) -> Iterator[Finding]:
-    """What the kernel of one node says within a minute; a panic that a watchdog wanted is SYS955."""
+    """Report kernel crashes, except a watchdog's panic (SYS955); a node's lines within a minute are one finding."""
     events = store.events("kernel.oops", "kernel.oops_process", "kernel.panicked")
     for node, group in _crashes(store, events):
         panic = next((event for event in group if event.text.startswith(PANIC)), None)

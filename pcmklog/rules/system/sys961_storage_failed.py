@@ -56,7 +56,7 @@ SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd
 
 @rule("SYS961", "storage-failed", "error", reads=(*LOST, BACK, LEFT, "kernel.booted"))
 def storage_failed(store: Store) -> Iterator[Finding]:
-    """What one node says of its storage within minutes."""
+    """Report failed disks, storage paths and file servers; a node's lines within minutes are one finding."""
     told = [
         event
         for event in fill_in_node(fill_in_times(store.events(*LOST, *TOLD_BY, BACK, LEFT)), UNNAMED)

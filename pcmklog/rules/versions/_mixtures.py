@@ -10,8 +10,8 @@ from pcmklog.state.sequences.model import version_key
 from pcmklog.words import listing
 
 
-class Sign(NamedTuple):
-    """At this moment the node shows this value (None: it no longer runs); `event` proves it."""
+class NodeValue(NamedTuple):
+    """A value, such as a release, that a node shows at a time (None: it no longer runs); `event` is the evidence."""
 
     ts: float
     node: str
@@ -21,7 +21,10 @@ class Sign(NamedTuple):
 
 @dataclass
 class Mixture:
-    """From `at` to `until` (None: to the end of the logs) the values of the nodes differed."""
+    """A period in which the nodes differed in a value such as their release.
+
+    It lasts from `at` to `until` (None: to the end of the logs).
+    """
 
     at: float
     until: float | None = None
@@ -29,7 +32,7 @@ class Mixture:
     values: dict[str, list[str]] = field(default_factory=dict)  # value -> nodes
     events: list[int] = field(default_factory=list)
 
-    def add(self, current: dict[str, Sign]) -> None:
+    def add(self, current: dict[str, NodeValue]) -> None:
         """Takes in what the nodes show now."""
         for sign in current.values():
             nodes = self.values.setdefault(sign.value or "", [])
@@ -49,12 +52,12 @@ class Mixture:
         return ", ".join(f"{value} on {listing(sorted(nodes))}" for value, nodes in by_age)
 
 
-def mixtures(signs: Iterable[Sign]) -> list[Mixture]:
-    """The times in which the nodes that ran showed different values, none shorter than a second.
+def find_mixtures(signs: Iterable[NodeValue]) -> list[Mixture]:
+    """Return the periods of at least a second in which the running nodes showed different values.
 
     The same mixture with breaks, because a node was restarted, is one.
     """
-    current: dict[str, Sign] = {}
+    current: dict[str, NodeValue] = {}
     found: list[Mixture] = []
     mixed = False
     for sign in sorted(signs, key=lambda s: (s.ts, s.event)):

@@ -64,7 +64,7 @@ limit 12
 
 @rule("VER301", "plugin-v0-in-use", "warning", reads=("plugin.started", "plugin.option", "child.forked"))
 def plugin_v0_in_use(store: Store) -> Iterator[Finding]:
-    """Nodes whose logs show the plugin with `ver: 0`."""
+    """Report nodes whose logs show the Pacemaker plugin with `ver: 0`."""
     configured = config_files.read_files(store, "corosync.conf")
     for row in store.rows(NODES):
         own = [file for file in configured if file.node == row.node] or [f for f in configured if f.node is None]

@@ -71,7 +71,7 @@ order by ts, id
 
 @rule("VER302", "plugin-ver-differs", "warning", reads=("plugin.started", "plugin.mcp_mode", "child.forked"))
 def plugin_ver_differs(store: Store) -> Iterator[Finding]:
-    """One finding for all pairs of nodes that were up together with different `ver:`."""
+    """Report, in one finding, all pairs of nodes that were up together with different `ver:` of the plugin."""
     pairs = store.rows(PAIRS)
     if not pairs:
         return

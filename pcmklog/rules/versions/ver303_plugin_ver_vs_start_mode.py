@@ -64,7 +64,7 @@ _around = index_by_time(AROUND)
 
 @rule("VER303", "plugin-ver-vs-start-mode", "error", reads=("pacemakerd.needs_plugin_v1", "plugin.mcp_mode"))
 def plugin_ver_vs_start_mode(store: Store) -> Iterator[Finding]:
-    """A pacemakerd under `ver: 0`, and `ver: 1` where the daemons were expected from Corosync."""
+    """Report a pacemakerd that was started although the plugin has `ver: 0`, or not started with `ver: 1`."""
     yield from _started_under_v0(store)
     for row in store.rows(NOBODY, PATIENCE):
         yield Finding(

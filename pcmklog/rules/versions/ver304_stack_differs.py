@@ -94,7 +94,7 @@ LASTING = 10.0
     reads=("corosync.started", "plugin.started", "cman.started", "corosync.message_unknown"),
 )
 def stack_differs(store: Store) -> Iterator[Finding]:
-    """One finding for the cluster, from the lives of the messaging layer or from what one side heard of the other."""
+    """Report, once for the cluster, that nodes ran different stacks, as their runs or each other's messages show."""
     lives = store.rows(LIVES)
     several = len({FAMILIES[life.stack] for life in lives}) > 1
     began = [moment for a in lives for b in lives if (moment := _together(a, b)) is not None] if several else []

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Sign, mixtures
+from pcmklog.rules.versions._mixtures import NodeValue, find_mixtures
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Store
 from pcmklog.words import clock
@@ -61,10 +61,10 @@ order by s.node, s.source
     reads=("pacemakerd.started", "corosync.engine_loaded"),
 )
 def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
-    """Times in which nodes of different releases were up together."""
+    """Report periods in which nodes with different Pacemaker releases were up together."""
     packages = {row.node: row for row in store.rows(PACKAGES) if version_key(row.value)}
     found = False
-    for mixture in mixtures(_signs(store)):
+    for mixture in find_mixtures(_signs(store)):
         found = True
         began, until = clock(mixture.at), mixture.until
         ended = f"from {began} to {clock(until)}" if until is not None else f"since {began}"
@@ -108,12 +108,12 @@ def _builds(store: Store) -> Iterator[Finding]:
         )
 
 
-def _signs(store: Store) -> Iterator[Sign]:
+def _signs(store: Store) -> Iterator[NodeValue]:
     for row in store.rows(SIGNS):
         if row.kind in ("pacemakerd.stopped", "corosync.exited"):
-            yield Sign(row.ts, row.node, None, row.id)
+            yield NodeValue(row.ts, row.node, None, row.id)
         elif version_key(row.version):
-            yield Sign(row.ts, row.node, _release(row.version), row.id)
+            yield NodeValue(row.ts, row.node, _release(row.version), row.id)
 
 
 def _release(version: str) -> str:

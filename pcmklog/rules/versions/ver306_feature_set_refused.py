@@ -50,7 +50,7 @@ _echoes = index_by_time(ECHOES)
 
 @rule("VER306", "feature-set-refused", "error", reads=(*KINDS, "dc.set", "join.refused", "executor.version_refused"))
 def feature_set_refused(store: Store) -> Iterator[Finding]:
-    """Refusals, one for each node and episode."""
+    """Report nodes that were refused for their CRM feature set, in one finding for each node and episode."""
     groups: list[tuple[str | None, list[Event]]] = []
     last: dict[str | None, list[Event]] = {}
     for event in store.events(*KINDS):

@@ -25,7 +25,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Mixture, Sign, mixtures
+from pcmklog.rules.versions._mixtures import Mixture, NodeValue, find_mixtures
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
@@ -55,12 +55,12 @@ order by ts nulls first, id
     reads=("corosync.started", "totem.version_differs", "cman.version_refused"),
 )
 def corosync_version_differs(store: Store) -> Iterator[Finding]:
-    """Times in which nodes of different releases were up together, else rejected packets alone."""
+    """Report periods in which nodes with different Corosync releases were up together, else rejected packets alone."""
     rejected = store.rows(REJECTED)
     rows = store.rows(SIGNS)
     found = False
     for family in dict.fromkeys(row.family for row in rows):
-        for mixture in mixtures(_signs(rows, family)):
+        for mixture in find_mixtures(_signs(rows, family)):
             found = True
             yield _finding(mixture, rejected)
     if rejected and not found:
@@ -77,14 +77,14 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
         )
 
 
-def _signs(rows: list[Row], family: str | None) -> Iterator[Sign]:
+def _signs(rows: list[Row], family: str | None) -> Iterator[NodeValue]:
     for row in rows:
         if row.family != family:
             continue
         if row.kind == "corosync.exited":
-            yield Sign(row.ts, row.node, None, row.id)
+            yield NodeValue(row.ts, row.node, None, row.id)
         elif version_key(row.version):
-            yield Sign(row.ts, row.node, ".".join(str(n) for n in version_key(row.version)[:3]), row.id)
+            yield NodeValue(row.ts, row.node, ".".join(str(n) for n in version_key(row.version)[:3]), row.id)
 
 
 def _finding(mixture: Mixture, rejected: list[Row]) -> Finding:

@@ -41,7 +41,7 @@ order by ts nulls first, id
 
 @rule("VER308", "plugin-load-failed", "critical", reads=("corosync.engine_failed", "corosync.engine_loaded"))
 def plugin_load_failed(store: Store) -> Iterator[Finding]:
-    """Engines that were asked for and could not be loaded."""
+    """Report service engines that Corosync was configured to load and could not."""
     configured = config_files.read_files(store, "corosync.conf")
     for row in store.rows(FAILED):
         block = _block(configured, row)

@@ -43,7 +43,7 @@ order by 2, p.node
 
 @rule("VER309", "plugin-unsupported", "error", reads=("corosync.started", "pacemakerd.started"))
 def plugin_unsupported(store: Store) -> Iterator[Finding]:
-    """One finding for each node whose own file has the block, or one for the file of the cluster."""
+    """Report an unsupported Pacemaker plugin block, once for each node's own file or once for the cluster's."""
     nodes = store.rows(NODES)
     for file in config_files.read_files(store, "corosync.conf"):
         without = [node for node in nodes if file.node in (node.name, None) and _no_plugins(node)]

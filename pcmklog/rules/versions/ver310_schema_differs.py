@@ -52,7 +52,7 @@ order by s.node, regexp_matches(f.path, '(^|/)var/lib/') desc, s.source
 
 @rule("VER310", "schema-differs", "warning", reads=("cib.invalid", "cib.reading", "cib.written", "cib.upgraded"))
 def schema_differs(store: Store) -> Iterator[Finding]:
-    """What the daemons say about the schema, one finding a node; else the files side by side."""
+    """Report the daemons' errors about the CIB schema, once for each node; else files with different schemas."""
     groups: dict[str | None, list[Row]] = {}
     for row in store.rows(FAILED):
         groups.setdefault(row.node, []).append(row)

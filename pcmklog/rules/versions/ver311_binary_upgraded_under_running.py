@@ -66,7 +66,7 @@ NAMES = {"pacemakerd.started": "Pacemaker", "corosync.started": "Corosync"}
 
 @rule("VER311", "binary-upgraded-under-running", "warning", reads=("pacemakerd.started", "corosync.started"))
 def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
-    """Changes from one start to the next, plugin against daemons, packages against daemons."""
+    """Report a release that changed between two starts, and a plugin or package that differs from the daemons'."""
     starts = store.rows(STARTS)
     restarts = find_upgrade_restarts(store)
     yield from map(_describe_restart, restarts)

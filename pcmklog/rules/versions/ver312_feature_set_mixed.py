@@ -20,7 +20,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Sign, mixtures
+from pcmklog.rules.versions._mixtures import NodeValue, find_mixtures
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Store
 from pcmklog.words import clock
@@ -57,9 +57,9 @@ FEATURE_SETS = (
 
 @rule("VER312", "feature-set-mixed", "warning", reads=("attrd.set", "dc.set"))
 def feature_set_mixed(store: Store) -> Iterator[Finding]:
-    """Mixtures by the published attribute, else nodes that followed a DC of another set."""
+    """Report mixed CRM feature sets, from the nodes' attribute, else from nodes that joined a DC with another set."""
     found = False
-    for mixture in mixtures(_published(store)):
+    for mixture in find_mixtures(_published(store)):
         found = True
         yield Finding(
             None,
@@ -74,11 +74,11 @@ def feature_set_mixed(store: Store) -> Iterator[Finding]:
         yield from _followed(store)
 
 
-def _published(store: Store) -> Iterator[Sign]:
+def _published(store: Store) -> Iterator[NodeValue]:
     for row in store.rows(ATTRIBUTES):
-        yield Sign(row.ts, row.subject, row.value if version_key(row.value) else None, row.id)
+        yield NodeValue(row.ts, row.subject, row.value if version_key(row.value) else None, row.id)
     for row in store.rows(STOPPED):
-        yield Sign(row.ts, row.node, None, row.id)
+        yield NodeValue(row.ts, row.node, None, row.id)
 
 
 def _followed(store: Store) -> Iterator[Finding]:

@@ -65,7 +65,7 @@ PEERS = "select name from node where name <> ? and stack in ('plugin-v0', 'plugi
 
 @rule("VER313", "plugin-not-configured", "error", reads=("corosync.started",))
 def plugin_not_configured(store: Store) -> Iterator[Finding]:
-    """Lives of a bare Corosync 1.x that somebody needed more of."""
+    """Report runs of Corosync 1.x without the plugin or CMAN, although Pacemaker or the peers needed one."""
     for row in store.rows(BARE):
         said = _pacemaker(store).between([row.node], row.began, inf if row.ended is None else row.ended)
         pacemaker = sorted(said, key=lambda one: one.kind not in REFUSED)[:12]

@@ -29,7 +29,7 @@ LIBGROUP = "2"  # GROUP_LIBGROUP, redhat-cluster group/daemon
 
 @rule("VER314", "stack-deprecated", "info", reads=("deprecated.stack", "groupd.mode", "corosync.started"))
 def stack_deprecated(store: Store) -> Iterator[Finding]:
-    """One finding for each node and reason."""
+    """Report the use of a deprecated stack or mode, in one finding for each node and reason."""
     kept: dict[tuple[str, str], list[Event]] = {}
     for event in store.events("deprecated.stack", "groupd.mode"):
         if event.node is None or (event.kind == "groupd.mode" and event.fields.get("mode") != LIBGROUP):

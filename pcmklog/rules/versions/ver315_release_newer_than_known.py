@@ -31,7 +31,7 @@ NAMES = {"pacemaker": "Pacemaker", "corosync": "Corosync"}
 
 @rule("VER315", "release-newer-than-known", "info", reads=("pacemakerd.started", "corosync.started"))
 def release_newer_than_known(store: Store) -> Iterator[Finding]:
-    """One finding for each release."""
+    """Report each release of Pacemaker or Corosync that is newer than pcmklog knows."""
     told = (row for row in store.table("release") if row.product in KNOWN and None not in (row.exact, row.event))
     for same in group_rows(sort_rows(told, "product", "exact", "node"), "product", "exact").values():
         row = add_columns(same[0], nodes=[one.node for one in same], events=[one.event for one in same])

@@ -11,7 +11,7 @@ import pytest
 from pcmklog.analyze import analyze, load_rules
 from pcmklog.ingest.catalog import HOLE
 from pcmklog.model import Event
-from pcmklog.rules.engine.patterns import named_contexts
+from pcmklog.rules.engine.patterns import load_named_contexts
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.catalog import CATALOG
 
@@ -213,7 +213,10 @@ def test_the_table_names_what_messages_and_rules_have():
         named = {name for _, name, _, _ in string.Formatter().parse(fault.title) if name}
         assert named <= known
         assert not fault.node_field or fault.node_field in known
-    contexts = (*named_contexts().values(), *(one for entry in ENTRIES for one in entry.ignore_near + entry.info_near))
+    contexts = (
+        *load_named_contexts().values(),
+        *(one for entry in ENTRIES for one in entry.ignore_near + entry.info_near),
+    )
     assert {kind for context in contexts for kind in context.lines} <= CATALOG.kinds
 
 
