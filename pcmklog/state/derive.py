@@ -27,7 +27,7 @@ def derive(store: Store) -> None:
     store.script("state")
     store.script("resource_operation")
     fill_member_names(store)
-    snapshots.settle(store)
+    snapshots.resolve_nodes_and_times(store)
     fill_state_changes(store)
     fill_state_intervals(store, fencing=False)
     fill_memberships(store)

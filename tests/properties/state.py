@@ -60,7 +60,7 @@ def load_logs_alone(bundle, *, with_snapshots=True):
     store, withheld, derive_state = Store(), [], derive.derive
 
     def derive_from_logs(store):
-        snapshots.settle(store)
+        snapshots.resolve_nodes_and_times(store)
         if with_snapshots:
             cibs = (read_cib_status(store, _date_input(store, one)) for one in list_inputs(store))
             withheld.extend(one for one in (*cibs, *read_status_output(store)) if one and one.taken is not None)

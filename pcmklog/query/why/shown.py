@@ -8,7 +8,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.timeline import time_parser
 from pcmklog.query.why.chains import Json
 from pcmklog.query.why.present import MAX_EXPLAINED, NODE_STATES
-from pcmklog.state.status.status_facts import Stated, by_snapshot, stated
+from pcmklog.state.status.status_facts import Stated, group_by_snapshot, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -32,7 +32,7 @@ MAX_FAILURES = 3  # of one resource
 
 def list_shown_names(store: Store) -> list[str]:
     """Return the resources and nodes that status output names."""
-    return [_get_name(fact) for fact in stated(store) if fact.subject in ("resource", "node", "operation")]
+    return [_get_name(fact) for fact in list_status_facts(store) if fact.subject in ("resource", "node", "operation")]
 
 
 def explain_shown(answer: Json, store: Store, units: Sequence[str]) -> None:
@@ -57,7 +57,7 @@ def _get_name(fact: Stated) -> str:
 def _find_latest(store: Store) -> dict[str, list[Stated]]:
     """Return for each resource and node the facts of the last output that shows it."""
     latest: dict[str, list[Stated]] = {}
-    for facts in by_snapshot(store):
+    for facts in group_by_snapshot(store):
         own: dict[str, list[Stated]] = {}
         for fact in facts:
             if fact.subject in ("resource", "node", "operation", "promotion"):

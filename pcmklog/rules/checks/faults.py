@@ -19,7 +19,7 @@ from pcmklog.state.placement.history import Input
 from pcmklog.state.placement.roots import describe_failure
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
-from pcmklog.state.status.status_facts import Stated, by_snapshot
+from pcmklog.state.status.status_facts import Stated, group_by_snapshot
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
@@ -124,7 +124,7 @@ def _list_sightings(
 
     for name, sighting in _read_logs(store, placement, complaints, is_wanted):
         seen[name].append(sighting)
-    for facts in by_snapshot(store):
+    for facts in group_by_snapshot(store):
         for name, sighting in _read_status(facts):
             seen[name] += [sighting] if is_wanted(name) else []
     if placement and used:
@@ -270,7 +270,7 @@ def _find_lost_watchdogs(store: Store, findings: Sequence[Finding]) -> Iterator[
 
 def _find_stated_sbd_faults(store: Store) -> Iterator[Fault]:
     """Yield what `sbd dump`, `sbd list` and `pcs stonith sbd status` say, unless a later one of them does not."""
-    newest = {(own[0].tool, own[0].host): own for own in by_snapshot(store)}
+    newest = {(own[0].tool, own[0].host): own for own in group_by_snapshot(store)}
     for fact in (
         one for own in newest.values() for one in own if (one.subject, one.state) == ("device", "unavailable")
     ):
@@ -291,7 +291,7 @@ def _find_lost_votes(store: Store, findings: Sequence[Finding]) -> Iterator[Faul
     if not findings:
         return
     newest = {
-        own[0].host: own for own in by_snapshot(store)
+        own[0].host: own for own in group_by_snapshot(store)
         if own[0].tool in VOTE_TOOLS or any(fact.subject == "quorum device" for fact in own)
     }  # fmt: skip
     votes = [own[0] for own in newest.values() if all(fact.subject != "quorum device" for fact in own)]

@@ -37,7 +37,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import select_service_logs
-from pcmklog.state.status.status_facts import by_snapshot
+from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -140,7 +140,7 @@ def _title(row: Row, at: float | None) -> str:
 
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report a CIB that `crm_verify` refused for another reason than a missing fencing device."""
-    for facts in by_snapshot(store):
+    for facts in group_by_snapshot(store):
         warnings = {fact.name: fact for fact in facts if fact.subject == "warning"}
         if fact := warnings.get("invalid configuration"):
             what = f"The cluster configuration (CIB) was not valid{f' on {fact.host}' if fact.host else ''}"

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.tables import StatusEntry
-from pcmklog.state.status.status_facts import Stated, has_dated_logs, stated
+from pcmklog.state.status.status_facts import Stated, has_dated_logs, list_status_facts
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
@@ -33,7 +33,7 @@ def status_facts(store: Store) -> list[Stated]:
 
     A guest of Proxmox VE that a task names by number only gets the name that others use.
     """
-    facts = stated(store)
+    facts = list_status_facts(store)
     names = {f"guest {guest['id']}": fact.name for fact in facts if (guest := GUEST.fullmatch(fact.name))}
     return [fact._replace(name=names.get(fact.name, fact.name)) for fact in facts] if names else facts
 

@@ -38,7 +38,7 @@ from pcmklog.rules.resources.rsc810_resource_not_running import down
 from pcmklog.state.config.properties import prove_fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.nodes.departures import judge_losses
 from pcmklog.state.nodes.member_losses import list_unexpected_losses
-from pcmklog.state.status.status_facts import by_snapshot
+from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, listing
 
@@ -270,7 +270,7 @@ def _needs(store: Store) -> Iterator[FencingNeed]:
 
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report the warning that fencing is enabled without a device, with the resources that wait for one."""
-    for facts in by_snapshot(store):
+    for facts in group_by_snapshot(store):
         for fact in facts:
             if fact.subject == "warning" and fact.name == "no fencing device":
                 stopped = down(facts)

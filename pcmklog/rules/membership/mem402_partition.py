@@ -34,7 +34,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.member_losses import MemberLoss, find_partitions, list_unexpected_losses
-from pcmklog.state.status.status_facts import Stated, of_one_time, stated
+from pcmklog.state.status.status_facts import Stated, are_simultaneous, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -109,7 +109,7 @@ def _just_back(returns: TimeIndex, event: Event) -> bool:
 
 def _shown(store: Store) -> Iterator[Finding]:
     """Two nodes whose status shows the other one as gone, where no log tells more."""
-    nodes = [fact for fact in stated(store) if fact.subject == "node"]
+    nodes = [fact for fact in list_status_facts(store) if fact.subject == "node"]
     gone = [fact for fact in nodes if fact.state in ("offline", "unclean")]
     if not gone or store.one("select 1 from event where role = 'messaging' limit 1"):
         return
@@ -120,7 +120,9 @@ def _shown(store: Store) -> Iterator[Finding]:
     for other in gone:
         shown[other.host, other.name].append(other)
         pair = frozenset((other.host, other.name))
-        one = next((fact for fact in shown.get((other.name, other.host or ""), ()) if of_one_time(fact, other)), None)
+        one = next(
+            (fact for fact in shown.get((other.name, other.host or ""), ()) if are_simultaneous(fact, other)), None
+        )
         if one is None or pair in told:
             continue
         if (one.host, one.name) in met or (other.host, other.name) in met:

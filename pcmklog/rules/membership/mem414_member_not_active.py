@@ -30,7 +30,7 @@ from dataclasses import replace
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.status.status_facts import Stated, has_dated_logs, stated
+from pcmklog.state.status.status_facts import Stated, has_dated_logs, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -52,7 +52,7 @@ TURNS = ("pacemakerd.started", "pacemakerd.stopping", "pacemaker.shutdown_asked"
 def member_not_active(store: Store) -> Iterator[Finding]:
     """Report members that are offline, in standby or in maintenance, once for each node and state, when first shown."""
     told: set[tuple[str, str]] = set()
-    facts = stated(store)
+    facts = list_status_facts(store)
     alone = not has_dated_logs(store)
     # A few lines beside the answer do not tell why, unless they are errors, or of a start or a stop.
     unexplained = alone or (is_excerpt(store) and not store.has(*TURNS) and not store.rows(ERRORS))

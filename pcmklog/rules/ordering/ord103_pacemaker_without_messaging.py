@@ -31,7 +31,7 @@ from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.status.status_facts import stated
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration, times
 
@@ -118,7 +118,7 @@ def _find_status_down(store: Store, node: str, began: float) -> list[Line]:
     """Return the first line of status output in which the node finds no cluster, if that is not from before."""
     down = (
         fact.proof
-        for fact in stated(store)
+        for fact in list_status_facts(store)
         if fact.host == node
         and (fact.taken is None or fact.taken >= began)
         and (fact.name == "not running" or (fact.subject == "unit" and fact.name in LAYERS and fact.state in DOWN))

@@ -34,7 +34,13 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.resources._blocked import report_blockage, report_unmanaged_deaths
 from pcmklog.state.resources.blocked import find_blockages
-from pcmklog.state.status.status_facts import Stated, by_snapshot, has_dated_logs, of_one_time, stated
+from pcmklog.state.status.status_facts import (
+    Stated,
+    are_simultaneous,
+    group_by_snapshot,
+    has_dated_logs,
+    list_status_facts,
+)
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -56,8 +62,10 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
 
 def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
     """Yield a finding for each snapshot that shows more stopped resources than are `told` already."""
-    running = [fact for fact in stated(store) if fact.subject == "resource" and fact.node and fact.state not in DOWN]
-    for facts in by_snapshot(store):
+    running = [
+        fact for fact in list_status_facts(store) if fact.subject == "resource" and fact.node and fact.state not in DOWN
+    ]
+    for facts in group_by_snapshot(store):
         if facts[0].tool == CIB_TOOL and has_dated_logs(store):  # what is left has a finding from the logs
             continue
         new = [
@@ -135,4 +143,4 @@ def down(facts: list[Stated]) -> list[Stated]:
 
 def _elsewhere(fact: Stated, running: list[Stated]) -> bool:
     """Whether another node, cut off from this one, showed the resource as running at that time."""
-    return any(one.name == fact.name and of_one_time(one, fact) for one in running)
+    return any(one.name == fact.name and are_simultaneous(one, fact) for one in running)

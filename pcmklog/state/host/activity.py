@@ -8,7 +8,7 @@ from pcmklog.model import Line
 
 
 class Activity(NamedTuple):
-    """Something that was done: `kind` is command, login, package, denial, boot, power or cloud.
+    """An action or occurrence on a host: `kind` is command, login, package, denial, boot, power or cloud.
 
     `text` says it in a clause (`ops ran: systemctl start apache2`).  `subject` is the command, user or package alone;
     of a denial, the program and the path.

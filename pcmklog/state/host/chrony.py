@@ -8,12 +8,12 @@ from pcmklog import words
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.logs.search import Output, read_outputs
+from pcmklog.state.host.logs.search import CommandOutput, read_outputs
 from pcmklog.state.host.measurement import Measurement
 from pcmklog.store import Store, once
 
-TRACKING = Output(compile_lazily(r"tracking[^/!]*$"), b" of NTP time")
-TRACKING_LOG = Output(TRACKING.path, b"(UTC) Time")
+TRACKING = CommandOutput(compile_lazily(r"tracking[^/!]*$"), b" of NTP time")
+TRACKING_LOG = CommandOutput(TRACKING.path, b"(UTC) Time")
 REFERENCE_TIME = compile_lazily(r"Ref time \(UTC\) *: (.+)")
 SYSTEM_TIME = compile_lazily(r"System time *: (\d{1,12}\.\d+) seconds (?:fast|slow) of NTP time")
 NUMBER = r"-?\d\.\d+e[+-]\d\d"

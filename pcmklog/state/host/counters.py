@@ -12,18 +12,18 @@ from pcmklog import words
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.logs.search import Output, read_outputs
+from pcmklog.state.host.logs.search import CommandOutput, read_outputs
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.measurement import Measurement
 from pcmklog.store import Row, Store
 
-STATISTICS = Output(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")
+STATISTICS = CommandOutput(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")
 STATISTIC = compile_lazily(r"stats\.(\S+) \(\w+\) = (\d{1,13}(?:\.\d+)?)$")
 PAUSE = compile_lazily(r"(schedmiss\.\d+)\.timestamp")
 LINK = compile_lazily(r"(knet\.node(\d+)\.link(\d+))\.down_count")
 MAX_PAUSES = 10  # that Corosync keeps
 COUNTS_PAUSES = (3, 0, 4)  # the first release that does
-BONDING = Output(compile_lazily(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
+BONDING = CommandOutput(compile_lazily(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
 BOND_FIELD = compile_lazily(r"(Slave Interface|MII Status|Link Failure Count): (\S{1,18})$")
 FLAPPING = 10  # fewer failures of a link come with reboots and maintenance
 SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin

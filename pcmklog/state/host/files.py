@@ -22,7 +22,7 @@ OUTPUTS = (
 
 
 def find_named_outputs(store: Store) -> set[int]:
-    """Return the ids of the sources that have the name and the content of one of the outputs that are read."""
+    """Return the ids of the files whose name and content are those of a known command's output."""
     return {row.id for output in OUTPUTS for row in find_outputs(store, output) if output.path.search(row.path)}
 
 

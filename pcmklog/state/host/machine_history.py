@@ -8,15 +8,15 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.logs.search import Output, read_outputs
+from pcmklog.state.host.logs.search import CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
 
-LAST = Output(compile_lazily(r"(?:^|[/!])last[^/!]*$"), b" system boot ")
+LAST = CommandOutput(compile_lazily(r"(?:^|[/!])last[^/!]*$"), b" system boot ")
 LAST_ENTRY = compile_lazily(
     r"(?P<user>\S+) +(?P<terminal>system boot|system down|pts/\d+|tty\w+|console) +(?:(?P<origin>\S+) +)?"
     r"(?P<time>[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}) +(?:- )?(?P<end>crash|still running)?"
 )
-EVENT_LOG = Output(compile_lazily(r"sel[_ -]e?list"), b" | Asserted")
+EVENT_LOG = CommandOutput(compile_lazily(r"sel[_ -]e?list"), b" | Asserted")
 EVENT_LOG_ENTRY = compile_lazily(
     r" *[0-9a-f]{1,4} \| (?P<month>\d\d)/(?P<day>\d\d)/(?P<year>(?:\d\d){1,2}) \| (?P<time>\d\d:\d\d:\d\d[^|]*?) \| "
     r"(?P<sensor>[^|]+?) \| (?P<event>[^|]+?) \| Asserted"

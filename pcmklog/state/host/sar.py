@@ -12,11 +12,11 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
-from pcmklog.state.host.logs.search import Output, read_outputs
+from pcmklog.state.host.logs.search import CommandOutput, read_outputs
 from pcmklog.state.host.measurement import Measurement
 from pcmklog.store import Row, Store, once
 
-REPORT = Output(compile_lazily(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")
+REPORT = CommandOutput(compile_lazily(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")
 TITLE = compile_lazily(r"Linux \S+ \(\S+\)\s+(?:(?P<iso>\d{4}-\d\d-\d\d)|(\d\d)/(\d\d)/(?:20)?(\d\d))\s")
 ROW = compile_lazily(r"(\d\d):(\d\d):(\d\d)(?: ([AP])M)? +(.*)")
 CPU_COUNT = compile_lazily(r"\((\d{1,5}) CPU\)")
@@ -24,8 +24,8 @@ NORMAL_FOR_ONE_CPU = 10.0  # per cent; the row `all` is the mean of the CPUs, in
 NUMBER = compile_lazily(r"\d{1,12}[.,]\d+")
 
 
-class Topic(NamedTuple):
-    """The columns that are added up, the values below which and from which they tell something, and their wording.
+class Metric(NamedTuple):
+    """A metric of `sar`: the columns that are added up, its normal and abnormal thresholds, name and unit.
 
     A topic that `needs_support` is always 0 on a machine that does not count it.
     """
@@ -39,14 +39,14 @@ class Topic(NamedTuple):
 
 
 TOPICS = {
-    "steal": Topic(("%steal",), 1.0, 10.0, "CPU steal", "%", needs_support=True),
-    "iowait": Topic(("%iowait",), 2.0, 20.0, "I/O wait", "%"),
-    "swap": Topic(("pswpin/s", "pswpout/s"), 1.0, 100.0, "swapping", "pages a second"),
+    "steal": Metric(("%steal",), 1.0, 10.0, "CPU steal", "%", needs_support=True),
+    "iowait": Metric(("%iowait",), 2.0, 20.0, "I/O wait", "%"),
+    "swap": Metric(("pswpin/s", "pswpout/s"), 1.0, 100.0, "swapping", "pages a second"),
 }
 
 
 class Sample(NamedTuple):
-    """The average of a topic over an interval, and over so many `cpus`; that is 0 if it is no share of their time."""
+    """The average of a metric over an interval and over `cpus` CPUs; `cpus` is 0 if it is no share of CPU time."""
 
     since: float
     until: float
@@ -56,7 +56,7 @@ class Sample(NamedTuple):
 
 
 def measure_load(store: Store, node: str, since: float, until: float) -> Iterator[Measurement]:
-    """Yield the highest average of each topic; a low one only if the samples cover the whole time range."""
+    """Yield the highest average of each `sar` metric; a low one only if the samples cover the whole time range."""
     for name, topic in TOPICS.items():
         every = _read_samples(store).get((node, name), ())
         samples = [one for one in every if one.since < until and one.until > since]
@@ -71,7 +71,7 @@ def measure_load(store: Store, node: str, since: float, until: float) -> Iterato
             yield Measurement.normal(name, text, worst.since, worst.proof)
 
 
-def _is_normal(sample: Sample, topic: Topic) -> bool:
+def _is_normal(sample: Sample, topic: Metric) -> bool:
     return sample.value < topic.normal_below and sample.value * sample.cpus < NORMAL_FOR_ONE_CPU
 
 

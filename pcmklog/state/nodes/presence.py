@@ -12,7 +12,7 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
-from pcmklog.state.status.status_facts import stated
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
 State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"]
@@ -33,7 +33,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     """Return the states of the nodes that left the cluster at some time, or whose Pacemaker is down."""
     absences = {absence.node: absence for absence in read_absences(store)}
     runs = group_rows((run for run in read_runs(store) if run.how not in NO_START), "node", "role")
-    shown = {fact.name: fact for fact in stated(store) if fact.subject == "node" and fact.taken is not None}
+    shown = {fact.name: fact for fact in list_status_facts(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
     for node in sorted({*absences, *logged}):

@@ -18,7 +18,7 @@ from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_in
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services, list_outages
-from pcmklog.state.status.status_facts import by_snapshot, has_dated_logs
+from pcmklog.state.status.status_facts import group_by_snapshot, has_dated_logs
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -79,7 +79,7 @@ class _Period(NamedTuple):
 def find_blockages(store: Store) -> list[Blockage]:
     """Return the blockages at the end of the bundle, then the earlier ones."""
     newest = find_input(store)
-    if newest is None or not (newest.has_status or (by_snapshot(store) and not has_dated_logs(store))):
+    if newest is None or not (newest.has_status or (group_by_snapshot(store) and not has_dated_logs(store))):
         return []
     finder = _Finder(store)
     present = list(finder.find_present(newest) if newest.has_status else finder.find_shown(newest))
@@ -143,7 +143,9 @@ class _Finder:
     def find_shown(self, configuration: Input) -> Iterator[Blockage]:
         """Yield what the last status output shows as down and a CIB without status bars from all nodes left."""
         placement = load_placement(self.store, configuration.source)
-        facts = next((one for one in reversed(by_snapshot(self.store)) if any(f.subject == "node" for f in one)), [])
+        facts = next(
+            (one for one in reversed(group_by_snapshot(self.store)) if any(f.subject == "node" for f in one)), []
+        )
         nodes = {fact.name: fact.state for fact in facts if fact.subject == "node"}
         if placement is None or nodes.keys() != placement.nodes.keys():
             return

@@ -29,7 +29,7 @@ from pcmklog.state.resources.operations import ResourceOperation, select_operati
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import Outage, Run, Service
 from pcmklog.state.resources.transitions import parse_move
-from pcmklog.state.status.status_facts import stated
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Row, Store
 
 # Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
@@ -426,7 +426,11 @@ def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
     """Return whether a resource is neither in the bundle's CIB nor in its status output, unless that is older."""
     if not config or name in config or IMPLICIT.search(name):
         return False
-    later = {fact.name for fact in stated(store) if fact.subject == "resource" and coalesce(fact.taken, inf) > since}
+    later = {
+        fact.name
+        for fact in list_status_facts(store)
+        if fact.subject == "resource" and coalesce(fact.taken, inf) > since
+    }
     return bool(later) and not any(other.startswith(name) for other in later)
 
 

@@ -31,7 +31,7 @@ __all__ = ["derive_sequences", "get_child_order", "is_version_in", "version_key"
 
 
 def derive_sequences(store: Store) -> None:
-    """Fill the tables from the events of the store."""
+    """Derive the tables of nodes, daemon runs, startups and shutdowns from the events of the store."""
     mark_config_checks(store)
     mark_lookalikes(store)
     writer = TableWriter(store)

@@ -19,7 +19,7 @@ TIMESTAMP_S = 1.0
 
 
 class UnloggedChildren:
-    """Completes the runs of the daemons of one node."""
+    """Infers the starts and ends of a node's Pacemaker daemons from pacemakerd's run, where they are not logged."""
 
     def __init__(self, events: Sequence[Event] = ()) -> None:
         self._forks = sorted(event.ts or 0.0 for event in events if event.kind == "child.forked")

@@ -26,7 +26,7 @@ def _load_milestones() -> dict[str, Milestones]:
 
 @cache
 def list_milestone_kinds() -> frozenset[str]:
-    """Return the kinds of events that mark a milestone of any of these daemons."""
+    """Return the kinds of events that show an auxiliary daemon becoming ready, being asked to stop, or ending."""
     return frozenset(
         kind for by_milestone in _load_milestones().values() for kinds in by_milestone.values() for kind in kinds
     )
@@ -35,7 +35,7 @@ def list_milestone_kinds() -> frozenset[str]:
 def complete_companions(
     runs: list[DaemonRun], events: Sequence[Event], node: str, numbers: count[int]
 ) -> list[DaemonRun]:
-    """Add the milestones that these daemons logged to the runs of a node, and return the runs."""
+    """Add to a node's runs when its auxiliary daemons were ready, asked to stop and ended; return the runs."""
     for event in events:
         role = daemons.get_role(event.daemon) if event.kind in list_milestone_kinds() else ""
         for milestone, known in _load_milestones().get(role, {}).items():

@@ -33,7 +33,10 @@ where o.ts is null and (s.ts is null or s.ts < e.ts - $3 or x.ts >= s.ts)
 
 
 def mark_config_checks(store: Store) -> None:
-    """Give those events a kind of their own, so that no later stage takes them for a stop or for a sign of life."""
+    """Relabel the exit events of `corosync -t` configuration checks, so that they do not count as the daemon's.
+
+    With a kind of their own, no later stage takes them for a stop or for a sign of life.
+    """
     if not store.one("select 1 as one from event where kind = 'corosync.exited' and pid is not null limit 1"):
         return
     exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, MAX_STOP_S)

@@ -32,7 +32,7 @@ class LogGap(NamedTuple):
 
 
 def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[LogGap] = ()) -> None:
-    """Correct how the runs ended, in place."""
+    """Correct how the runs of daemons ended, in place."""
     for run in runs:
         if run.how == "lost" and any(_may_end_in_gap(run, runs, gap) for gap in gaps):
             run.how, run.ended = "running", None

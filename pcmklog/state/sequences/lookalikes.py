@@ -44,7 +44,10 @@ asof join logged s on s.node = f.node and s.daemon = f.daemon and s.pid = f.pid 
 
 
 def mark_lookalikes(store: Store) -> None:
-    """Change the kinds of those events, so that no later stage is misled."""
+    """Relabel events that read like a boot, a shutdown or quorum but mean something else.
+
+    With other kinds they mislead no later stage.
+    """
     machine = store.events("system.booted", "system.shutting_down")
     sessions = [event.id for event in machine if event.daemon == "systemd" and event.pid not in (None, 1)]
     kinds = {

@@ -16,7 +16,7 @@ __all__ = ["StackModel", "StepModel", "get_child_order", "is_version_in", "load_
 
 @dataclass(frozen=True)
 class StepModel:
-    """One step as the model files describe it, see `models/common.toml`."""
+    """One expected step of a startup or shutdown, as the model files describe it; see `models/common.toml`."""
 
     step: str
     kinds: frozenset[str]

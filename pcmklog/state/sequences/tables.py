@@ -31,7 +31,7 @@ RUN_COLUMNS = (
 
 
 class TableWriter:
-    """Collects rows as columns; `finish` writes them."""
+    """Collects the rows of tables column by column; `finish` writes them to the store."""
 
     def __init__(self, store: Store) -> None:
         self.store = store

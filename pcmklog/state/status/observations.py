@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import Input, find_input, load_placement
-from pcmklog.state.status.status_facts import Stated, by_snapshot
+from pcmklog.state.status.status_facts import Stated, group_by_snapshot
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -67,7 +67,7 @@ def list_observations(store: Store, at: float = inf) -> list[Observation]:
 
 def read_status_output(store: Store) -> Iterator[Observation]:
     """Yield the outputs of status commands that have a time."""
-    for facts in by_snapshot(store):
+    for facts in group_by_snapshot(store):
         if (taken := facts[0].taken) is not None and facts[0].tool != CIB:
             yield _collect(facts[0].tool, taken, taken, facts)
 

@@ -51,7 +51,7 @@ NOTE = "insert into note select ?, ?, ? except select * from note"
 
 
 def read(store: Store) -> None:
-    """Fill both tables; times and nodes follow when they are known."""
+    """Parse status output into the tables `snapshot` and `snapshot_fact`; times and nodes are resolved later."""
     store.script("snapshot")
     sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, STATUS_FORMAT)
     found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]

@@ -26,8 +26,8 @@ update snapshot set node = coalesce(
 """
 
 
-def settle(store: Store) -> None:
-    """Fills in what was not known when the output was read."""
+def resolve_nodes_and_times(store: Store) -> None:
+    """Fill in the node names and cluster-clock times that were unknown when status output was read."""
     if not store.has("snapshot"):
         return
     store.execute(RUN_ON)

@@ -21,7 +21,7 @@ AT_ONCE = 600.0  # seconds in which somebody asks one node after the other
 
 
 class Stated(NamedTuple):
-    """A fact of a snapshot; the fields are the columns of the tables `snapshot_fact` and `snapshot`."""
+    """A fact from status output, with its host and time: the columns of `snapshot_fact` and `snapshot`."""
 
     snapshot: int
     subject: str
@@ -49,8 +49,8 @@ class Stated(NamedTuple):
         return re.search(r"\bonline\b", self.said) is not None
 
 
-def of_one_time(one: Stated, other: Stated) -> bool:
-    """Whether two nodes were asked at about the same time, as far as that is known."""
+def are_simultaneous(one: Stated, other: Stated) -> bool:
+    """Return whether two facts come from different nodes at about the same time, as far as that is known."""
     if not one.host or not other.host or one.host == other.host:
         return False
     if one.taken is None or other.taken is None:
@@ -59,8 +59,8 @@ def of_one_time(one: Stated, other: Stated) -> bool:
 
 
 @once
-def stated(store: Store) -> list[Stated]:
-    """All facts in the order of time."""
+def list_status_facts(store: Store) -> list[Stated]:
+    """Return all facts of status output in order of time."""
     return [
         Stated(
             row.snapshot, row.subject, row.name, row.state, row.said, row.node, row.action, row.reason,
@@ -70,10 +70,10 @@ def stated(store: Store) -> list[Stated]:
     ]  # fmt: skip
 
 
-def by_snapshot(store: Store) -> list[list[Stated]]:
-    """The facts of each snapshot."""
+def group_by_snapshot(store: Store) -> list[list[Stated]]:
+    """Return the facts of status output, in one list for each run of a command."""
     groups: dict[int, list[Stated]] = {}
-    for fact in stated(store):
+    for fact in list_status_facts(store):
         groups.setdefault(fact.snapshot, []).append(fact)
     return list(groups.values())
 

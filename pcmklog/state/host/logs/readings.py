@@ -24,8 +24,8 @@ CountLines = Callable[[NodeClock, Sequence[float]], int]
 """Counts the times near which the log has a line, if it is read by this clock."""
 
 
-def is_open_to_doubt(timestamp: Timestamp) -> bool:
-    """Return whether a log that begins with this timestamp may have some that can be read in several ways."""
+def may_be_ambiguous(timestamp: Timestamp) -> bool:
+    """Return whether a log that begins with this timestamp may have ambiguous dates or zone names."""
     return timestamp.date is not None or timestamp.zone_name not in ("", "UTC")
 
 
@@ -56,7 +56,7 @@ def _rate_dates(clock: NodeClock, local_times: Sequence[float]) -> tuple[bool, b
 def choose_zones(
     store: Store, node: str | None, clock: NodeClock, texts: Sequence[str], count: CountLines
 ) -> NodeClock:
-    """Return the clock that puts most lines of a log beside the operations of its node.
+    """Resolve ambiguous zone names: return the clock that puts most lines of a log near its node's operations.
 
     The choice is between the zones that have the name in its timestamps, unless the node's own is one of them.  A node
     whose zone is not known is in the zone of the log, unless only UTC puts lines beside its operations.

@@ -28,8 +28,8 @@ class Hit(NamedTuple):
     proof: Line
 
 
-class Output(NamedTuple):
-    """How the output of a command is told: by a pattern of its path, and by a mark in its first megabyte."""
+class CommandOutput(NamedTuple):
+    """How to recognise a command's saved output: a pattern for its path, and a marker in its first megabyte."""
 
     path: re.Pattern[str]
     mark: bytes
@@ -55,15 +55,15 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
                 yield Hit(ts, source.node, line, Line(source.id, number))
 
 
-def find_outputs(store: Store, output: Output) -> Iterator[Row]:
-    """Yield the files that hold such an output; in a small bundle they may have any name."""
+def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
+    """Yield the files that hold the output of a given command; in a small bundle they may have any name."""
     files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
     candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
     return (row for row in candidates if output.mark in _unpack(store, get_chunks(store, row.id)[0]))
 
 
-def read_outputs(store: Store, output: Output) -> Iterator[tuple[Row, list[str]]]:
-    """Yield the files that hold such an output, each with its lines."""
+def read_outputs(store: Store, output: CommandOutput) -> Iterator[tuple[Row, list[str]]]:
+    """Yield the files that hold the output of a given command, each with its lines."""
     return ((row, store.raw_lines(row.id, 1, row.lines)) for row in find_outputs(store, output))
 
 

@@ -18,7 +18,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import STATUS_FORMAT, Line
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
 from pcmklog.state.host.logs.programs import name_program
-from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, is_open_to_doubt
+from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, may_be_ambiguous
 from pcmklog.state.host.logs.records import LogLine, Record, split_after_timestamp
 from pcmklog.store import Row, Store, once
 
@@ -141,7 +141,7 @@ def find_service_logs(store: Store) -> list[ServiceLog]:
         if (row.node, row.digest) not in distinct and (len(texts) <= MAX_UNNAMED or LOG_PATH.search(row.path)):
             log = ServiceLog(row, kept_lines[row.id], get_clock(store, row.node))
             if timestamp := _find_first_timestamp(store, log):
-                distinct[row.node, row.digest] = _settle_clock(store, log) if is_open_to_doubt(timestamp) else log
+                distinct[row.node, row.digest] = _settle_clock(store, log) if may_be_ambiguous(timestamp) else log
     return [*distinct.values()]
 
 
