@@ -157,7 +157,7 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
 
 
 def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
-    """Check the configuration of each cluster for traps, and list what the loss of each node would leave no place."""
+    """Check each cluster's configuration for pitfalls, and list what could not run after the loss of each node."""
     from pcmklog.query.checks import check_clusters
 
     done = _run_pipeline(paths, **options)

@@ -50,19 +50,19 @@ ALIKE = frozenset({"Findings in both", "Startups and shutdowns compared"})
 
 
 class Side(NamedTuple):
-    """A report, and the values of the configuration by file and path."""
+    """One of two compared bundles: its report, and its configuration values by file and path."""
 
     report: Report
     settings: dict[tuple[str, str], list[str]]
 
 
 def side(report: Report, store: Store) -> Side:
-    """What is compared of an analysed bundle."""
+    """Collect the report and the configuration values of an analysed bundle for a comparison."""
     return Side(report, {(row.file, row.path): row.found for row in store.rows(SETTINGS)})
 
 
 def compare(a: Side, b: Side) -> dict[str, Any]:
-    """What differs between two bundles, in the shape of the JSON view."""
+    """Return the differences between two bundles, in the shape of the JSON view."""
     same = bool(_names(a.report) & _names(b.report))
     found = [_findings(each.report, same=same) for each in (a, b)]
     matched = _matched(a.report, b.report, same=same)
@@ -86,7 +86,10 @@ def compare(a: Side, b: Side) -> dict[str, Any]:
 
 
 def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
-    """Two starts, or two stops, of one bundle.  Raises PcmklogError for one that there is not, and for unlike ones."""
+    """Compare two startups, or two shutdowns, of one bundle.
+
+    Raises PcmklogError if one does not exist, or if they are of different kinds.
+    """
     known = {str(row["id"]): row for row in facts.get_rows(report, "sequences")}
     for name in (first, second):
         if name not in known:
@@ -100,7 +103,7 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
 
 
 def render(compared: Row, fmt: str, width: int = 80) -> str:
-    """The comparison as text, Markdown or JSON, one of `FORMATS`."""
+    """Format a comparison as text, Markdown or JSON, one of `FORMATS`."""
     if fmt == "json":
         return wording.escape_json_controls(json.dumps(compared, indent=2, ensure_ascii=False)) + "\n"
     return "\n".join(_markdown(compared) if fmt == "md" else _text(compared, width)) + "\n"

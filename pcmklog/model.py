@@ -17,7 +17,7 @@ class PcmklogError(Exception):
 
 
 def interrupted(error: Exception) -> bool:
-    """Whether an error is what a library made of a signal that came while it worked.
+    """Return whether an exception is a library's way of reporting a signal, such as Ctrl-C.
 
     DuckDB says so of a query; hyperscan puts the exception of the signal's handler into the text of its own.
     """
@@ -47,7 +47,7 @@ UNREAD_CIB, INCOMPLETE_CIB = "cib-unread", "cib-incomplete"
 
 
 class Note(NamedTuple):
-    """What could not be read or was left out: a code such as LOG003 or an empty string, the path, and a sentence."""
+    """A notice about a file that could not be read or was left out: a code such as LOG003 or "", path and text."""
 
     code: str
     path: str
@@ -56,7 +56,7 @@ class Note(NamedTuple):
 
 @dataclass
 class Bundle:
-    """What the user gave: iterate once over its members; a stream is valid until the next step.
+    """The interface of the user's input: iterate once over its files; a stream is valid until the next step.
 
     `kind` is crm_report, hb_report, crmsh_report, sosreport, supportconfig or logs; `links` tells for a link which
     member it means.  They, `notes` and `bytes_read` grow while the bundle is read.
@@ -87,7 +87,7 @@ class Line(NamedTuple):
 
 @dataclass(frozen=True)
 class Given:
-    """What the user says of the clocks, which counts for more than what the bundle proves.
+    """The year, time zones and clock offsets that the user specified, which override what the bundle shows.
 
     `year` is that of the newest line without one, `zones` are names or offsets of zones by node (the empty name means
     every node), `offsets` the seconds by which the clock of a node was ahead of the others.
@@ -120,7 +120,7 @@ Columns = dict[str, list[object]]
 
 @dataclass
 class Block:
-    """What one block of lines gave: `columns` as in COLUMNS, the text as a zstd frame, and its signs."""
+    """A parsed block of log lines: `columns` as in COLUMNS, the text as a zstd frame, and its `signs`."""
 
     first_line: int
     lines: int
@@ -130,7 +130,7 @@ class Block:
 
 
 class Event(NamedTuple):
-    """A fact with its witnesses: a line that a template recognised, counted once however many files hold it.
+    """A log line that a message template recognised, counted once however many files hold it.
 
     `daemon` is the program (`pacemakerd`, `crmd`, `corosync`, `kernel` ...); `subsystem` is Corosync's (`TOTEM`,
     `pcmk`) or an empty string; `level` is one of emerg, alert, crit, error, warning, notice, info, debug, trace or an
@@ -175,7 +175,7 @@ class ConfigError(NamedTuple):
 
 @dataclass(frozen=True)
 class ConfigResult:
-    """What a configuration parser gives: the settings that could be read and the errors that stopped it."""
+    """The result of parsing a configuration file: the settings that could be read and the errors that stopped it."""
 
     settings: tuple[Setting, ...] = ()
     errors: tuple[ConfigError, ...] = ()
@@ -261,7 +261,7 @@ SEVERITIES = ("info", "warning", "error", "critical")
 
 
 class Members(Protocol):
-    """What `bundle.open_bundle` gives: iterate once over the members; `notes` grows while reading."""
+    """The files of a bundle, as `bundle.open_bundle` returns them: iterate once; `notes` grows while reading."""
 
     kind: str
     name: str

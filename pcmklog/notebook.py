@@ -33,7 +33,7 @@ SECONDS = {
 
 
 class Analysis:
-    """One bundle, read and examined at once.
+    """A bundle, analysed on construction, with its tables as data frames and its timeline as a figure.
 
     `bundles` are what `pcmklog analyze` takes, a kept database too.  Raises PcmklogError as `analyze.analyze` does.
     """

@@ -150,7 +150,7 @@ def _remove_stand_in(store: Store, title: str, evidence: Sequence[int | Line]) -
 
 
 def bounded(findings: Sequence[Finding]) -> list[Finding]:
-    """Return the findings of a rule; of too many, the latest of each node and resource and a summary."""
+    """Limit the findings of a rule: if there are too many, keep the latest of each node and resource and a summary."""
     return limit_findings(findings)[0]
 
 
@@ -160,7 +160,7 @@ _registered: dict[str, Rule] = {}
 
 
 def rule(code: str, name: str, severity: str, reads: Sequence[str] = ()) -> Callable[[Find], Find]:
-    """Declares the decorated function as the rule with this code."""
+    """Return a decorator that registers a function as the rule with this code."""
     if severity not in SEVERITIES:
         message = f"rule {code}: {severity!r} is not a severity"
         raise ValueError(message)
@@ -178,7 +178,7 @@ def rule(code: str, name: str, severity: str, reads: Sequence[str] = ()) -> Call
 
 
 def rules(folders: Sequence[Path] = ()) -> list[Rule]:
-    """All rules in the order of their codes: those of the package `pcmklog.rules`, and those in a user's folders."""
+    """Load all rules, sorted by code: those of the package `pcmklog.rules`, and those in a user's folders."""
     _import_packaged_rules()
     # What the user gave for another analysis in this process is no rule of this one.
     for code in [code for code, known in _registered.items() if known.find.__module__.startswith(USERS)]:
@@ -211,7 +211,7 @@ def _import_packaged_rules() -> None:
 
 
 def chosen(known: Sequence[Rule], select: Sequence[str] = (), ignore: Sequence[str] = ()) -> list[Rule]:
-    """The rules whose codes begin with one of `select` (all if there is none) and with none of `ignore`.
+    """Return the rules whose codes begin with one of `select` (all if there is none) and with none of `ignore`.
 
     Both are codes or their beginnings (`FEN`, `ORD1`), in lists with commas.  Raises PcmklogError for what no code
     begins with.

@@ -107,7 +107,7 @@ def clock(ts: float | None, zone: Zone | None = None) -> str:
 
 
 def dated(sentence: str) -> str:
-    """A sentence without the times in it that are not known.
+    """Remove phrases such as "at an unknown time" from a sentence.
 
     >>> dated("vip failed on node1 at an unknown time (twice).")
     'vip failed on node1 (twice).'
@@ -116,7 +116,7 @@ def dated(sentence: str) -> str:
 
 
 def hosted(sentence: str, quoted: Sequence[str] = ()) -> str:
-    """A sentence without the name that stands for a host where the log names none.
+    """Remove from a sentence the placeholder name of a host that the log does not name.
 
     The name stays where it stands with the same words around it in one of the `quoted` lines.
 
@@ -142,7 +142,7 @@ def day(ts: float, zone: Zone | None = None) -> str:
 
 
 def duration(seconds: float) -> str:
-    """`0.4 s`, `12 s`, `3 min 05 s`, `2 h 10 min`."""
+    """Format seconds as a duration: `0.4 s`, `12 s`, `3 min 05 s`, `2 h 10 min`."""
     if seconds < 10:
         return f"{seconds:.1f} s"
     whole = round(seconds)
@@ -154,7 +154,7 @@ def duration(seconds: float) -> str:
 
 
 def listing(names: Iterable[str]) -> str:
-    """`a`, `a and b`, `a, b and c`.
+    """Join names into an English list: `a`, `a and b`, `a, b and c`.
 
     Names in alphabetical order are put into natural order, node2 before node10, and a long list of them is cut.
     """
@@ -188,13 +188,13 @@ def list_first(names: Sequence[str], most: int) -> str:
 
 
 def natural(name: object) -> tuple[tuple[int, int, str], ...]:
-    """A key that sorts names as people do: node2 before node10."""
+    """Return a key for natural sorting, which puts node2 before node10."""
     parts = re.split(r"([0-9]+)", str(name).lower())
     return tuple((0, int(part), "") if at % 2 else (1, 0, part) for at, part in enumerate(parts) if part)
 
 
 def full_stop(sentence: str) -> str:
-    """A sentence with one mark at its end: a line that it quotes may bring its own.
+    """End a sentence with exactly one punctuation mark; a line that it quotes may bring its own.
 
     >>> full_stop("It said: no DNS?."), full_stop("It failed")
     ('It said: no DNS?', 'It failed.')
@@ -204,12 +204,12 @@ def full_stop(sentence: str) -> str:
 
 
 def times(count: int) -> str:
-    """`once`, `twice`, `7 times`."""
+    """Format a count of occurrences: `once`, `twice`, `7 times`."""
     return {1: "once", 2: "twice"}.get(count, f"{count} times")
 
 
 def laid_out(text: str) -> str:
-    """Text of a page for a report: lines joined, but each item, step and command on a line of its own."""
+    """Unwrap the text of a manual page for a report, keeping each item, step and command on a line of its own."""
     lines: list[str] = []
     for line in (line.strip() for line in text.strip().splitlines()):
         if not line:
@@ -226,13 +226,13 @@ def laid_out(text: str) -> str:
 
 @lru_cache(1024)
 def version_key(text: str | None) -> Version:
-    """A version as numbers, so that 1.1.10 is more than 1.1.9; () for none."""
+    """Parse a version into a tuple of numbers, so that 1.1.10 sorts after 1.1.9; () if there is none."""
     release = RELEASE.search(text or "")
     return tuple(int(number) for number in NUMBER.findall(release[0] if release else text or "")[:4])
 
 
 def ranges(versions: str) -> list[tuple[Version, Version]]:
-    """The ends of each range, both included; a range without an end, `3.0.0-`, goes on to `OPEN`.
+    """Parse version ranges into pairs of inclusive ends; a range without an end, `3.0.0-`, goes on to `OPEN`.
 
     >>> ranges("1.0.8-1.0.13, 2.0.3")
     [((1, 0, 8), (1, 0, 13)), ((2, 0, 3), (2, 0, 3))]
