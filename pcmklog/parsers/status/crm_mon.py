@@ -361,8 +361,12 @@ class _Reader:
 def classify_node_state(said: str) -> str:
     """Return a node's state as one word: unclean, offline, standby, maintenance, pending or online.
 
-    >>> classify_node_state("UNCLEAN (offline)"), classify_node_state("OFFLINE (standby)"), classify_node_state("standby (on-fail)")
-    ('unclean', 'offline', 'standby')
+    >>> classify_node_state("UNCLEAN (offline)")
+    'unclean'
+    >>> classify_node_state("OFFLINE (standby)")
+    'offline'
+    >>> classify_node_state("standby (on-fail)")
+    'standby'
     """
     lower = said.lower()
     return next(
@@ -373,8 +377,12 @@ def classify_node_state(said: str) -> str:
 def classify_resource_state(said: str) -> str:
     """Return a resource's state as one word: blocked, failed, disabled, stopped, unmanaged or started.
 
-    >>> classify_resource_state("Stopped (disabled)"), classify_resource_state("FAILED db1 (blocked)"), classify_resource_state("Started db1")
-    ('disabled', 'blocked', 'started')
+    >>> classify_resource_state("Stopped (disabled)")
+    'disabled'
+    >>> classify_resource_state("FAILED db1 (blocked)")
+    'blocked'
+    >>> classify_resource_state("Started db1")
+    'started'
     """
     lower = said.lower()
     return next((state for state in STATES if state in lower), "started")
