@@ -86,8 +86,8 @@ def drop_spare_replicas(facts: Iterable[Fact], bundles: Iterable[str]) -> list[F
 def find_time(text: str) -> PrintedTime | None:
     """Return the first time in a text, as `date` prints it or in ISO 8601; None if there is none.
 
-    >>> moment("Wed Jan  7 09:17:50 2026"), moment("at 2026-01-07 09:17:50 +01:00")
-    (Moment(local=1767777470.0, zone=None), Moment(local=1767777470.0, zone=3600))
+    >>> find_time("Wed Jan  7 09:17:50 2026"), find_time("at 2026-01-07 09:17:50 +01:00")
+    (PrintedTime(local=1767777470.0, zone=None), PrintedTime(local=1767777470.0, zone=3600))
     """
     found = LONG_DATE.search(text)
     if found:
