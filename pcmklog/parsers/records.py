@@ -108,7 +108,7 @@ class Header(NamedTuple):
     level: int | None
 
 
-class RecordFinder:
+class Finder:
     """Finds the log records in the lines of one file, trying the formats that matched last first."""
 
     def __init__(self, today: tuple[int, int, int] | None = None, order: str = DAY_FIRST, host: bytes = NOBODY) -> None:
@@ -308,3 +308,8 @@ def _line(when: bytes, header: Header, message: bytes) -> bytes:
         b"[%s]" % header.pid if header.pid else b"",
         message,
     )
+
+
+# The earlier names, for format modules.
+Found = FoundRecord
+nil = format_undated_record

@@ -122,7 +122,7 @@ def _sampled(head: bytes) -> tuple[bytes, ...]:
     return lines[:: max(1, len(lines) // SAMPLED)]
 
 
-def merge_first_blocks(blocks: Iterator[bytes]) -> Iterator[bytes]:
+def chunks(blocks: Iterator[bytes]) -> Iterator[bytes]:
     """Yield blocks of text, merging the first ones until they have enough lines to detect a common layout."""
     first = b""
     for block in blocks:
@@ -132,3 +132,9 @@ def merge_first_blocks(blocks: Iterator[bytes]) -> Iterator[bytes]:
     if first:
         yield first
     yield from blocks
+
+
+# The earlier names, for format modules.
+is_hinted = has_cluster_hint
+beginning = sample_beginning
+lines_worth_a_look = sample_cluster_lines

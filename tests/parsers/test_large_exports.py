@@ -13,7 +13,7 @@ from pcmklog.ingest.files import blocks
 from pcmklog.ingest.time import raw_lines
 from pcmklog.parsers import chain
 from pcmklog.parsers.exports import embedded, json_arrays, json_records
-from pcmklog.parsers.records import UNDATED, RecordFinder
+from pcmklog.parsers.records import UNDATED, Finder
 from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
 from pcmklog.parsers.timestamps.times import parse_column_time, parse_time
 from pcmklog.state.host.logs.search import search_system_logs
@@ -143,7 +143,7 @@ def test_the_quick_parser_of_times_agrees_with_the_general_one():
 def test_the_quick_search_for_a_header_without_a_time_agrees_with_the_general_one():
     headers = 0
     for text in (text for text in list_sample_texts() if not PART_OF_TIME.search(text)):
-        found, quick = RecordFinder().find(text), RecordFinder().match_undated(text)
+        found, quick = Finder().find(text), Finder().match_undated(text)
         general = UNDATED.match(text, found.start) if found else None
         assert (quick and quick.span()) == (general and general.span()), text
         headers += general is not None

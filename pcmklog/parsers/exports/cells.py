@@ -10,8 +10,8 @@ import csv
 import re
 from collections.abc import Iterator
 
-from pcmklog.parsers.records import ANY_DAY, RecordFinder
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import ANY_DAY, Finder
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
@@ -29,7 +29,7 @@ def detect(head: bytes) -> bool:
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield the lines with single blanks between their words."""
     delimiter = spread = None
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         if spread is None:
             spread = _is_spread(context.sample or block)
             delimiter = "" if spread else _detect_delimiter(context.sample or block)
@@ -49,7 +49,7 @@ def _is_spread(head: bytes) -> bool:
 def _detect_delimiter(head: bytes) -> str:
     """Return the character between the cells; empty if the lines have none."""
     lines = sample_cluster_lines(head)
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     for delimiter in DELIMITERS:
         if delimiter.encode() not in head:
             continue
@@ -61,7 +61,7 @@ def _detect_delimiter(head: bytes) -> str:
     return ""
 
 
-def _is_cut(text: bytes, delimiter: str, finder: RecordFinder) -> bool:
+def _is_cut(text: bytes, delimiter: str, finder: Finder) -> bool:
     """Return whether the cells form a record whose timestamp is split over several of them."""
     first, found, _ = text.partition(delimiter.encode())
     if not found or len(first) > 16 or ((own := parse_time(text)) and own.end > len(first)):

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pcmklog.parsers import daemons
 from pcmklog.parsers.exports.names import format_offset, read_zone, score_name
 from pcmklog.parsers.lead import join_lines
-from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, RecordFinder
+from pcmklog.parsers.records import DAEMON, LEVELS, NOBODY, SUBSYSTEM, UNDATED, Finder
 from pcmklog.parsers.sampling import HINT, find_cluster_record
 from pcmklog.parsers.timestamps.days import choose_order
 from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
@@ -66,7 +66,7 @@ def detect_columns(rows: Sequence[Row], when: float | None = None, *, alone: boo
     rows = rows[:: max(1, len(rows) // SAMPLED_ROWS)]
     names = list(dict.fromkeys(name for row in rows for name in row))
     cells = {name: [row.get(name, b"").strip() for row in rows] for name in names}
-    finder = RecordFinder()
+    finder = Finder()
     message = max(names, key=lambda name: _score_messages(name, cells[name], finder), default="")
     if not message or not any(HINT.search(cell) or AGENT.fullmatch(cell) for name in names for cell in cells[name]):
         return None
@@ -116,7 +116,7 @@ def _convert_serial_date(cell: bytes) -> bytes:
     return moment.strftime("%Y-%m-%d %H:%M:%S").encode()
 
 
-def _is_cluster_line(text: bytes, finder: RecordFinder) -> bool:
+def _is_cluster_line(text: bytes, finder: Finder) -> bool:
     """Return whether a cluster daemon wrote the line."""
     header = finder.exact(text)
     program = header.groupdict().get("prog") if header else None
@@ -134,7 +134,7 @@ def _name_next_column(name: str) -> str:
     return str(int(name) + 1) if name.isdigit() else ""
 
 
-def format_row(row: Row, columns: Columns, finder: RecordFinder) -> bytes:
+def format_row(row: Row, columns: Columns, finder: Finder) -> bytes:
     """Format a row as a log line; empty without a message. A header in the message overrides the columns."""
     message = join_lines(row.get(columns.message, b""))
     if not message:
@@ -183,7 +183,7 @@ def _format_line(when: bytes, host: bytes, program: bytes, pid: bytes, message: 
     return b"%s %s %s%s:%s" % (when, host or NOBODY, program, b"[%s]" % pid if pid else b"", message)
 
 
-def _add_year(text: bytes, own: Time, time: Time | None, finder: RecordFinder) -> bytes:
+def _add_year(text: bytes, own: Time, time: Time | None, finder: Finder) -> bytes:
     """Add the year of the time column to a line that has none."""
     if own.year or not time or not time.year:
         return text
@@ -216,7 +216,7 @@ def _nearly_all(cells: Sequence[bytes], fits: object) -> bool:
     return bool(filled) and sum(bool(fits(cell)) for cell in filled) * 10 >= len(filled) * 9
 
 
-def _score_messages(name: str, cells: Sequence[bytes], finder: RecordFinder) -> float:
+def _score_messages(name: str, cells: Sequence[bytes], finder: Finder) -> float:
     """Score a column by its share of log records and sentences."""
     records = [found for cell in cells if (found := finder.find(cell))]
     headers = sum(2 if parse_time(found.text) else 1 for found in records)

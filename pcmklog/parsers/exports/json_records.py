@@ -31,7 +31,7 @@ from pcmklog.parsers.exports.objects import (
     parse_json,
 )
 from pcmklog.parsers.exports.tables import describe_columns
-from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HINT, has_cluster_hint, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
@@ -69,7 +69,7 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     if found is None:
         yield from _convert_document(chain([head], blocks), context)
         return
-    finder = RecordFinder()
+    finder = Finder()
     for block in chain([head], blocks):
         yield b"".join(_convert_line(text, found, finder) + b"\n" for text in block.split(b"\n")[:-1])
 
@@ -211,7 +211,7 @@ def _parse_truncated(text: bytes) -> Any:
     return parse_json(text[:end] + missing)
 
 
-def _convert_line(text: bytes, found: columns.Columns, finder: RecordFinder) -> bytes:
+def _convert_line(text: bytes, found: columns.Columns, finder: Finder) -> bytes:
     """Convert the record on a line; leave any other line as it is."""
     row = parse_fields(text)
     return columns.format_row(row, found, finder) if row else text
@@ -219,7 +219,7 @@ def _convert_line(text: bytes, found: columns.Columns, finder: RecordFinder) -> 
 
 def _convert_document(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Convert a document; a long array piece by piece, as soon as one of them shows the columns."""
-    finder, found, lines = RecordFinder(), None, 0
+    finder, found, lines = Finder(), None, 0
     waiting: list[tuple[bytes, list[Row]]] = []
     for text, objects in _parse_pieces(blocks, context):
         waiting.append((text, records := list(walk_rows(objects))))
@@ -259,7 +259,7 @@ def _parse_pieces(blocks: Iterator[bytes], context: Context) -> Iterator[tuple[b
         yield text, _parse_truncated(b"[" * is_cut + text) if data is None else data
 
 
-def _place_records(text: bytes, records: Sequence[Row], found: columns.Columns, finder: RecordFinder) -> bytes:
+def _place_records(text: bytes, records: Sequence[Row], found: columns.Columns, finder: Finder) -> bytes:
     """Return the log lines of a text, each record on the line of its message; the text itself if it has none."""
     if not records:
         return text

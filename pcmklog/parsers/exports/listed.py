@@ -17,8 +17,8 @@ from typing import NamedTuple
 
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
-from pcmklog.parsers.records import RecordFinder
-from pcmklog.parsers.sampling import HINT, merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import HINT, chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
 
@@ -42,7 +42,7 @@ def detect(head: bytes) -> bool:
     lines = sample_cluster_lines(head)
     if not lines or sum(FIELD.match(text) is not None for text in lines) * 5 < len(lines) * 4:
         return False
-    finder = RecordFinder()
+    finder = Finder()
     if any((found := finder.find(text)) and not found.start and parse_time(text) for text in lines):
         return False
     return _detect_columns(head.split(b"\n"), None) is not None
@@ -57,9 +57,9 @@ def describe(head: bytes, context: Context) -> str:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    found, finder = None, RecordFinder()
+    found, finder = None, Finder()
     rest: list[bytes] = []
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
         found = found or _detect_columns(context.sample.split(b"\n") if context.sample else lines, context.when)
         last = _split_records(lines)[-1:]
@@ -71,7 +71,7 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
         yield _convert_lines(rest, found, finder)
 
 
-def _convert_lines(lines: Sequence[bytes], found: columns.Columns | None, finder: RecordFinder) -> bytes:
+def _convert_lines(lines: Sequence[bytes], found: columns.Columns | None, finder: Finder) -> bytes:
     """Put each record on the line of its message, and empty the others."""
     texts = [b""] * len(lines)
     for record in _split_records(lines):

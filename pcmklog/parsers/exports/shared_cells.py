@@ -13,7 +13,7 @@ import io
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HINT, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
@@ -48,14 +48,14 @@ def split_shared_cells(text: bytes) -> bytes | None:
 
 def _is_log(text: bytes) -> bool:
     """Return whether lines have their own header, so that a quotation mark in a message opens no cell."""
-    finder = RecordFinder()
+    finder = Finder()
     return any(finder.starts(line[:WIDEST_HEADER])[:1] == [0] for line in text.split(b"\n"))
 
 
 def _split_markdown(text: str) -> str | None:
     """Split the cells of a Markdown table, and keep the lines around it."""
     lines: list[str] = []
-    finder = RecordFinder()
+    finder = Finder()
     for line in text.split("\n"):
         rows = _split_row(BAR.split(line), finder) if ROW.match(line) else []
         lines += ["|".join(row) for row in rows] or [line]
@@ -67,7 +67,7 @@ def _split_csv(text: str) -> str | None:
     delimiter = max(DELIMITERS, key=text.count)
     found, many = io.StringIO(), False
     write = csv.writer(found, delimiter=delimiter, lineterminator="\n").writerow
-    finder = RecordFinder()
+    finder = Finder()
     try:
         for cells in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter):
             rows = _split_row(cells, finder)
@@ -79,7 +79,7 @@ def _split_csv(text: str) -> str | None:
     return found.getvalue() if many else None
 
 
-def _split_row(cells: Sequence[str], finder: RecordFinder) -> list[list[str]]:
+def _split_row(cells: Sequence[str], finder: Finder) -> list[list[str]]:
     """Return a row for each message of the cell that has several; empty if none has."""
     for at, cell in enumerate(cells):
         parts = BREAK.split(cell)
@@ -91,7 +91,7 @@ def _split_row(cells: Sequence[str], finder: RecordFinder) -> list[list[str]]:
     return []
 
 
-def _is_record(part: str, finder: RecordFinder) -> bool:
+def _is_record(part: str, finder: Finder) -> bool:
     """Return whether the text begins with a program or subsystem and its message."""
     text = part.strip(" `").encode("utf-8", "surrogateescape")
     return HINT.search(text) is not None and (found := finder.find(text)) is not None and not found.start

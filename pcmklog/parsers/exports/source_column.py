@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.tables import describe_columns
-from pcmklog.parsers.records import RecordFinder
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
 FIELD = rb"(?:^|(?<=[\t ]))([@_A-Za-z][\w.@-]{0,60}):"
@@ -28,8 +28,8 @@ def detect(head: bytes) -> bool:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    names, found, finder = set[bytes](), None, RecordFinder()
-    for block in merge_first_blocks(blocks):
+    names, found, finder = set[bytes](), None, Finder()
+    for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if found is None:
             first = sample_cluster_lines(context.sample or block)

@@ -26,8 +26,8 @@ from typing import NamedTuple
 from pcmklog.parsers.exports import columns
 from pcmklog.parsers.exports.names import get_remark, score_name
 from pcmklog.parsers.exports.objects import expand_cells
-from pcmklog.parsers.records import RecordFinder
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import Finder
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.days import describe_ambiguity
 from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.parsers.transform import Context
@@ -61,7 +61,7 @@ def detect(head: bytes) -> bool:
     lines = sample_cluster_lines(head)
     if not lines or not any(delimiter in lines[0] for delimiter in DELIMITERS):
         return False
-    table, finder = _detect_table(head.split(b"\n")), RecordFinder()
+    table, finder = _detect_table(head.split(b"\n")), Finder()
     if table is None or sum(_is_log(text, finder) for text in lines) * 2 <= len(lines):
         return table is not None
     # Rows that begin with a log line look like a log, and messages have commas too.
@@ -71,9 +71,9 @@ def detect(head: bytes) -> bool:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield each record as a log line."""
-    table, finder = None, RecordFinder()
+    table, finder = None, Finder()
     rest: list[bytes] = []
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         lines = rest + block.split(b"\n")[:-1]
         if table is None:
             table = (
@@ -108,13 +108,13 @@ def describe_columns(found: columns.Columns, rows: Sequence[columns.Row], when: 
     return f"{said} {describe_ambiguity(times, when)}".rstrip()
 
 
-def _is_log(text: bytes, finder: RecordFinder) -> bool:
+def _is_log(text: bytes, finder: Finder) -> bool:
     """Return whether the line is a plain log line."""
     found = finder.find(text)
     return found is not None and not found.start and parse_time(text) is not None
 
 
-def _convert_lines(lines: Sequence[bytes], table: Table, finder: RecordFinder) -> tuple[bytes, list[bytes]]:
+def _convert_lines(lines: Sequence[bytes], table: Table, finder: Finder) -> tuple[bytes, list[bytes]]:
     """Return the log lines of all complete records, and the lines of an incomplete last one."""
     texts: list[bytes] = []
     if table.framed:
@@ -127,7 +127,7 @@ def _convert_lines(lines: Sequence[bytes], table: Table, finder: RecordFinder) -
     return b"".join(texts), []
 
 
-def _convert_markdown_row(text: bytes, table: Table, finder: RecordFinder) -> bytes:
+def _convert_markdown_row(text: bytes, table: Table, finder: Finder) -> bytes:
     """Convert a Markdown row; leave any other line as it is."""
     if not _is_row(text) or len(cells := _split_markdown_row(text)) < len(table.names):
         return text

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.transform import Context
 
 MARKS = (b">", b"...", b"\xe2\x80\xa6")
@@ -32,7 +32,7 @@ def detect(head: bytes) -> bool:
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     """Yield the lines, with the marker CUT where they were truncated."""
     mark, width = None, 0
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         if not width:
             lines = sample_cluster_lines(block)
             mark, width = _detect_mark(lines), max(map(_measure_width, lines), default=0)

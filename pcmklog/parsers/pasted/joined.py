@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.parsers.records import RecordFinder
+from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import HEAD, PAGE, has_cluster_hint
 from pcmklog.parsers.transform import Context
 
@@ -40,7 +40,7 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
 
 def _divide_lines(text: bytes) -> bytes | None:
     """Give each record a line; return None if each has one."""
-    finder = RecordFinder()
+    finder = Finder()
     lines: list[bytes] = []
     for line in text.split(b"\n"):
         parts = _split_string(line) if b"\\n" in line else [line]

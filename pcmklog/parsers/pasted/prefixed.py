@@ -18,8 +18,8 @@ from collections.abc import Iterator, Sequence
 from string import ascii_letters, digits
 from typing import NamedTuple
 
-from pcmklog.parsers.records import ANY_DAY, FoundRecord, RecordFinder
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import ANY_DAY, Finder, FoundRecord
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
 
@@ -62,7 +62,7 @@ def detect(head: bytes) -> bool:
     lines = sample_cluster_lines(head)
     if not lines:
         return False
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     found = [(text, record) for text in lines if (record := finder.find(text))]
     behind = [time for text, record in found if record.start and (time := parse_time(text, record.start) or UNTIMED)]
     dated = sum(time.month > 0 for time in behind)
@@ -74,9 +74,9 @@ def detect(head: bytes) -> bool:
 
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield the lines without their prefix and suffix."""
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     wrapping = None
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if wrapping is None:
             wrapping = _detect_wrapping(context.sample.split(b"\n") if context.sample else lines, finder)
@@ -85,13 +85,13 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 
 def describe(head: bytes, _context: Context) -> str:
     """Return a note on the prefix and suffix that were removed from the lines."""
-    wrapping = _detect_wrapping(head.split(b"\n"), RecordFinder(ANY_DAY))
+    wrapping = _detect_wrapping(head.split(b"\n"), Finder(ANY_DAY))
     places = ((wrapping.shown, "at the beginning"), (wrapping.end, "at the end"))
     parts = [f"`{text.decode('utf-8', 'replace').strip()}` {place}" for text, place in places if text.strip()]
     return f"Removed from its lines before they were read: {' and '.join(parts)}." if parts else ""
 
 
-def _detect_wrapping(lines: Sequence[bytes], finder: RecordFinder) -> Wrapping:
+def _detect_wrapping(lines: Sequence[bytes], finder: Finder) -> Wrapping:
     return _find_common_wrapping(
         [(text, record) for text in sample_cluster_lines(b"\n".join(lines)) if (record := finder.find(text))]
     )
@@ -135,7 +135,7 @@ def _find_ending(text: bytes, *, quoted: bool) -> bytes:
     return end if quoted or end not in (b",", b";") else b""
 
 
-def _unwrap_line(text: bytes, wrapping: Wrapping, finder: RecordFinder) -> bytes:
+def _unwrap_line(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
     """Remove the wrapping of a line, and the escapes that quoting added."""
     bare = _strip_wrapping(text, wrapping, finder)
     return _unescape(bare, wrapping.quote) if wrapping.quote else bare
@@ -152,7 +152,7 @@ def _unescape(text: bytes, quote: bytes) -> bytes:
         return text
 
 
-def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: RecordFinder) -> bytes:
+def _strip_wrapping(text: bytes, wrapping: Wrapping, finder: Finder) -> bytes:
     """Remove what stands around the text of a line."""
     if wrapping.end:
         whole = text.rstrip()

@@ -15,8 +15,8 @@ from datetime import date, timedelta
 from itertools import pairwise
 
 from pcmklog.parsers.pasted.host_hints import find_host
-from pcmklog.parsers.records import NOBODY, RecordFinder
-from pcmklog.parsers.sampling import merge_first_blocks, sample_cluster_lines
+from pcmklog.parsers.records import NOBODY, Finder
+from pcmklog.parsers.sampling import chunks, sample_cluster_lines
 from pcmklog.parsers.timestamps.days import choose_order, describe_ambiguity, get_day
 from pcmklog.parsers.timestamps.times import Time, parse_time
 from pcmklog.parsers.transform import Context
@@ -27,7 +27,7 @@ SAMPLED_LINES = 400  # lines
 
 def detect(head: bytes) -> bool:
     """Return whether many log records have a header that matches no known format as it is written."""
-    finder = RecordFinder(get_day(None))
+    finder = Finder(get_day(None))
     found = [(text, record) for text in sample_cluster_lines(head) if (record := finder.find(text))]
     return sum(record.text != text for text, record in found) * 4 > len(found) > 0
 
@@ -35,7 +35,7 @@ def detect(head: bytes) -> bool:
 def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
     """Yield the lines with their headers rewritten into a known format."""
     finder, hour, undated = None, None, False
-    for block in merge_first_blocks(blocks):
+    for block in chunks(blocks):
         lines = block.split(b"\n")[:-1]
         if finder is None:
             finder = _make_finder(lines, context.when)
@@ -59,11 +59,11 @@ def describe(head: bytes, context: Context) -> str:
     return describe_ambiguity(times, context.when)
 
 
-def _make_finder(lines: Sequence[bytes], when: float | None) -> RecordFinder:
+def _make_finder(lines: Sequence[bytes], when: float | None) -> Finder:
     times = _parse_times(lines)
     first = _guess_first_day(times, when)
     host = find_host(b"\n".join(lines[:SAMPLED_LINES])) or NOBODY
-    return RecordFinder((first.year, first.month, first.day), choose_order(times, when), host)
+    return Finder((first.year, first.month, first.day), choose_order(times, when), host)
 
 
 def _parse_times(lines: Sequence[bytes]) -> list[Time]:

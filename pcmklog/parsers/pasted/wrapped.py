@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import dropwhile, pairwise
 
 from pcmklog.parsers.prechecks import USUAL_STAMP
-from pcmklog.parsers.records import ANY_DAY, RecordFinder
+from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import has_cluster_hint
 from pcmklog.parsers.transform import Context
 
@@ -85,14 +85,14 @@ def _is_lone_header(text: bytes) -> bool:
     """Return whether the line is a header, or its first part, without a message."""
     if not USUAL_STAMP.match(text) or len(text) > WIDEST_HEADER:
         return False
-    found = RecordFinder(ANY_DAY).exact(text)
+    found = Finder(ANY_DAY).exact(text)
     return not text[found.end() :].strip() if found else True
 
 
 def _join_header(above: bytes, below: bytes) -> bytes | None:
     """Join a header and a message, if that makes a record."""
     text = above.rstrip() + b" " + below.strip()
-    found = RecordFinder(ANY_DAY).exact(text)
+    found = Finder(ANY_DAY).exact(text)
     return text if found and text[found.end() :].strip() else None
 
 
@@ -115,7 +115,7 @@ def _is_flowed(lines: list[bytes]) -> bool:
     texts = [text.rstrip(b"\r") for text in lines][: 2 * SAMPLED_LINES]
     if sum(text.endswith(b" ") for text in texts) < 2:
         return False
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     texts = [*dropwhile(lambda text: not _begins_record(text, finder), texts)]
     pairs = [
         (above, _begins_record(below, finder)) for above, below in pairwise(texts) if above.strip() and below.strip()
@@ -131,7 +131,7 @@ def _detect_width(lines: list[bytes]) -> int:
 
     What has no header follows lines that are nearly as wide as can be, or stands apart.
     """
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     apart = [not above.strip() for above, text in pairwise([b"", *lines]) if text.strip()][:SAMPLED_LINES]
     lines = [text.rstrip() for text in lines if text.strip()][:SAMPLED_LINES]
     heads = _mark_beginnings(lines, finder)
@@ -173,7 +173,7 @@ def _confirm_width(lines: list[bytes], heads: list[bool], apart: list[bool], wid
     return widest if full >= 3 and full * 6 >= len(lines) and full * 10 >= len(bare) * 9 else 0
 
 
-def _begins_record(text: bytes, finder: RecordFinder) -> bool:
+def _begins_record(text: bytes, finder: Finder) -> bool:
     """Return whether a record begins the line; its header may continue in the next one."""
     if HEADED.match(text):
         return True
@@ -181,7 +181,7 @@ def _begins_record(text: bytes, finder: RecordFinder) -> bool:
     return found is not None and found.start == 0
 
 
-def _mark_beginnings(lines: Sequence[bytes], finder: RecordFinder) -> list[bool]:
+def _mark_beginnings(lines: Sequence[bytes], finder: Finder) -> list[bool]:
     """Tell for each line whether it begins a record; the rest of half a header does not."""
     pairs = pairwise([b"", *lines])
     return [
@@ -212,7 +212,7 @@ class _Folded:
     """Joins what was broken off at one width; each record stands on its first line."""
 
     def __init__(self, lines: list[bytes]) -> None:
-        self.finder = RecordFinder(ANY_DAY)
+        self.finder = Finder(ANY_DAY)
         self.width = _detect_width(lines) or MAX_WIDTH
         first = [text.rstrip(b"\r") for text in lines if text.strip()][:SAMPLED_LINES]
         self.others = _find_bare_programs(first, self.width)
@@ -253,7 +253,7 @@ class _Folded:
 
 def _join_flowed(lines: list[bytes]) -> list[bytes]:
     """Join each record onto its first line, following the trailing blanks."""
-    finder = RecordFinder(ANY_DAY)
+    finder = Finder(ANY_DAY)
     texts = [text.rstrip(b"\r") for text in lines]
     first: int | None = None
     for number, text in enumerate(texts):
