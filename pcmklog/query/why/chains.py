@@ -88,9 +88,9 @@ class Chains:
         step = "\n   ".join(filter(None, (lift_step(reason, cib), write_last_resort(reason, cib))))
         if not step:
             return None
-        from pcmklog.rules.advice.render import render_advice  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415 - a healthy cluster needs no advice
 
-        return render_advice(f"1. {step}", self._environment, lambda _: None).removeprefix("1. ") or None
+        return next((one.text for one in render_steps(f"1. {step}", self._environment, lambda _: None)), None)
 
     @cached_property
     def _environment(self) -> Environment:
