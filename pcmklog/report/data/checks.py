@@ -19,10 +19,12 @@ def summarize_checks(stores: Iterable[Store]) -> Section:
         if store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf"):
             from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
             from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
+            from pcmklog.state.placement.reasons import drop_made_up  # noqa: PLC0415
 
             for result in (result for result in run_checks(Setup(store)) if result.traps):
                 failed += (
-                    {"name": result.name, "text": trap.text, "ids": [*trap.ids]} for trap in result.traps[:MAX_TRAPS]
+                    {"name": result.name, "text": trap.text, "ids": drop_made_up(trap.ids)}
+                    for trap in result.traps[:MAX_TRAPS]
                 )
                 labels.append(result.entry["label"])
     return {
