@@ -4,7 +4,9 @@ import inspect
 
 import pytest
 
-from pcmklog import analyze, compare, model, notebook, rule, store, words
+from pcmklog import analyze, compare, model, notebook, rule, store, timeline, words
+from pcmklog.detectors import status
+from pcmklog.privacy import standins
 
 OFFERED = {
     analyze: "analyze timeline compare picture lines examine told load reopen derive load_messages load_rules find "
@@ -13,6 +15,9 @@ OFFERED = {
     model: "Event Evidence Finding Given Line Member Note PcmklogError Setting SEVERITIES ConfigError ConfigResult",
     notebook: "Analysis",
     rule: "Rule bounded chosen rule rules",
+    standins: "load",
+    status: "status_facts facts_about detect_entry status_finding status_candidate is_left_to_logs capitalize",
+    timeline: "Wanted",
     store: "Row Store once",
     words: "clock day duration listing ranges version_key Version",
 }

@@ -16,9 +16,9 @@ from pcmklog import analyze
 from pcmklog.database import views
 from pcmklog.model import PcmklogError
 from pcmklog.notebook import Analysis
-from pcmklog.query.timeline import Wanted
-from pcmklog.report.privacy import standins
+from pcmklog.privacy import standins
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 from tests.support.databases import unpack_database
 from tests.support.paths import ROOT, SAMPLES
 
