@@ -33,8 +33,8 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
-from pcmklog.rules.resources._operations import episodes
-from pcmklog.rules.resources.rsc810_resource_not_running import down
+from pcmklog.rules.resources._operations import group_episodes
+from pcmklog.rules.resources.rsc810_resource_not_running import find_stopped_resources
 from pcmklog.state.config.properties import prove_fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.nodes.departures import judge_losses
 from pcmklog.state.nodes.member_losses import list_unexpected_losses
@@ -250,7 +250,7 @@ def _has_devices(store: Store) -> bool:
 
 
 def _needs(store: Store) -> Iterator[FencingNeed]:
-    for episode in episodes(store, lambda failure: failure.task == "stop"):
+    for episode in group_episodes(store, lambda failure: failure.task == "stop"):
         if episode.at is not None:
             yield FencingNeed(episode.at, episode.node, "could not stop a resource", episode.events)
     for row in store.rows(LOST):
@@ -273,7 +273,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
     for facts in group_by_snapshot(store):
         for fact in facts:
             if fact.subject == "warning" and fact.name == "no fencing device":
-                stopped = down(facts)
+                stopped = find_stopped_resources(facts)
                 names = listing(dict.fromkeys(one.name for one in stopped[:3]))
                 needed = bool(stopped) or any(one.subject == "node" and one.state == "unclean" for one in facts)
                 effect = f"; {names} cannot start without one" if stopped else ""

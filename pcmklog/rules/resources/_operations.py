@@ -158,7 +158,7 @@ class Episode(NamedTuple):
             return COMPLAINED
         reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
         refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
-        return remedy(reasons, tasks, fences=self.fences, busy=self.busy) or (WAITED if refused else "")
+        return choose_advice(reasons, tasks, fences=self.fences, busy=self.busy) or (WAITED if refused else "")
 
     def sentence(self) -> str:
         """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
@@ -169,7 +169,7 @@ class Episode(NamedTuple):
 
     @property
     def _lead(self) -> str:
-        return f"{self._what()} {self.failures[0].when}{often(f.rsc for f in self.failures)}"
+        return f"{self._what()} {self.failures[0].when}{describe_repeats(f.rsc for f in self.failures)}"
 
     @property
     def _reason(self) -> str:
@@ -212,10 +212,10 @@ def mark_declared(finding: Finding, when: str) -> Finding:
     )
 
 
-def often(names: Iterable[str]) -> str:
-    """How often each resource failed, if one failed more than once.
+def describe_repeats(names: Iterable[str]) -> str:
+    """Return how often each resource failed, if one failed more than once.
 
-    >>> often(["vip"]), often(["vip", "db"]), often(["vip", "vip"]), often(["vip", "db", "vip"])
+    >>> (*map(describe_repeats, (["vip"], ["vip", "db"], ["vip", "vip"], ["vip", "db", "vip"])),)
     ('', '', ' (twice)', ' (vip twice)')
     """
     counts = Counter(names)
@@ -223,8 +223,8 @@ def often(names: Iterable[str]) -> str:
     return f" ({times(counts.total()) if len(counts) == 1 else listing(more)})" if more else ""
 
 
-def remedy(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
-    """What to do about fencing devices, single operations, and failures that all have the same simple reason."""
+def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
+    """Return the advice for fencing devices, single operations, and failures with the same simple reason."""
     if fences:
         return DEVICE
     if all(reason.startswith("not installed") for reason in reasons):
@@ -243,8 +243,8 @@ def _short(reason: str, most: int = LONGEST) -> str:
     return text if len(text) <= most else f"{text[: most - 1].rstrip()}…"
 
 
-def episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:
-    """The failures of a sort, by node and episode."""
+def group_episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:
+    """Group the selected failures by node and episode."""
     by_node: dict[str, list[list[Failure]]] = {}
     for failure in filter(wanted, find_failures(store)):
         groups = by_node.setdefault(failure.node, [])

@@ -29,8 +29,8 @@ TOTAL = re.compile(r"(?:(\d+)min )?(\d+(?:\.\d+)?)(m?s)\.?$")  # `2.1s (kernel) 
 _requests, _boots = index_by_time(REQUESTS), index_by_time(BOOTS)
 
 
-class Outside(NamedTuple):
-    """A start or stop of a resource's unit that was not the cluster's."""
+class OutsideAction(NamedTuple):
+    """A start or stop of a resource's systemd unit that the cluster did not ask for."""
 
     resource: str
     unit: str
@@ -40,7 +40,7 @@ class Outside(NamedTuple):
     at_boot: bool = False
 
 
-def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[str], at: float) -> Outside | None:
+def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[str], at: float) -> OutsideAction | None:
     """Return a start outside the cluster of one of the resources, whose unit still ran at a time."""
     for resource, node, steps in _list_steps(store, resources, nodes, at - LOOK_BACK_S, at):
         is_running = steps[-1].kind in ("unit.starting", "unit.started")
@@ -51,18 +51,18 @@ def find_outside_start(store: Store, resources: Iterable[str], nodes: Iterable[s
         spans = [*map(_span_boot, [row for row in boots if row.duration] or boots)]  # systemd's own are exact
         if not any(start.ts < _span_boot(row)[0] <= at for row in boots):
             at_boot = any(began <= start.ts <= ended for began, ended in spans)
-            return Outside(resource, start.unit, node, start.ts, start.id, at_boot)
+            return OutsideAction(resource, start.unit, node, start.ts, start.id, at_boot)
     return None
 
 
-def find_outside_stop(store: Store, resources: Iterable[str], node: str, at: float) -> Outside | None:
+def find_outside_stop(store: Store, resources: Iterable[str], node: str, at: float) -> OutsideAction | None:
     """Return a stop outside the cluster of one of the resources, shortly before a monitor failed."""
     for resource, _, steps in _list_steps(store, resources, [node], at - NOTICED_S, at):
         # The cluster's own stop follows the failure at once, and may carry the same second.
         earlier = [row for row in steps if row.ts + row.ts.is_integer() <= at]
         last = next((row for row in reversed(earlier) if row.kind in ("unit.stopping", "unit.started")), None)
         if last and last.kind == "unit.stopping" and not _was_requested(store, resource, "stop", last):
-            return Outside(resource, last.unit, node, last.ts, last.id)
+            return OutsideAction(resource, last.unit, node, last.ts, last.id)
     return None
 
 

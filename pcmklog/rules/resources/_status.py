@@ -16,7 +16,7 @@ from pcmklog.rules.engine.status import (
     status_candidate,
     status_finding,
 )
-from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, mark_declared, often, remedy
+from pcmklog.rules.resources._operations import EPISODE, PLACES, PROBED, choose_advice, describe_repeats, mark_declared
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.failures import DECLARED, SIMULATED
 from pcmklog.state.resources.mounts import can_be_busy
@@ -90,7 +90,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         place = PLACES.get(first.action, "on")
     where = f" {place} {node}" if node else ""
     when = f" at {clock(first.ts)}" if first.ts is not None else ""
-    count = often(name for name, _ in dict.fromkeys((fact.name, fact.ts) for fact in episode))
+    count = describe_repeats(name for name, _ in dict.fromkeys((fact.name, fact.ts) for fact in episode))
     reason = next(filter(None, map(_reason, episode)), "")
     fences = all(is_fence_device(store, fact.name) for fact in episode)
     busy = all(fact.action == "stop" and can_be_busy(store, fact.name, _reason(fact)) for fact in episode)
@@ -104,7 +104,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
         nodes=(node,) if node else (),
         explanation=PROBED if first.action == "probe" else "",
-        advice=remedy(results, [fact.action for fact in episode], fences=fences, busy=busy),
+        advice=choose_advice(results, [fact.action for fact in episode], fences=fences, busy=busy),
         confidence=CONFIDENCE,
         extra={"resource": first.name},
         resources=resources,

@@ -29,7 +29,7 @@ from pcmklog.database.rows import make_row
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, group_episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS
@@ -40,14 +40,14 @@ SOON = 10.0  # seconds in which the scheduler reacts
 
 @rule("RSC801", "stop-failed", "critical", reads=READS)
 def stop_failed(store: Store) -> Iterator[Finding]:
-    """Stops that failed, by node."""
+    """Report the stops that failed, by node."""
     waiting = (
         one
         for one in list_fencing_episodes(store)
         if not (one.successes or one.failures or one.select_lines(ATTEMPT_KINDS))
     )
     planned = TimeIndex.with_undated(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
-    for episode in episodes(store, lambda failure: failure.task == "stop"):
+    for episode in group_episodes(store, lambda failure: failure.task == "stop"):
         found, at = episode.finding(), episode.at or 0.0
         if planned.has(episode.node, at, at + SOON):
             then = "the node was to be fenced, and the result is not in this log"
@@ -56,6 +56,6 @@ def stop_failed(store: Store) -> Iterator[Finding]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Stops that failed, and services that rgmanager could not stop."""
+    """Report failed stops, and services that rgmanager could not stop."""
     yield from failed_operations(store, lambda fact: fact.action == "stop")
     yield from abandoned_resources(store, ("clustat",), "{name} failed and could not be stopped", "rgmanager-gave-up")

@@ -31,7 +31,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, group_episodes
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED, find_failures
 from pcmklog.store import Store
@@ -42,8 +42,8 @@ TASKS = {"start", "promote", "demote", "migrate_to", "migrate_from", "reload", "
 
 @rule("RSC802", "start-failed", "error", reads=(*READS, "ha.service_failed"))
 def start_failed(store: Store) -> Iterator[Finding]:
-    """Starts that failed, by node."""
-    for episode in episodes(store, lambda failure: failure.task in TASKS and not failure.timed_out):
+    """Report the starts that failed, by node."""
+    for episode in group_episodes(store, lambda failure: failure.task in TASKS and not failure.timed_out):
         yield episode.finding()
     yield from _given_up(store)
 
@@ -70,7 +70,7 @@ def _given_up(store: Store) -> Iterator[Finding]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Starts, promotions and migrations that failed, and guests that Proxmox HA gave up on."""
+    """Report failed starts, promotions and migrations, and guests that Proxmox HA gave up on."""
     yield from failed_operations(
         store, lambda fact: fact.action not in ("stop", "monitor", "probe", DECLARED) and not timed_out(fact)
     )

@@ -30,7 +30,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
-from pcmklog.rules.resources._operations import READS, episodes, mark_declared, often
+from pcmklog.rules.resources._operations import READS, describe_repeats, group_episodes, mark_declared
 from pcmklog.rules.resources._outside import find_outside_stop
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED
@@ -39,8 +39,10 @@ from pcmklog.store import Store
 
 @rule("RSC803", "monitor-failed", "error", reads=READS)
 def monitor_failed(store: Store) -> Iterator[Finding]:
-    """Monitors that failed, by node."""
-    for episode in episodes(store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out):
+    """Report the monitors that failed, by node."""
+    for episode in group_episodes(
+        store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out
+    ):
         finding = episode.finding()
         stop = None if finding.at is None else find_outside_stop(store, finding.resources, episode.node, finding.at)
         if stop:
@@ -53,13 +55,13 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
                 variant="stopped-outside",
             )
         yield finding
-    for episode in episodes(store, lambda failure: failure.task == DECLARED):
-        count = often(failure.rsc for failure in episode.failures)
+    for episode in group_episodes(store, lambda failure: failure.task == DECLARED):
+        count = describe_repeats(failure.rsc for failure in episode.failures)
         yield mark_declared(episode.finding(), f" {episode.failures[0].when}{count}")
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Monitors and probes that failed, and resources in the state FAILED."""
+    """Report failed monitors and probes, and resources in the state FAILED."""
     yield from failed_operations(
         store, lambda fact: fact.action in ("monitor", "probe", DECLARED) and not timed_out(fact)
     )

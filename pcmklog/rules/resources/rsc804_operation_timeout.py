@@ -22,18 +22,18 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.resources._operations import READS, episodes
+from pcmklog.rules.resources._operations import READS, group_episodes
 from pcmklog.rules.resources._status import failed_operations, timed_out
 from pcmklog.store import Store
 
 
 @rule("RSC804", "operation-timeout", "error", reads=READS)
 def operation_timeout(store: Store) -> Iterator[Finding]:
-    """Operations other than stops that timed out, by node."""
-    for episode in episodes(store, lambda failure: failure.timed_out and failure.task != "stop"):
+    """Report the operations other than stops that timed out, by node."""
+    for episode in group_episodes(store, lambda failure: failure.timed_out and failure.task != "stop"):
         yield episode.finding()
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Operations other than stops that timed out."""
+    """Report the operations other than stops that timed out."""
     return failed_operations(store, timed_out)

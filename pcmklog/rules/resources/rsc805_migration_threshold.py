@@ -42,7 +42,7 @@ order by 2, 1
 
 @rule("RSC805", "migration-threshold", "warning", reads=("resource.banned", "transition.calculated"))
 def migration_threshold(store: Store) -> Iterator[Finding]:
-    """The bans of each node."""
+    """Report, for each node, the resources that their fail count bans from it."""
     for row in store.rows(QUERY):
         own = (f.ts for f in find_failures(store) if f.node == row.node and f.is_time_read and f.ts is not None)
         is_new = row.first is None or any(abs(row.first - ts) <= REACTION_S for ts in own)

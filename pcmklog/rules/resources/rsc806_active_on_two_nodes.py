@@ -68,7 +68,7 @@ order by t.n, e.kind desc, e.ts, e.id
     reads=("resource.active_twice", "transition.calculated", "heartbeat.started"),
 )
 def active_on_two_nodes(store: Store) -> Iterator[Finding]:
-    """What the schedulers say within a minute is one."""
+    """Report resources that were active on two nodes; what the schedulers say within a minute is one finding."""
     groups: list[list[Row]] = []
     for row in store.rows(TOLD):
         last = groups[-1][-1].ts if groups else None

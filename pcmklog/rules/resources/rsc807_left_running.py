@@ -63,7 +63,7 @@ _modes = make_run_lookup(MODE)
     reads=("controller.resources_active_at_stop", "controller.stop_requested", "pacemakerd.stopping"),
 )
 def left_running(store: Store) -> Iterator[Finding]:
-    """Stops at whose end resources ran on."""
+    """Report the shutdowns after which resources ran on."""
     for row in store.rows(QUERY):
         what = listing(row.resources or []) or "resources"
         own = [event for event in (row.stopping_event, row.ended_event) if event is not None]

@@ -49,7 +49,7 @@ without one, I/O stays frozen after the loss of a link."""
     "RSC809", "drbd-split-brain", "critical", reads=("drbd.split_brain", "drbd.split_brain_resolved", "drbd.connection")
 )
 def drbd_split_brain(store: Store) -> Iterator[Finding]:
-    """What both sides report of one device is one finding."""
+    """Report each split brain of DRBD; what both sides log about one device is one finding."""
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(TOLD):
         mine = groups.setdefault(name_volume(row.device), [])

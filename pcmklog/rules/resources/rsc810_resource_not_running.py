@@ -51,7 +51,7 @@ NAMED = 4
 
 @rule("RSC810", "resource-not-running", "error")
 def resource_not_running(store: Store) -> Iterator[Finding]:
-    """What the CIB explains first, then what only status output shows."""
+    """Report resources that do not run: first those that the CIB explains, then those in status output."""
     blockages = find_blockages(store)
     yield from filter(None, (report_blockage(store, blockage) for blockage in blockages))
     yield from report_unmanaged_deaths(store)
@@ -70,7 +70,7 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
             continue
         new = [
             fact
-            for fact in down(facts)
+            for fact in find_stopped_resources(facts)
             if told.isdisjoint((fact.name, strip_instance(fact.name))) and not _elsewhere(fact, running)
         ]
         told.update(fact.name for fact in new)
@@ -125,8 +125,8 @@ def _unrecovered(store: Store) -> Iterator[Finding]:
         )
 
 
-def down(facts: list[Stated]) -> list[Stated]:
-    """The resources that run nowhere although they should; instances of a clone (`vip:0`) are one resource."""
+def find_stopped_resources(facts: list[Stated]) -> list[Stated]:
+    """Return the resources that run nowhere although they should; the instances of a clone count as one."""
     resources = [fact for fact in facts if fact.subject == "resource"]
     up = {strip_instance(fact.name) for fact in resources if fact.state not in DOWN or fact.node}
     failed = {strip_instance(fact.name) for fact in facts if fact.subject == "operation"}

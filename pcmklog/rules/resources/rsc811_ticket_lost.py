@@ -33,7 +33,7 @@ BEFORE = 120.0  # seconds in which the requests went unanswered
 
 @rule("RSC811", "ticket-lost", "error", reads=("ticket.lost", "ticket.granted"))
 def ticket_lost(store: Store) -> Iterator[Finding]:
-    """What one node says within a minute."""
+    """Report lost tickets; what one node logs within a minute is one finding."""
     alone = list(store.events("ticket.not_answered"))
     for node, lost in group_episodes(store.events("ticket.lost"), EPISODE):
         at = lost[0].ts

@@ -57,7 +57,7 @@ MILD_STATES = ("cut off", "behind")
 
 @rule("RSC812", "drbd-unavailable", "error", reads=(*LOST, "drbd.connection", "drbd.refused"))
 def drbd_unavailable(store: Store) -> Iterator[Finding]:
-    """One finding for each node, resource and episode, quorum and disks apart."""
+    """Report DRBD without quorum or disks, once for each node, resource and episode."""
     gained = list(store.events("drbd.quorum_gained"))
     down = [event for event in store.events("drbd.connection") if event.fields.get("to") == "Disconnecting"]
     groups: dict[tuple[str | None, str, bool], list[list[Event]]] = {}
@@ -170,7 +170,7 @@ def _finding(name: str, episode: Sequence[Event], gained: Sequence[Event] | None
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Copies that had no quorum, disk or connection, or were not up to date; those with one trouble are one finding."""
+    """Report copies without quorum, disk or connection, or not up to date, grouped by their trouble."""
     devices = _resources_of_devices(store)
     groups: dict[tuple[int, str, str, str], list[Stated]] = {}
     for fact in facts_about(store, "replica", *COPY_STATES):
