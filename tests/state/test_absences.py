@@ -154,3 +154,20 @@ def test_a_node_that_started_its_cluster_software_after_the_boot_and_stays_alone
     for name, lines, state in (("corosync", node2, "booted"), ("both", [*node2, started], "separated")):
         store = load_syslog(tmp_path / name, node1=FENCING_OF_NODE2, node2=lines)
         assert find_node_states(store)["node2"].state == state
+
+
+def test_a_fencing_with_the_id_of_one_that_succeeded_long_before_is_another(tmp_path):
+    def fence(minute):
+        done = (
+            "Operation 'reboot' targeting node2 by node1 for pacemaker-controld.85@node1: OK (complete) | id=xxxxxxxx"
+        )
+        return [
+            f"{minute}:00 pacemaker-fenced[81]: notice: Requesting peer fencing (reboot) targeting node2",
+            f"{minute}:03 pacemaker-fenced[81]: notice: {done}",
+        ]
+
+    store = load_syslog(tmp_path, node1=[*fence("01"), *fence("31")])
+    assert [(row.outcome, row.ended - TEN) for row in store.table("fencing")] == [
+        ("succeeded", 63),
+        ("succeeded", 1863),
+    ]

@@ -129,6 +129,12 @@ class Request:
         if row.kind in (*SUCCESS_KINDS, *FAILURE_KINDS):
             self.closed = row.ts
 
+    def was_done_before(self, row: FencingLine) -> bool:
+        """Return whether a line asks for a fencing long after this one succeeded, so that it cannot be about it."""
+        if row.kind not in REQUEST_KINDS or row.ts is None or self.closed is None:
+            return False
+        return row.ts - self.closed >= MAX_GAP_S and self.is_done
+
     def is_continued_by(self, row: FencingLine) -> bool:
         """Return whether a line without an operation id is about this request."""
         last = self.rows[-1].ts
@@ -205,7 +211,8 @@ def _find_request(known: list[Request], row: FencingLine) -> Request | None:
     if row.operation:
         same = next((request for request in reversed(known) if request.operation == row.operation), None)
         free = known[-1] if not known[-1].operation and known[-1].is_continued_by(row) else None
-        return same or free
+        # Ids repeat in logs whose owner has replaced them by a constant.
+        return free if same is None or (free and same.was_done_before(free.rows[0])) else same
     return known[-1] if known[-1].is_continued_by(row) else None
 
 
