@@ -25,8 +25,8 @@ def list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
             None if shown is None else clock.estimate(shown, own)
             for shown, own in zip(local_times, (chunk.first_zone, chunk.last_zone), strict=True)
         )
-        wide = clock.swing_s + max(clock.measure_ambiguity(shown) for shown in local_times if shown is not None) + slack
         if ends := [end for end in (first, last) if end is not None]:
+            wide = clock.swing_s + max(clock.measure_ambiguity(one) for one in local_times if one is not None) + slack
             yield add_columns(
                 chunk, above=log.first_line - 1, path=log.path, format=log.format, node=log.node,
                 base_year=log.base_year, slack=wide, first_local_time=coalesce(*local_times),
