@@ -21,7 +21,7 @@ def open_questions(*commands):
         {"question": f"Question {n}?", "verdict": "unknown", "text": "Not in this log.", "collect": command}
         for n, command in enumerate(commands, 1)
     ]
-    return [{"title": "node2 was lost at 10:00:00", "answers": answers}]
+    return [{"kind": "node", "node": "node2", "title": "node2 was lost at 10:00:00", "answers": answers}]
 
 
 def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):

@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import Finding, Section
+from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
@@ -150,9 +151,12 @@ def _clocks(store: Store) -> Iterator[MissingInput]:
 
 
 def _answers(store: Store, questions: Sequence[Section]) -> Iterator[MissingInput]:
-    """What would answer the open questions: one entry for all of a case that the same logs answer."""
+    """What would answer the open questions: one entry for all of a case that the same logs answer.
+
+    No command can ask for the logs of a node of which only the id is known.
+    """
     ranges: list[LogRequest] = []
-    for case in questions:
+    for case in (one for one in questions if one["kind"] != "node" or is_valid("node", one["node"])):
         asked: dict[str, list[Section]] = {}
         for answer in case["answers"]:
             if answer["verdict"] == "unknown" and answer["collect"]:

@@ -67,7 +67,8 @@ def _describe_absent(
     if absence.booted is not None:
         since = absence.booted - REBOOT_S
         runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
-        is_alone = all(runs) and node in group_intervals(store, "members")
+        views = (view for view in group_intervals(store, "members").get(node, ()) if view.since >= since)
+        is_alone = all(runs) and any(view.value == node for view in views)
         return NodeState(node, "separated" if is_alone else "booted", absence)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
