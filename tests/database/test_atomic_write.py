@@ -189,7 +189,7 @@ def test_closed_streams_and_limits_are_one_sentence(command, status, said):
 def test_without_a_temporary_folder_a_sentence_says_so(tmp_path):
     script = "import tempfile, runpy; "
     script += "tempfile._candidate_tempdir_list = lambda: ['/nowhere']; "
-    script += "runpy.run_module('pcmklog')"
+    script += "runpy.run_module('pcmklog', run_name='__main__')"
     done = subprocess.run(
         [sys.executable, "-c", script, "lines", str(SAMPLE)], capture_output=True, text=True, check=False, cwd=tmp_path
     )

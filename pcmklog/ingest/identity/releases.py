@@ -92,7 +92,7 @@ def narrow_releases(
     """Return the releases that have all the wordings, or nearly all of them if no release has them all.
 
     >>> narrow_releases([[((1, 1, 7), (1, 1, 9))], [((1, 1, 8), (2, 0, 5))]], (1, 0, 0), (3, 0, 2))
-    Range(low='1.1.8', high='1.1.9', against=0)
+    ReleaseRange(low='1.1.8', high='1.1.9', against=0)
     """
     points = sorted({end for known in wordings for range_ in known for end in range_})
     if not points:

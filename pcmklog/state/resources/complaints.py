@@ -45,7 +45,7 @@ UNANSWERED = Query(
 with output as (
   select o.event as id, o.observer as node, o.name as rsc, o.task, coalesce(e.fields->>'text', e.text) as said,
     (e.fields->>'node') is not null as is_repeated
-  from resource_operation o join event e on e.id = o.event
+  from resource_operation o join event e on e.id = o.event and e.kind = 'process.said'
   -- a probe may find that a resource is not installed
   where o.stage = 'output' and o.observer is not null and (o.task <> 'probe' or (e.fields->>'op_key') is null)
 ), complaint as (

@@ -21,6 +21,7 @@ from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
+from tests.support.report_shape import finish
 from tests.support.reports import sample_report
 
 BUNDLES = ROOT / "sample_logs/bundles"
@@ -103,7 +104,7 @@ def test_address_of_a_folded_finding_opens_it(browser):
     ]
     seen = driven(
         browser,
-        html.render(report),
+        html.render(finish(report)),
         """
     location.hash = 'SYS956-12'; await new Promise((done) => setTimeout(done, 100));
     seen.active = document.activeElement.id; seen.open = document.activeElement.parentElement.open;
