@@ -31,7 +31,7 @@ class Matcher(Protocol):
 class HyperscanMatcher:
     """The fast engine; hyperscan reports the end of each occurrence.
 
-    In much text it looks for the beginnings of literals (`rare.py`), and their rest is compared: the hits are the same.
+    In much text it looks for the beginnings of literals (`rare_windows.py`) and compares the rest: the same hits.
     """
 
     def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = ()) -> None:

@@ -96,7 +96,7 @@ def test_the_page_of_a_rule_lists_all_its_detectors():
     assert all(kind in page for entry in table.lines for kind in entry.pattern.kinds)
     assert all(f"{entry.subject}: {entry.state}" in page for entry in table.statuses)
     assert "guests that Proxmox HA gave up on" in page
-    assert "Starts that failed, by node" in page
+    assert "Report the starts that failed, by node" in page
 
 
 WHOLE_RULE = """code = "ZZZ001"
