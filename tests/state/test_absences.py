@@ -1,5 +1,7 @@
 """The table `absence`, and that questions, fail-overs and the state at the end agree with it."""
 
+from pcmklog import pipeline
+from pcmklog.rule import chosen, rules
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.presence import find_node_states
@@ -171,3 +173,16 @@ def test_a_fencing_with_the_id_of_one_that_succeeded_long_before_is_another(tmp_
         ("succeeded", 63),
         ("succeeded", 1863),
     ]
+
+
+def test_a_syslog_that_starts_just_after_corosync_shows_no_second_reset(tmp_path):
+    lines = [
+        "00:00 corosync[40]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        "00:01 pacemakerd[60]: notice: Starting Pacemaker 2.1.5",
+        "00:10 corosync[40]: [QUORUM] Members[2]: 1 2",
+        "01:37 corosync[78]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        '01:38 rsyslogd: [origin software="rsyslogd" swVersion="8.2504.0" x-pid="81" x-info="x"] start',
+        "01:39 pacemakerd[100]: notice: Starting Pacemaker 2.1.5",
+    ]
+    found = pipeline.find(load_syslog(tmp_path, node2=lines), chosen(rules(), ["ORD109"]))
+    assert [round(finding.at - TEN) for finding in found] == [10]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from math import inf
+from math import inf, nextafter
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
@@ -139,6 +139,8 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
     boots = [add_columns(boot, id=boot.event) for boot in store.table("boot") if boot.event not in users]
     begun, booted = TimeIndex(store.events("corosync.started")), TimeIndex(boots)
     for boot in (boot for boot in boots if boot.ts is not None):
+        if boot.last is not None and begun.has(boot.node, nextafter(boot.last, inf), nextafter(boot.ts, -inf)):
+            continue  # Corosync was up before syslog: its start stands for this boot
         said = load_event_times(store)[boot.node].first(["messaging"], boot.ts)
         if said is None or begun.has(boot.node, boot.ts, said + 1):  # its first word comes with a start of it
             yield boot.ts, boot.node, boot.event
