@@ -11,6 +11,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
+from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -42,7 +43,7 @@ def _list_services(
     for incident in incidents:
         failed = (strip_instance(name) for one in incident.findings for name in by_id[one].resources)
         for name in (*(row.resource for row in incident.outages), *failed):
-            if name in services and services[name].form not in ("fencing", "connection"):
+            if name in services and services[name].form not in NO_SERVICES:
                 affected.setdefault(name, {})[incident.id] = None
     faults = {(row.resource, row.began) for one in incidents for row in one.outages}
     requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}

@@ -14,6 +14,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.model import Evidence, Finding, Line
+from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.store import Store
 
 MAX_DIAGNOSED = 10
@@ -54,7 +55,7 @@ def _explain_cluster(
     for state in find_end_states(store, own, by_id):
         for name in state.incidents:
             states[name].append(state)
-    services = (row for row in store.table("service") if row.form not in ("fencing", "connection"))
+    services = (row for row in store.table("service") if row.form not in NO_SERVICES)
     are_services_logged = any(row.nodes is not None for row in services)
     for incident in own:
         diagnosis = diagnose_incident(store, incident, by_id) if incident.id in diagnosed else None

@@ -1,4 +1,4 @@
-"""Put claims into words.  No other module does, and nothing reads the result again."""
+"""Put claims into words.  Nothing is concluded from the result."""
 
 from __future__ import annotations
 

@@ -14,7 +14,6 @@ from pcmklog.words import join_first
 Row = Mapping[str, Any]
 
 ESTIMATED = ", estimated from its messages"
-STACKS = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
 
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
@@ -104,11 +103,6 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
     if lacks_cib and classify_health(report) != "faulty":
         told += ", but a CIB could not be read"
     return f"{told}: {', '.join(found)}" if found else told
-
-
-def pluralize_severity(name: str, number: int) -> str:
-    """Return the word that follows a number of findings: `critical`, `error` or `errors`."""
-    return name + ("s" if name in {"error", "warning"} and number != 1 else "")
 
 
 def has_no_logs(report: Report) -> bool:
@@ -211,12 +205,6 @@ def _has_pacemaker(report: Report) -> bool:
     return any(get_versions(node).get("pacemaker") for node in get_rows(report, "nodes")) or any(
         process.get("role") in PACEMAKER for process in get_rows(report, "processes")
     )
-
-
-def format_node_stack(node: Row) -> str:
-    """Return the display name of a node's software stack, or `not known`."""
-    named = str(node.get("stack") or "")
-    return OPTIONS.get(STACKS.get(named, 0), OTHERS.get(named, named or "not known"))
 
 
 def format_product_name(named: str) -> str:

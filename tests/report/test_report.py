@@ -329,7 +329,8 @@ def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
 
 
 def test_terminal_needs_neither_jinja2_nor_a_painter() -> None:
-    code = "import sys, pcmklog.report.text, pcmklog.report.json_view; print({'PIL', 'jinja2'} & set(sys.modules))"
+    views = "pcmklog.report.text.summary, pcmklog.report.json_view"
+    code = f"import sys, {views}; print({{'PIL', 'jinja2'}} & set(sys.modules))"
     assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stdout == "set()\n"
 
 

@@ -12,8 +12,6 @@ from pcmklog.report.data.chart import list_memberships
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.words import listing
 
-GRAVE = ("critical", "error")
-
 
 def serialize_verdict(judged: Verdict) -> Section:
     """Convert a verdict to its dictionary in the report."""

@@ -25,8 +25,6 @@ MANY_LANES = 60
 
 INK, QUIET, RULE, PAPER, GROUND = "#1b2129", "#59636f", "#d9dee4", "#ffffff", "#f1f3f5"
 STEPS_S = (0.001, 0.01, 0.1, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600, 43200, 86400)
-SIDES = {"critical": 8, "error": 4, "warning": -4, "info": 0}
-"""Severity -> corners of its mark, 0 a circle, -4 a square on its corner."""
 
 
 class Box(NamedTuple):

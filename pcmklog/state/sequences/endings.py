@@ -19,7 +19,6 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
 
 TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
 ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
-ORDERLY_STOP_S = 2.0  # seconds after its own last words in which a loss is the end of an orderly stop
 FATAL = re.compile(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
 SIGABRT = 6
 
