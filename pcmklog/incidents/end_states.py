@@ -9,9 +9,9 @@ from pcmklog.incidents.claims import EndState, NodeEndState, ServiceEndState, ci
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.presence import NodeState, find_node_states
-from pcmklog.state.nodes.retired import find_retired_nodes
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.store import Store

@@ -1,7 +1,8 @@
 """What was so, and when.  `derive.py` fills the tables.
 
 sequences/  the runs of daemons, and the startups and shutdowns of each node
-nodes/      membership and quorum; when nodes were lost, booted and rejoined
+membership/ the members of the ring, their links and their votes
+nodes/      when nodes were lost, booted and rejoined
 fencing/    what fencers were asked to do, and what came of it
 resources/  operations, failures, outages, and where each resource runs
 placement/  a CIB as the scheduler reads it

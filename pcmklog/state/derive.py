@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from pcmklog.state.fencing.requests import fill_fencing, read_fencings
 from pcmklog.state.invariants import check_invariants
+from pcmklog.state.membership.members import fill_member_names
+from pcmklog.state.membership.memberships import fill_memberships
 from pcmklog.state.nodes.absences import fill_absences
 from pcmklog.state.nodes.departures import fill_departures
 from pcmklog.state.nodes.intervals import fill_state_intervals
-from pcmklog.state.nodes.members import fill_member_names
-from pcmklog.state.nodes.memberships import fill_memberships
 from pcmklog.state.nodes.operations import fill_operations
 from pcmklog.state.nodes.state_changes import StateChange, add_state_changes, fill_state_changes
 from pcmklog.state.resources.services import fill_services

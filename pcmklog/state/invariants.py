@@ -14,8 +14,8 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.membership.votes import check_quorum_votes
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals, select_intervals
-from pcmklog.state.nodes.votes import check_quorum_votes
 from pcmklog.state.resources.occupancy import DoubleStart, find_double_starts
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration

@@ -1,7 +1,7 @@
 """Memberships: who was in them as the nodes saw it, who came and who went."""
 
-from pcmklog.state.nodes.member_losses import list_member_losses
-from pcmklog.state.nodes.members import map_member_names
+from pcmklog.state.membership.member_losses import list_member_losses
+from pcmklog.state.membership.members import map_member_names
 from tests.support.cluster_logs import LATE, files, ring
 from tests.support.logs import corosync, loaded
 

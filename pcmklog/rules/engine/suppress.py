@@ -11,7 +11,7 @@ from pcmklog.model import Event
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, load_named_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.tables import RESTART, LineEntry
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.resources.complaints import is_from_success
 from pcmklog.store import Store
 

@@ -37,8 +37,8 @@ from pcmklog.rules.resources._operations import group_episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import find_stopped_resources
 from pcmklog.state.config.properties import REACTION_S, prove_fencing_disabled, was_fencing_ever_disabled
 from pcmklog.state.disruptions import find_disruptions
+from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.nodes.departures import judge_losses
-from pcmklog.state.nodes.member_losses import list_unexpected_losses
 from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing

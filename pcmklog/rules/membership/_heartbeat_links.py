@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.nodes.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
+from pcmklog.state.membership.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

@@ -29,7 +29,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.member_losses import list_member_losses, select_losses
+from pcmklog.state.membership.member_losses import list_member_losses, select_losses
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times

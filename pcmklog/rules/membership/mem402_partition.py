@@ -33,7 +33,7 @@ from pcmklog.database.rows import make_row
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.nodes.member_losses import MemberLoss, find_partitions, list_unexpected_losses
+from pcmklog.state.membership.member_losses import MemberLoss, find_partitions, list_unexpected_losses
 from pcmklog.state.status.status_facts import Stated, are_simultaneous, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import clock, listing

@@ -42,9 +42,9 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.nodes.links import list_dead_links
-from pcmklog.state.nodes.member_losses import PlannedStops
-from pcmklog.state.nodes.members import map_member_names
+from pcmklog.state.membership.links import list_dead_links
+from pcmklog.state.membership.member_losses import PlannedStops
+from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once

@@ -36,10 +36,16 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
-from pcmklog.state.nodes.heartbeat import was_never_seen, was_taken_over
-from pcmklog.state.nodes.member_losses import FOREVER, MemberLoss, PlannedStops, find_partitions, list_member_losses
-from pcmklog.state.nodes.members import map_member_names
-from pcmklog.state.nodes.reported_losses import VICTIM_KINDS
+from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
+from pcmklog.state.membership.member_losses import (
+    FOREVER,
+    MemberLoss,
+    PlannedStops,
+    find_partitions,
+    list_member_losses,
+)
+from pcmklog.state.membership.members import map_member_names
+from pcmklog.state.membership.reported_losses import VICTIM_KINDS
 from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing

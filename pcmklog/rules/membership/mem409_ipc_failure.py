@@ -30,8 +30,8 @@ from pcmklog.database.near import has_time_between
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.nodes.member_losses import PlannedStops
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.membership.member_losses import PlannedStops
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store

@@ -24,7 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.members import map_node_ids, resolve_node_ids
+from pcmklog.state.membership.members import map_node_ids, resolve_node_ids
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 

@@ -27,7 +27,7 @@ from itertools import islice
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.member_losses import find_partitions
+from pcmklog.state.membership.member_losses import find_partitions
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 

@@ -30,8 +30,8 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
-from pcmklog.state.nodes.member_losses import PlannedStops, list_unexpected_losses
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.membership.member_losses import PlannedStops, list_unexpected_losses
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.run_index import RunIndex
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs

@@ -31,8 +31,8 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
-from pcmklog.state.nodes.member_losses import PlannedStops
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.membership.member_losses import PlannedStops
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.standing import measure_extent
 from pcmklog.store import Store, once

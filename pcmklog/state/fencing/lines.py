@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field
 from pcmklog.model import Event
-from pcmklog.state.nodes.members import map_node_ids
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.store import Store
 
 _Targeted = tuple[Event, str, str | None]  # with its target, and a reason

@@ -1,1 +1,1 @@
-"""Membership and quorum, and when nodes were lost, booted and rejoined."""
+"""The state of each node: when it was lost, stopped, booted and rejoined."""

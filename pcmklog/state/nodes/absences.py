@@ -14,9 +14,9 @@ from typing import Literal, NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, get_first_field, group_rows, make_row
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
-from pcmklog.state.nodes.memberships import BATCH_ROWS
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock

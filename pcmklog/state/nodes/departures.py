@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.membership.member_losses import list_unexpected_losses
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
-from pcmklog.state.nodes.member_losses import list_unexpected_losses
-from pcmklog.state.nodes.members import map_node_ids
 from pcmklog.store import Row, Store, once
 
 QUORUM_DELAY_S = 2.0  # after a loss, by which the observer knows whether it has quorum

@@ -12,7 +12,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, get_first_field, make_row
-from pcmklog.state.nodes.members import NAMELESS, map_node_ids, resolve_node_ids
+from pcmklog.state.membership.members import NAMELESS, map_node_ids, resolve_node_ids
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Query, Row, Store
 

@@ -20,9 +20,9 @@ from typing import Any, NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.membership.link_losses import find_cut_off
 from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.link_losses import find_cut_off
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.onset import Onset

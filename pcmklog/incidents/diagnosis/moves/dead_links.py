@@ -13,8 +13,8 @@ from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyRed
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Event
 from pcmklog.state.host.activities import Activity
-from pcmklog.state.nodes.link_losses import find_link_loss
-from pcmklog.state.nodes.links import DOWN, DeadLink, list_dead_links
+from pcmklog.state.membership.link_losses import find_link_loss
+from pcmklog.state.membership.links import DOWN, DeadLink, list_dead_links
 
 TAKES_DOWN = re.compile(r"(?:ip(?: -\S+)* l\w* set(?: dev)?|ifconfig) ([\w.-]+) down")
 MAX_FALLS = 40  # that are looked at in one incident

@@ -43,7 +43,7 @@ from pcmklog.state.host.runtime_changes import (
     load_settings,
     names_value,
 )
-from pcmklog.state.nodes.isolation import Isolation, find_isolation, find_last_membership
+from pcmklog.state.membership.isolation import Isolation, find_isolation, find_last_membership
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 

@@ -42,9 +42,9 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
-from pcmklog.state.nodes.retired import find_retired_nodes
 from pcmklog.state.placement.history import load_cib
 from pcmklog.state.resources.blocked import (
     BY_DESIGN,

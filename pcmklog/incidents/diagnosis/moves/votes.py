@@ -9,9 +9,9 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.state.config.config_files import read_files
+from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes, list_node_names
 from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals
-from pcmklog.state.nodes.retired import RetiredNode, find_retired_nodes, list_node_names
 from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.words import listing

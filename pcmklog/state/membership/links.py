@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.model import Event
-from pcmklog.state.nodes.members import map_member_names
+from pcmklog.state.membership.members import map_member_names
 from pcmklog.store import Store, once
 
 DOWN = "knet.link_down"

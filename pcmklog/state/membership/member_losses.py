@@ -11,10 +11,10 @@ from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
-from pcmklog.state.nodes.heartbeat import find_ping_nodes
+from pcmklog.state.membership.heartbeat import find_ping_nodes
+from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
+from pcmklog.state.membership.reported_losses import list_reported_losses
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.members import NAMELESS, map_member_names, resolve_node_ids
-from pcmklog.state.nodes.reported_losses import list_reported_losses
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
