@@ -18,8 +18,8 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.host.activities import Activity, read_activities
-from pcmklog.state.host.command_kinds import is_command_of_kind
-from pcmklog.state.host.commands import changes_cluster
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.failures import find_failures

@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim, Basis, CommandRun, ConfigurationC
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activities import Activity, read_activities
-from pcmklog.state.host.commands import changes_cluster
+from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store
 
 MAX_EDITS = 2  # of a change, whose names are looked for in commands

@@ -12,9 +12,9 @@ from pcmklog.incidents.diagnosis.footprints import load_footprints
 from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding
-from pcmklog.state.host.command_effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
-from pcmklog.state.host.substitutions import parse_substitution
 from pcmklog.store import Store
 from pcmklog.words import listing
 

@@ -50,7 +50,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.state.host.activities import read_activities
-from pcmklog.state.host.measurements import read_measurements
+from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.store import Store
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.subjects import RUNNING
-from pcmklog.state.host.command_effects import is_within
+from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store

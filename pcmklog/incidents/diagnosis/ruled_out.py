@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.incidents.claims import AnyClaim, HostRecorded, KernelFaultsAbsent, LogSpan, cite
 from pcmklog.incidents.diagnosis.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.state.host.measurements import read_measurements
+from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.store import Query, Row, Store
 
 KERNEL_TROUBLE = {

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.reasons import classify_reason
-from pcmklog.state.host.command_effects import ON_NAMES, Effect, is_within
-from pcmklog.state.host.sweeps import may_sweep
+from pcmklog.state.host.commands.effects import ON_NAMES, Effect, is_within
+from pcmklog.state.host.commands.sweeps import may_sweep
 
 NAMED_PARTS = {
     "masked": "unit",

@@ -15,7 +15,7 @@ from pcmklog.incidents.story.new_lines import NewLine, Span, find_new_lines
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.activities import read_activities
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.host.commands import READING
+from pcmklog.state.host.commands.logged import READING
 from pcmklog.state.host.jobs import read_job_runs
 from pcmklog.store import Store
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
-from pcmklog.state.host.commands import CONFIGURE, Command, changes_cluster, read_commands
+from pcmklog.state.host.commands.logged import CONFIGURE, Command, changes_cluster, read_commands
 from pcmklog.store import Store, once
 
 __all__ = ["Command", "find_changing_command", "list_changing_commands"]

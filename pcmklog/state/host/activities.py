@@ -7,7 +7,7 @@ from itertools import chain
 from math import inf
 
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.commands import CONFIGURE, FOLDER, Command, changes_cluster, read_commands
+from pcmklog.state.host.commands.logged import CONFIGURE, FOLDER, Command, changes_cluster, read_commands
 from pcmklog.state.host.logged_activities import read_logged_activities
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.packages import read_package_changes

@@ -5,9 +5,10 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog.parsers.timestamps.finder import DAY_S
-from pcmklog.state.host import chrony, counters, machine_history, sar
+from pcmklog.state.host import machine_history
 from pcmklog.state.host.logs.search import find_outputs
 from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.host.measurements import chrony, counters, sar
 from pcmklog.store import Store
 
 OUTPUTS = (

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.command_effects import Effect, list_script_effects
+from pcmklog.state.host.commands.effects import Effect, list_script_effects
 from pcmklog.state.host.jobs import JobRun, read_job_runs
 from pcmklog.state.host.peer_files import MAX_FILE_BYTES, read_etc_files
 from pcmklog.store import Row, Store, once

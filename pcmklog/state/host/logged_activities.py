@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.commands import decode_audit_value
+from pcmklog.state.host.commands.logged import decode_audit_value
 from pcmklog.state.host.logs.search import Hit
 from pcmklog.state.host.logs.service_logs import select_service_logs
 from pcmklog.state.host.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks

@@ -12,7 +12,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.host.commands import FOLDER, read_commands
+from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
 from pcmklog.state.resources.resource_units import AGENTS, MAX_DEATHS, UNIT_CLASSES
 from pcmklog.state.sequences.coverage import find_coverage

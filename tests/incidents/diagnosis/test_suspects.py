@@ -6,7 +6,7 @@ from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
 from pcmklog.incidents.diagnosis.suspects import list_suspects
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.command_effects import list_effects
+from pcmklog.state.host.commands.effects import list_effects
 
 NEEDS = [
     Need("agent", "/usr/lib/ocf/resource.d/acme/shop"),

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.command_effects import is_undone, list_effects
+from pcmklog.state.host.commands.effects import is_undone, list_effects
 
 
 def read(command):

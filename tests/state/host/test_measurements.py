@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.state.host.measurements import read_measurements
+from pcmklog.state.host.measurements.gather import read_measurements
 from tests.support.logs import loaded
 from tests.support.surroundings import NODES, NOON
 

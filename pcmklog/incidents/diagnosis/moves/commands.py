@@ -26,7 +26,7 @@ from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject, find
 from pcmklog.model import Finding
 from pcmklog.state.config.origins import find_origin, select_edits
 from pcmklog.state.host.activities import Activity, read_activities
-from pcmklog.state.host.command_kinds import is_command_of_kind, list_paths
+from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
 SESSION_S = 120.0  # from the begin of a command to its effect, where that takes a while

@@ -19,7 +19,7 @@ from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout, find_i
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.activities import Activity
-from pcmklog.state.host.command_kinds import is_command_of_kind
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.state.resources.failures import find_failures

@@ -30,7 +30,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.command_effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
 from pcmklog.state.host.job_effects import JobEffect, list_job_effects, list_last_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.tables import list_runs

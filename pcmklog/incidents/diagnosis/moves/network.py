@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.timeouts import find_interval
 from pcmklog.state.host.activities import Activity
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.bound_addresses import list_bound_addresses
-from pcmklog.state.host.command_kinds import is_command_of_kind, list_paths
+from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Store

@@ -31,8 +31,7 @@ from pcmklog.rules.engine import causes
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.bound_addresses import list_bound_addresses
-from pcmklog.state.host.peer_files import FileLine, compare_peer_files, read_etc_files
-from pcmklog.state.host.runtime_changes import (
+from pcmklog.state.host.commands.runtime_changes import (
     FIREWALL_UNIT,
     LostChange,
     Reboot,
@@ -43,6 +42,7 @@ from pcmklog.state.host.runtime_changes import (
     load_settings,
     names_value,
 )
+from pcmklog.state.host.peer_files import FileLine, compare_peer_files, read_etc_files
 from pcmklog.state.membership.isolation import Isolation, find_isolation, find_last_membership
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store

@@ -17,8 +17,8 @@ from pcmklog.model import Line
 from pcmklog.state.host.boots.unit_jobs import name_mount, select_jobs
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.command_kinds import is_command_of_kind
-from pcmklog.state.host.commands import FOLDER
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import FOLDER
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.invariants import list_breaches
 from pcmklog.state.resources.resource_units import map_units

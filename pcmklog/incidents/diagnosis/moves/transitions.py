@@ -25,8 +25,8 @@ from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Lin
 from pcmklog.incidents.diagnosis.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.host.command_kinds import is_command_of_kind
-from pcmklog.state.host.commands import changes_cluster
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store

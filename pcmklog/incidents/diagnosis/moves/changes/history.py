@@ -17,7 +17,7 @@ from pcmklog.incidents.diagnosis.ties import names_any
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.values import HIDDEN
-from pcmklog.state.host.command_effects import read_effects
+from pcmklog.state.host.commands.effects import read_effects
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Row, Store

@@ -16,9 +16,9 @@ from pcmklog.incidents.diagnosis.questions import Link
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects import OLD_FILE, PACKAGE_SUFFIX
 from pcmklog.state.host.activities import Activity
-from pcmklog.state.host.command_effects import Effect, is_within, read_effects
-from pcmklog.state.host.command_kinds import is_command_of_kind
-from pcmklog.state.host.substitutions import parse_substitution
+from pcmklog.state.host.commands.effects import Effect, is_within, read_effects
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.store import Store
 
 ACCOUNT = re.compile(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")

@@ -1,4 +1,4 @@
-"""Tell what a typed command does, by `command_kinds.toml`."""
+"""Tell what a typed command does, by `kinds.toml`."""
 
 from __future__ import annotations
 
@@ -24,5 +24,5 @@ def list_paths(command: str) -> list[str]:
 
 @cache
 def _compile_kind(kind: str) -> re.Pattern[str]:
-    table = packaged.table("pcmklog.state.host", "command_kinds.toml")
+    table = packaged.table("pcmklog.state.host.commands", "kinds.toml")
     return re.compile("|".join(table[kind]).replace("<unit tool>", table["unit_tool"]))

@@ -1,4 +1,4 @@
-"""What the logged commands did to which path, unit, package, account or link, by `command_effects.toml`.
+"""What the logged commands did to which path, unit, package, account or link, by `effects.toml`.
 
 A log has a command and not its result, so an effect is what the command does if it succeeds.
 """
@@ -225,4 +225,4 @@ def _index_entries() -> Mapping[str, list[Mapping[str, Any]]]:
 
 @cache
 def _load_table() -> Mapping[str, Any]:
-    return packaged.table("pcmklog.state.host", "command_effects.toml")
+    return packaged.table("pcmklog.state.host.commands", "effects.toml")

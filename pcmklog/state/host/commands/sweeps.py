@@ -8,7 +8,7 @@ import shlex
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
-from pcmklog.state.host.command_effects import Effect, is_within
+from pcmklog.state.host.commands.effects import Effect, is_within
 
 SOCKET = re.compile(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
 NAME_TESTS = ("-name", "-iname", "-path", "-ipath", "-wholename")

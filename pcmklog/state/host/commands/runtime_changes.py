@@ -15,7 +15,7 @@ from typing import NamedTuple
 from pcmklog import packaged
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
-from pcmklog.state.host.command_effects import Effect, list_commands, read_effects
+from pcmklog.state.host.commands.effects import Effect, list_commands, read_effects
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store, once
 
@@ -134,4 +134,6 @@ def _read_commands(store: Store) -> list[Effect]:
 @cache
 def load_settings() -> list[Setting]:
     """Return the entries of the table."""
-    return [Setting(**entry) for entry in packaged.table("pcmklog.state.host", "runtime_changes.toml")["change"]]
+    return [
+        Setting(**entry) for entry in packaged.table("pcmklog.state.host.commands", "runtime_changes.toml")["change"]
+    ]

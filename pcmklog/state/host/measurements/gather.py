@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from pcmklog.state.host.chrony import measure_clock
-from pcmklog.state.host.counters import measure_bonds, measure_corosync
-from pcmklog.state.host.measurement import Measurement
-from pcmklog.state.host.sar import measure_load
+from pcmklog.state.host.measurements.chrony import measure_clock
+from pcmklog.state.host.measurements.counters import measure_bonds, measure_corosync
+from pcmklog.state.host.measurements.measurement import Measurement
+from pcmklog.state.host.measurements.sar import measure_load
 from pcmklog.store import Store
 
 __all__ = ["Measurement", "read_measurements"]
