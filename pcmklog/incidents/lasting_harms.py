@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input, load_placement
-from pcmklog.state.resources.strays import list_strays
+from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Store, once
 from pcmklog.words import listing
 

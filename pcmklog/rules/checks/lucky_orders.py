@@ -25,7 +25,7 @@ from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_cha
 from pcmklog.state.host.inventory import Inventory, find_inventory
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.placement.needs import list_provided
-from pcmklog.state.resources.resource_units import map_units
+from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 

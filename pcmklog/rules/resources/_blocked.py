@@ -12,8 +12,8 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.blocked import DISPLACED, SLACK_S, Blockage, list_left_stopped, was_lost
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.resource_units import UnitDeath, find_unmanaged_deaths
-from pcmklog.state.resources.unnoticed_deaths import find_unnoticed_deaths
+from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
+from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 

@@ -33,7 +33,7 @@ from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.resources._operations import READS, describe_repeats, group_episodes, mark_declared
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED
-from pcmklog.state.resources.outside_actions import find_outside_stop
+from pcmklog.state.resources.outside.actions import find_outside_stop
 from pcmklog.store import Store
 
 

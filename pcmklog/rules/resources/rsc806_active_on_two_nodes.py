@@ -32,7 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
-from pcmklog.state.resources.outside_actions import find_outside_start
+from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 

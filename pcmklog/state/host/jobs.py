@@ -11,7 +11,7 @@ from pcmklog.state.host import cron
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.job_run import JobKind, JobRun
 from pcmklog.state.host.marked_lines import find_in_system_logs, select_system_chunks
-from pcmklog.state.resources.resource_units import map_units
+from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Query, Store, once
 
 __all__ = ["JobRun", "read_job_runs"]

@@ -372,8 +372,8 @@ def _list_unit_steps(store: Store) -> list[Row]:
     """Return systemd's lines about the units that died while no monitor watched them, in order of time."""
     if not store.has("unit.failed", "unit.deactivated", "unit.stopped"):
         return []
-    from pcmklog.state.resources.resource_units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
-    from pcmklog.state.resources.unnoticed_deaths import find_unnoticed_deaths  # noqa: PLC0415 - the same
+    from pcmklog.state.resources.outside.units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
+    from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths  # noqa: PLC0415 - the same
 
     steps = (
         make_row(id=row.id, ts=row.ts, node=row.node, resource=death.resource, is_end=row is death.failed)

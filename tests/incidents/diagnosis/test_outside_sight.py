@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.model import Operation
-from pcmklog.state.resources.unnoticed_deaths import _list_ends, find_monitor_gap
+from pcmklog.state.resources.outside.unnoticed_deaths import _list_ends, find_monitor_gap
 
 MONITOR = Operation("m", "monitor", 10_000, "", "", enabled=True)
 

@@ -11,7 +11,7 @@ from pcmklog.incidents.diagnosis.reasons import LIMITS, classify_reason
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.resources.resource_units import map_units
+from pcmklog.state.resources.outside.units import map_units
 
 BEFORE_S = 600.0  # from the start of a unit to the first failure
 SERIES_S = 3600.0  # within which an earlier failure of the resource counts as the first

@@ -8,7 +8,7 @@ from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input
-from pcmklog.state.resources.unnoticed_deaths import (
+from pcmklog.state.resources.outside.unnoticed_deaths import (
     MonitorGap,
     UnnoticedDeath,
     find_monitor_gap,

@@ -21,8 +21,8 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.invariants import list_breaches
-from pcmklog.state.resources.resource_units import map_units
-from pcmklog.state.resources.second_copies import SecondCopy, find_second_copy
+from pcmklog.state.resources.outside.second_copies import SecondCopy, find_second_copy
+from pcmklog.state.resources.outside.units import map_units
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource

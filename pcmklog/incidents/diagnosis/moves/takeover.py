@@ -56,7 +56,7 @@ from pcmklog.state.resources.blocked import (
     find_blockage,
     find_blockages,
 )
-from pcmklog.state.resources.resource_units import find_unmanaged_deaths
+from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store

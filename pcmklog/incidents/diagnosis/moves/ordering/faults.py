@@ -26,7 +26,7 @@ from pcmklog.state.host.inventory import find_inventory
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.state.resources.resource_units import map_units
+from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Row, Store
 
 NO_ROUTE = re.compile(r"(?i)network is unreachable")

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.database.near import index_by_time
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
-from pcmklog.state.resources.resource_units import index_unit_steps, map_units
+from pcmklog.state.resources.outside.units import index_unit_steps, map_units
 from pcmklog.store import Row, Store
 
 REQUEST_S = 30.0  # from the cluster's request to systemd's line

@@ -14,7 +14,7 @@ from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
-from pcmklog.state.resources.resource_units import AGENTS, MAX_DEATHS, UNIT_CLASSES
+from pcmklog.state.resources.outside.units import AGENTS, MAX_DEATHS, UNIT_CLASSES
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store, once
 

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
-from pcmklog.state.resources.outside_actions import find_outside_start
+from pcmklog.state.resources.outside.actions import find_outside_start
+from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.resources.places import find_end_of_logs, find_places
-from pcmklog.state.resources.resource_units import map_units
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
