@@ -9,20 +9,14 @@ from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.moves import (
     changes,
     commands,
-    connections,
     consumers,
-    dead_links,
     differences,
     effects,
-    failed_fencing,
-    fencing,
     installation,
     jobs,
     monitors,
-    network,
     ordering,
     owners,
-    pings,
     progress,
     reboots,
     releases,
@@ -32,8 +26,10 @@ from pcmklog.incidents.diagnosis.moves import (
     takeover,
     transitions,
     votes,
-    wrong_node,
 )
+from pcmklog.incidents.diagnosis.moves.fencing import sides, waits, wrong_node
+from pcmklog.incidents.diagnosis.moves.network import changes as network
+from pcmklog.incidents.diagnosis.moves.network import connections, dead_links, pings
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
 from pcmklog.model import Note, interrupted
 from pcmklog.rules.engine.detect import RULE
@@ -42,7 +38,7 @@ Move = Callable[[Case, Any], Link | None]
 
 MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyFound: (
-        fencing.find_request,
+        sides.find_request,
         statements.quote_rule,
         network.find_network_change,
         connections.find_cut_quorum_device,
@@ -78,7 +74,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyPlanned: (transitions.follow_transitions,),
     questions.WhyNoTakeover: (
         votes.find_awaited_nodes,
-        failed_fencing.find_failed_fencing,
+        waits.find_failed_fencing,
         takeover.find_blockers,
         start_states.find_start_state,
         monitors.find_gap,
@@ -92,7 +88,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhoStopped: (commands.find_cluster_stop,),
     questions.WhoRanUnit: (commands.find_unit_commands,),
     questions.WhyNotJoined: (differences.compare_startup, reboots.explain_isolation),
-    questions.WhyFenced: (fencing.compare_sides,),
+    questions.WhyFenced: (sides.compare_sides,),
 }
 """The moves for each kind of question.  A later one goes deeper, so its remedy replaces that of an earlier one."""
 MAX_QUESTIONS = 40  # in one chain

@@ -28,7 +28,7 @@ from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.chain import Answer, follow_chain
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
-from pcmklog.incidents.diagnosis.moves.fencing import find_request
+from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
 from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import why
 from pcmklog.incidents.diagnosis import chain
-from pcmklog.incidents.diagnosis.moves.failed_fencing import measure_wait
+from pcmklog.incidents.diagnosis.moves.fencing.waits import measure_wait
 from pcmklog.incidents.diagnosis.questions import WhyFenced
 from pcmklog.report.text import summary
 from pcmklog.state.fencing.requests import FencingRow

@@ -14,7 +14,7 @@ from pcmklog.incidents.diagnosis.configuration import (
     select_search_word,
 )
 from pcmklog.incidents.diagnosis.moves.differences import find_good_peer
-from pcmklog.incidents.diagnosis.moves.fencing import find_request
+from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
 from pcmklog.incidents.diagnosis.moves.owners.parameters import select_parameter
 from pcmklog.incidents.diagnosis.questions import (
     Case,

@@ -21,7 +21,7 @@ from pcmklog.incidents.claims import (
     cite,
 )
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
-from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
+from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes
 from pcmklog.incidents.diagnosis.questions import (
     REACTION_S,

@@ -40,7 +40,7 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         quote = next((text for one in reports if (text := one.quote or one.extra.get("reason"))), "")
         if (found := measure_wait(attempts)) is None:
             continue
-        from pcmklog.incidents.diagnosis.moves import unfenceable  # noqa: PLC0415 - only a failed fencing needs it
+        from pcmklog.incidents.diagnosis.moves.fencing import unfenceable  # noqa: PLC0415 - only a failed fencing needs it
 
         first, seconds = found
         began, ended = first.tried or first.wanted or 0.0, first.ended or 0.0

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim, ConnectionCut, HostRecorded, cite
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.moves import network
+from pcmklog.incidents.diagnosis.moves.network import changes as network
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyFound
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy

@@ -7,7 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AttributeChanged, NoPlace, TargetsSilent, cite
-from pcmklog.incidents.diagnosis.moves.connections import (
+from pcmklog.incidents.diagnosis.moves.network.connections import (
     DEFAULT_TIMEOUT_S,
     ICMP,
     Connection,

@@ -8,7 +8,7 @@ from itertools import islice
 
 from pcmklog.incidents.claims import LinkWasDown, cite
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.moves.network import list_network_changes
+from pcmklog.incidents.diagnosis.moves.network.changes import list_network_changes
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Event
