@@ -15,11 +15,11 @@ from typing import Unpack, cast
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import ReuseLevel
-from pcmklog.incidents import baseline
-from pcmklog.incidents.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
+from pcmklog.incidents.findings import baseline
+from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
+from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
-from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
 from pcmklog.ingest.files.read import Progress, read_bundle

@@ -1,5 +1,6 @@
 """From findings to incidents: what belongs together, what was down, why, and what to do next.
 
+findings/            evidence, caveats and baselines of single findings
 grouping.py          findings -> incidents, with their outages (`downtime.py`)
 explain.py           incidents -> IncidentReport, by the next four
 diagnosis/           asks why, from the harm back to trigger and cause

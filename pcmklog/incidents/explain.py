@@ -7,10 +7,10 @@ from dataclasses import replace
 from functools import cache
 
 from pcmklog.incidents.claims import EndState
-from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
 from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states
+from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions

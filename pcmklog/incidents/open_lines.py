@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.aftermath import find_aftermath
+from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.window import Window
 from pcmklog.model import Finding
 from pcmklog.rules.engine.suppress import explain_harmless, list_usual_errors

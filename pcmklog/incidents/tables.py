@@ -6,8 +6,8 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from pcmklog.incidents.findings.saved import OURS, load_saved_findings
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.saved_findings import OURS, load_saved_findings
 from pcmklog.model import Evidence, Finding
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.store import Store

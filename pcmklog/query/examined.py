@@ -8,13 +8,14 @@ from functools import partial
 from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents import baseline, tables
-from pcmklog.incidents.clusters import Cluster
+from pcmklog.incidents import tables
 from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
+from pcmklog.incidents.findings import baseline
+from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.saved_findings import load_saved_findings
 from pcmklog.incidents.story.choose import Story, build_story
 from pcmklog.incidents.window import Window, narrow_to_window
 from pcmklog.model import Bundle, Finding

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.database import saved
-from pcmklog.incidents.saved_findings import load_saved_findings
+from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.options import find_unknown_options

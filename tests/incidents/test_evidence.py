@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.caveats import Caveat, compute_confidence
+from pcmklog.incidents.findings.caveats import Caveat, compute_confidence
 from pcmklog.model import Finding, Given
 from pcmklog.report.html.node_cards import list_node_cards
 from tests.support.paths import ROOT

@@ -9,9 +9,9 @@ from typing import cast
 
 from pcmklog import __version__
 from pcmklog.database.stamps import load_event_times
-from pcmklog.incidents import evidence
-from pcmklog.incidents.clusters import Cluster
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings import evidence
+from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import format_iso

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import sort_rows
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Query, Row, Store

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.database.rows import sort_rows
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import format_release_range
 from pcmklog.model import Line, Section

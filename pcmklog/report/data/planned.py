@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.downtime import merge_outages
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_outage
 from pcmklog.incidents.window import Window

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import sort_rows
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Finding, Line, Section
 from pcmklog.state.questions.answers import Case
 from pcmklog.state.questions.failed import explain_failed_operations

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import sort_rows
-from pcmklog.incidents.evidence import build_evidence_row
+from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Section
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
 from pcmklog.state.sequences.lookup import list_sequences

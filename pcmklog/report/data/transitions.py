@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from pcmklog.incidents.clusters import Cluster
 from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.store import Store

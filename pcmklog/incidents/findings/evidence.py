@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from pcmklog.incidents.caveats import Caveats, compute_confidence
+from pcmklog.incidents.findings.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
