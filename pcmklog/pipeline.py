@@ -29,7 +29,7 @@ from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.options import Options, list_message_folders, warn_of_unknown_options
 from pcmklog.report.data import assemble
-from pcmklog.report.data.application_lines import mask_application_lines
+from pcmklog.report.data.lines.applications import mask_application_lines
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags
 from pcmklog.report.privacy.redactor import Redactor

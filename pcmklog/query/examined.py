@@ -19,7 +19,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.choose import Story, build_story
 from pcmklog.incidents.window import Window, narrow_to_window
 from pcmklog.model import Bundle, Finding
-from pcmklog.report.data.application_lines import is_of_application
+from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
 from pcmklog.words import shown_in

@@ -9,7 +9,7 @@ from pcmklog.analyze import analyze
 from pcmklog.database import events, store, tuning
 from pcmklog.pipeline import examine
 from pcmklog.report import render_bytes
-from pcmklog.report.data import event_log
+from pcmklog.report.data.lines import event_log
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.rule_samples import examine_sample, find_alone

@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.analyze import analyze, build_report, examine
 from pcmklog.report import render
-from pcmklog.report.data import raw_lines
+from pcmklog.report.data.lines import selection
 from pcmklog.report.html import embedded_lines
 from pcmklog.report.html import page as html
 from pcmklog.report.privacy.standins import StandIns
@@ -69,21 +69,21 @@ def test_every_line_of_every_log_near_an_incident_is_embedded_with_its_place(exa
 def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
     raw = build_report(examined)["raw_lines"]
     expected = {
-        BOUND: raw_lines.TROUBLE,
-        "was refused": raw_lines.TROUBLE,
-        RARE: raw_lines.RARE,
-        "port 4 ssh2": raw_lines.ACTIVITY,
-        "port 5 ssh2": raw_lines.ACTIVITY,
-        "an hour since": raw_lines.PLAIN,
-        "served request 500": raw_lines.PLAIN,
-        "Result of start": raw_lines.PLAIN,
+        BOUND: selection.TROUBLE,
+        "was refused": selection.TROUBLE,
+        RARE: selection.RARE,
+        "port 4 ssh2": selection.ACTIVITY,
+        "port 5 ssh2": selection.ACTIVITY,
+        "an hour since": selection.PLAIN,
+        "served request 500": selection.PLAIN,
+        "Result of start": selection.PLAIN,
     }
     assert {words: raw["mark"][find_row(raw, words)] for words in expected} == expected
 
 
 @pytest.mark.parametrize(
     ("module", "limit", "value"),
-    [(raw_lines, "MAX_LINES", 900), (raw_lines, "MAX_BYTES", 60_000), (embedded_lines, "MAX_PACKED_BYTES", 30_000)],
+    [(selection, "MAX_LINES", 900), (selection, "MAX_BYTES", 60_000), (embedded_lines, "MAX_PACKED_BYTES", 30_000)],
 )
 def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monkeypatch, module, limit, value):
     whole = build_report(examined)["raw_lines"]
@@ -98,14 +98,14 @@ def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monke
     promised = {
         text for text, at in zip(whole["texts"], whole["at"], strict=True) if abs(at - fault) < packed.complete_ms
     }
-    if module is raw_lines:
+    if module is selection:
         assert len(promised) > 50
     assert promised <= texts
     assert f"only {packed.lines:,} of the {packed.total:,} lines" in packed.describe()
 
 
 def test_lines_that_are_too_many_to_scan_are_counted_and_not_promised(examined, monkeypatch):
-    monkeypatch.setattr(raw_lines, "MAX_SCANNED", 100)
+    monkeypatch.setattr(selection, "MAX_SCANNED", 100)
     packed = embedded_lines.pack_lines(build_report(examined))
     assert packed.complete_ms == 0
     assert f"of about {packed.total + packed.not_scanned:,} lines" in packed.describe()

@@ -23,21 +23,21 @@ from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
-from pcmklog.report.data.application_lines import list_application_logs, list_evidence
 from pcmklog.report.data.changes import list_config_changes
 from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import merge_cluster_sections, serialize_verdict
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
-from pcmklog.report.data.event_log import build_event_log
 from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
+from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
+from pcmklog.report.data.lines.event_log import build_event_log
+from pcmklog.report.data.lines.selection import collect_raw_lines
 from pcmklog.report.data.missing_files import list_missing_inputs
 from pcmklog.report.data.planned import list_planned
 from pcmklog.report.data.processes import list_processes
-from pcmklog.report.data.raw_lines import collect_raw_lines
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
 from pcmklog.report.data.services import list_services

@@ -11,7 +11,7 @@ from itertools import pairwise
 from typing import Any
 
 from pcmklog.model import Finding, Section
-from pcmklog.report.data.application_lines import identify_application
+from pcmklog.report.data.lines.applications import identify_application
 from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Row, Store
 

@@ -12,7 +12,7 @@ import numpy as np
 
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
-from pcmklog.report.data.application_lines import identify_application
+from pcmklog.report.data.lines.applications import identify_application
 from pcmklog.state.host.logs.records import LogLine, Record
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import ROUTINE, SplitChunk

@@ -16,8 +16,8 @@ import numpy as np
 from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, Section
-from pcmklog.report.data.application_lines import find_application_logs
-from pcmklog.report.data.line_blocks import (
+from pcmklog.report.data.lines.applications import find_application_logs
+from pcmklog.report.data.lines.blocks import (
     MAX_HEADER,
     Block,
     LineMetrics,

@@ -1,0 +1,1 @@
+"""The log lines that a report embeds."""
