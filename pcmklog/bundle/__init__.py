@@ -17,9 +17,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pcmklog.bundle import folder, names, pipes
+from pcmklog.bundle.containers.office import PICTURED
 from pcmklog.bundle.limits import Limits
 from pcmklog.bundle.machine import is_machine_root, read_hostname
-from pcmklog.bundle.office import PICTURED
 from pcmklog.bundle.parts import (
     ALONE,
     LOOKED_AT,

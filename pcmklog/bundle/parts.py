@@ -14,11 +14,11 @@ from contextlib import closing
 from pathlib import Path
 
 from pcmklog.bundle import decode
-from pcmklog.bundle.foreign import detect_libarchive_format
+from pcmklog.bundle.containers.foreign import detect_libarchive_format
+from pcmklog.bundle.containers.tars import is_tar
+from pcmklog.bundle.containers.zips import is_zip
 from pcmklog.bundle.streams import Stream
-from pcmklog.bundle.tars import is_tar
 from pcmklog.bundle.text import is_text
-from pcmklog.bundle.zips import is_zip
 
 PART = re.compile(
     r"^(?P<stem>.+?)(?:[._-]?part[._-]?(?P<part>\d{1,4})|[._-](?P<number>\d{1,4})|[._-]?(?P<letters>[a-z]{2}))$"

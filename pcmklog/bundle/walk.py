@@ -11,29 +11,36 @@ from functools import partial
 from pathlib import Path
 from typing import IO, NamedTuple
 
-from pcmklog.bundle import decode, kinds, names, office
-from pcmklog.bundle.documents import explain_unreadable_document
-from pcmklog.bundle.encodings import convert_to_utf8
-from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
-from pcmklog.bundle.files import JOURNAL
-from pcmklog.bundle.folder import read_folder
-from pcmklog.bundle.foreign import (
+from pcmklog.bundle import decode, kinds, names
+from pcmklog.bundle.containers import office
+from pcmklog.bundle.containers.foreign import (
     LibarchiveFormat,
     detect_libarchive_format,
     explain_missing_libarchive,
     read_with_libarchive,
 )
+from pcmklog.bundle.containers.mail import (
+    drop_encoded_html,
+    drop_html_alternative,
+    extract_attachments,
+    is_mail,
+    parse_sent_time,
+)
+from pcmklog.bundle.containers.sections import has_sections, split_sections
+from pcmklog.bundle.containers.tars import is_tar, read_tar
+from pcmklog.bundle.containers.zips import is_zip, read_zip
+from pcmklog.bundle.documents import explain_unreadable_document
+from pcmklog.bundle.encodings import convert_to_utf8
+from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
+from pcmklog.bundle.files import JOURNAL
+from pcmklog.bundle.folder import read_folder
 from pcmklog.bundle.leftovers import is_os_metadata
 from pcmklog.bundle.limits import LimitNote, Limits, UnpackBudget, format_size
 from pcmklog.bundle.machine import read_machine_files
-from pcmklog.bundle.mail import drop_encoded_html, drop_html_alternative, extract_attachments, is_mail, parse_sent_time
 from pcmklog.bundle.parts import is_part_name
 from pcmklog.bundle.repetition import RepetitionGuard
-from pcmklog.bundle.sections import has_sections, split_sections
 from pcmklog.bundle.streams import CHUNK, BrokenError, CountingFile, LimitError, Stream
-from pcmklog.bundle.tars import is_tar, read_tar
 from pcmklog.bundle.text import is_text
-from pcmklog.bundle.zips import is_zip, read_zip
 from pcmklog.model import Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16

@@ -10,7 +10,8 @@ import zipfile
 
 import pytest
 
-from pcmklog.bundle import Limits, foreign, machine, open_bundle
+from pcmklog.bundle import Limits, machine, open_bundle
+from pcmklog.bundle.containers import foreign
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import config
 from pcmklog.parsers.config import cib_xml

@@ -3,7 +3,7 @@
 from email.message import EmailMessage
 
 from pcmklog.analyze import analyze
-from pcmklog.bundle.mail import drop_encoded_html, drop_html_alternative, extract_attachments, is_mail
+from pcmklog.bundle.containers.mail import drop_encoded_html, drop_html_alternative, extract_attachments, is_mail
 
 LOG = "Nov  2 10:15:01 node1 corosync[2112]:   [TOTEM ] A processor failed, forming new configuration.\n"
 

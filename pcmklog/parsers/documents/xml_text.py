@@ -63,7 +63,7 @@ def apply(blocks: Iterator[bytes], context: Context) -> Iterator[bytes]:
 def extract_lines(data: bytes) -> str:
     """Return the paragraphs and rows of a document, each as a line.
 
-    Empty where none may tell of the cluster, unless it is what `bundle/office.py` made of an Office file.
+    Empty where none may tell of the cluster, unless it is what `bundle/containers/office.py` made of an Office file.
     """
     document = _Document(max(MAX_TEXT_FROM_BYTES, MAX_TEXT_FACTOR * len(data)))
     _xml.read(data, document.start_element, document.end_element, document.add_text)

@@ -9,10 +9,10 @@ import re
 from collections.abc import Iterator
 from typing import IO
 
+from pcmklog.bundle.containers.zips import read_zip
 from pcmklog.bundle.entries import Entry, Report
 from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LimitError, Stream
-from pcmklog.bundle.zips import read_zip
 from pcmklog.lazy_regex import compile_lazily
 
 ZIP = b"PK\x03\x04"
