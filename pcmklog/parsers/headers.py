@@ -25,7 +25,8 @@ class Format(Protocol):
 @cache
 def formats() -> tuple[Format, ...]:
     """Return all header formats, in the order in which they are tried on a line."""
-    own = (importlib.import_module(f"{logs.__name__}.{module.name}") for module in pkgutil.iter_modules(logs.__path__))
+    found = pkgutil.walk_packages(logs.__path__, f"{logs.__name__}.")
+    own = (importlib.import_module(module.name) for module in found if not module.ispkg)
     return tuple(sorted((*own, *load_plugins().formats), key=lambda form: (form.ORDER, form.NAME)))
 
 

@@ -1,4 +1,4 @@
-"""The header formats of log lines, one module each.
+"""The header formats of log lines, one module each: the cluster's own here, the others in `system/`.
 
 A module defines
 

@@ -5,7 +5,7 @@
 
 import re
 
-from pcmklog.parsers.logs.kernel_boot import LEVEL
+from pcmklog.parsers.logs.system.kernel_boot import LEVEL
 
 NAME = "kernel-iso"
 HEADER = re.compile(LEVEL + rb"(?P<ts>\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d,\d{6}[+-]\d\d:?\d\d)(?=[ \t])")

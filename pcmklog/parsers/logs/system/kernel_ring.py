@@ -7,7 +7,7 @@ kern  :err   : [Mon Nov  2 10:15:01 2026] Out of memory: Killed process 2306 (co
 
 import re
 
-from pcmklog.parsers.logs.kernel_boot import JOURNAL, LEVEL
+from pcmklog.parsers.logs.system.kernel_boot import JOURNAL, LEVEL
 
 NAME = "kernel-ring"
 HEADER = re.compile(
