@@ -1,18 +1,18 @@
-"""Every entry of remedies.toml gives a step, whose commands take no hostile value."""
+"""Every remedy gives a step, whose commands take no hostile value."""
 
 import re
+import tomllib
+from pathlib import Path
 
 import pytest
 
-from pcmklog import packaged
-from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis import remedies
+from pcmklog.incidents.diagnosis.remedies import load_remedies, make_remedy
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 
-ENTRIES = [
-    name for name, entry in packaged.table("pcmklog.incidents.diagnosis", "remedies.toml").items() if "step" in entry
-]
+ENTRIES = [name for name, entry in load_remedies().items() if "step" in entry]
 HOSTILE = "/x'\"; evil $(evil) `evil`"
 
 
@@ -27,3 +27,8 @@ def test_a_hostile_value_is_text_in_the_sentence_and_stays_out_of_commands(entry
     commands = re.findall(r"`([^`]*)`", text)
     assert not any("evil" in command for command in commands)
     assert not re.search(r"<[a-z ]+>", re.sub(r"`[^`]*`", "", text))
+
+
+def test_no_two_tables_have_an_entry_of_the_same_name():
+    tables = [tomllib.loads(file.read_text()) for file in Path(remedies.__file__).parent.glob("*.toml")]
+    assert sum(map(len, tables)) == len(load_remedies())

@@ -1,10 +1,16 @@
-"""What undoes the end of a chain, and how to prevent it; `remedies.toml` has the words."""
+"""What undoes the end of a chain, and how to prevent it; the TOML files of this folder have the words.
+
+In an entry, `step` is a step of advice (see rules/advice/render.py) and `prevent` a sentence without commands; the move
+that names the entry gives the values of its placeholders.  With `restores = false`, what is down can come back without
+it.  With `is_check`, it only tells candidates apart.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache
+from importlib.resources import files
 from typing import Any
 
 from pcmklog import packaged
@@ -35,7 +41,7 @@ class Remedy:
 
 def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | None = None) -> Remedy:
     """Return an entry of the table as the remedy for a node, a resource, or the failure of a finding."""
-    table, failure = _load_remedies()[entry], about if isinstance(about, Finding) else None
+    table, failure = load_remedies()[entry], about if isinstance(about, Finding) else None
     return Remedy(
         about=about if isinstance(about, str) else name_subject(about),
         step=table.get("step", ""),
@@ -54,9 +60,11 @@ def name_subject(finding: Finding) -> str:
 
 def get_step(entry: str) -> str:
     """Return the template of a step."""
-    return str(_load_remedies()[entry]["step"])
+    return str(load_remedies()[entry]["step"])
 
 
 @cache
-def _load_remedies() -> dict[str, Any]:
-    return packaged.table("pcmklog.incidents.diagnosis", "remedies.toml")
+def load_remedies() -> dict[str, Any]:
+    """Return the entries of all tables by their names."""
+    names = sorted(file.name for file in files(__name__).iterdir() if file.name.endswith(".toml"))
+    return {key: entry for name in names for key, entry in packaged.table(__name__, name).items()}
