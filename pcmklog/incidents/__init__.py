@@ -4,7 +4,7 @@ findings/            evidence, caveats and baselines of single findings
 grouping.py          findings -> incidents, with their outages (`downtime.py`)
 explain.py           incidents -> IncidentReport, by the next four
 diagnosis/           asks why, from the harm back to trigger and cause
-incident_report.py   puts each claim (`claims.py`) into one part
+incident_report.py   puts each claim (`claims/`) into one part
 end_states.py        the state of services and nodes when the logs end
 lasting_harms.py     what keeps the cluster from being whole when the logs end
 next_step.py         what to do

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from pcmklog.incidents import claims
-from pcmklog.incidents.claims import Conclusion
+from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.words import NOBODY, clock, day, duration, list_first, listing
 
@@ -90,120 +90,120 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
     at = _format_time(claim.at, began)
     on = f" on {claim.node}" if claim.node and claim.node != NOBODY else ""
     match claim:
-        case claims.NodeUnavailable():
+        case concluded.NodeUnavailable():
             return _describe_absence(claim, began)
-        case claims.WaitsForAll():
+        case concluded.WaitsForAll():
             why = f"it has not seen {listing(claim.missing)} since its start at {at}, and wait_for_all is in force"
             return f"{claim.node} gets no quorum, so it fences no node and starts nothing: {why} (two_node implies it)"
-        case claims.VoteOfRetiredNode():
+        case concluded.VoteOfRetiredNode():
             votes = f"corosync.conf still lists {claim.node}, so its vote is expected beside those of"
             gone = "was removed from Pacemaker" if claim.is_by_command else "is not in the CIB"
             return f"the node {claim.node} {gone}, but {votes} {listing(claim.remaining)}"
-        case claims.BothVotesNeeded():
+        case concluded.BothVotesNeeded():
             lacks = "without two_node or a quorum device"
             return f"the quorum needs both votes: corosync.conf lists only {listing(claim.nodes)}, {lacks}"
-        case claims.CutOff():
+        case concluded.CutOff():
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
             return f"Corosync{on} stayed alone after its start at {at}, {peers}"
-        case claims.ChangeLost():
+        case concluded.ChangeLost():
             return _describe_lost_change(claim, at, on, began)
-        case claims.LoadedAtBoot():
+        case concluded.LoadedAtBoot():
             boot = f"the boot at {_format_time(claim.booted, began)}"
             return f"the file {claim.path}{on} was changed at {at}, before {boot}, which loads it"
-        case claims.TargetsSilent():
+        case concluded.TargetsSilent():
             return _describe_silence(claim)
-        case claims.RecoveryWaited():
+        case concluded.RecoveryWaited():
             return _describe_wait(claim, began)
-        case claims.UnitStoppedFirst():
+        case concluded.UnitStoppedFirst():
             order = f"in the same shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
             return order + _describe_good_orders(claim.good_orders, "shutdown")
-        case claims.UnitStartedLate():
+        case concluded.UnitStartedLate():
             order = f"in the same boot {claim.unit} was ready only at {at}, too late for {claim.resource}"
             return order + _describe_good_orders(claim.good_orders, "boot")
-        case claims.FailedInShutdown():
+        case concluded.FailedInShutdown():
             return _describe_failure_in_shutdown(claim, at, on)
-        case claims.OwnerNotReady():
+        case concluded.OwnerNotReady():
             state = OWNER_STATES[claim.state].replace("{resource}", claim.resource)
             return f"the resource {claim.owner} provides {claim.thing}, and it {state}"
-        case claims.FileLeftBehind():
+        case concluded.FileLeftBehind():
             origin = f"{claim.resource} last ran on {claim.source}, which was fenced before it could stop"
             return f"the file {claim.path} was left on the shared storage ({claim.owner}): {origin}"
-        case claims.ValueNotOnNode():
+        case concluded.ValueNotOnNode():
             present = f" (it has {list_first(claim.present, MAX_INTERFACES)})" if claim.present else ""
             return f"{claim.resource} has {claim.name}={claim.value}, and there is no such interface{on}{present}"
-        case claims.PortHeld():
+        case concluded.PortHeld():
             return f"the port {claim.port} was held by {claim.program}{on} when the bundle was collected"
-        case claims.ValueRejected():
+        case concluded.ValueRejected():
             count = "both" if claim.attempts == 2 else f"all {claim.attempts}"
             named = f"{count} failed attempts name {claim.value}, from the parameter {claim.name} of {claim.device}"
             return f"{named}: {DEVICE_VALUES[claim.kind]}"
-        case claims.AddressWasMoving():
+        case concluded.AddressWasMoving():
             moving = f"the cluster was moving {claim.owner}, as planned at {at}"
             return f"{moving}, when {claim.agent} could not reach its address {claim.address}"
-        case claims.PackageDiffers():
+        case concluded.PackageDiffers():
             peer = f"{claim.peer}, where {claim.resource} has worked, has {claim.peer_version}"
             return f"the package {claim.package} has the version {claim.version}{on}; {peer}"
-        case claims.AddressChanged():
+        case concluded.AddressChanged():
             kind = "the loopback address" if claim.is_loopback else "the address"
             before = f"; when it last joined, it had {claim.old}" if claim.old else ", which no other node can reach"
             return f"Corosync{on} took {kind} {claim.new} at {at}{before}"
-        case claims.ValueDiffers():
+        case concluded.ValueDiffers():
             return f"new since the last good start, {claim.program}{on} logged {claim.new} in place of {claim.old}"
-        case claims.FileDiffers():
+        case concluded.FileDiffers():
             changed = f", changed at {at}," if at else ""
             peer = f", unlike that of {claim.peer}," if claim.peer else ""
             quotes = f"{claim.quote}; {claim.peer} has: {claim.peer_quote}" if claim.peer_quote else claim.quote
             return f"the file {claim.path}{on}{changed}{peer} {'lacks' if claim.is_missing else 'has'}: {quotes}"
-        case claims.AccountDiffers():
+        case concluded.AccountDiffers():
             return _describe_account(claim, on)
-        case claims.LoginRefused():
+        case concluded.LoginRefused():
             parameters = f"its parameters {claim.user_parameter} and {claim.password_parameter}"
             return f"the agent of {claim.resource} takes the refused login, {claim.user}, from {parameters}"
-        case claims.ParameterChanged():
+        case concluded.ParameterChanged():
             return _describe_parameter(claim, at)
-        case claims.OldValueUsed():
+        case concluded.OldValueUsed():
             change = f"{claim.name} of {claim.owner} was changed from {claim.old} to {claim.new} at {at}"
             return f"the parameter {change}, but the configuration of {claim.resource} still has the old value"
-        case claims.WorkedUntilChange():
+        case concluded.WorkedUntilChange():
             return _describe_host_change(claim, at, on)
-        case claims.EffectStands():
+        case concluded.EffectStands():
             return _describe_effect(claim, at, on)
-        case claims.NotInstalled():
+        case concluded.NotInstalled():
             ran = f"; it has run on {claim.peer}" * bool(claim.peer)
             return f"the {claim.part} {claim.name} is not installed{on}, so {claim.resource} cannot run there{ran}"
-        case claims.AgentNotRun():
+        case concluded.AgentNotRun():
             return f"the agent of {claim.resource}, {claim.path}, cannot be executed{on}: {claim.error}"
-        case claims.LinkDropped():
+        case concluded.LinkDropped():
             after = "at once" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} later"
             return f"the change of the network cut the link {after}, at {at}: {listing(claim.nodes)} went on logging"
-        case claims.ConnectionCut():
+        case concluded.ConnectionCut():
             return _describe_cut(claim)
-        case claims.LinkWasDown():
+        case concluded.LinkWasDown():
             return _describe_dead_link(claim, at)
-        case claims.WrongNodeFenced():
+        case concluded.WrongNodeFenced():
             return _describe_wrong_node(claim, at)
-        case claims.AddressRemoved():
+        case concluded.AddressRemoved():
             return (
                 f"the change of the network removed the address of {claim.resource}: its next monitor failed, at {at}"
             )
-        case claims.JobCoincided():
+        case concluded.JobCoincided():
             return _describe_job(claim, at, on)
-        case claims.OperationWasSlow():
+        case concluded.OperationWasSlow():
             timeout = f"the {claim.operation} timeout of {claim.resource}, {duration(claim.seconds)}, is too short"
             return f"{timeout}; {claim.program}{on} was still making progress at {at}: {claim.quote}"
-        case claims.SlowOrStuck():
+        case concluded.SlowOrStuck():
             slow = f"{claim.resource} needs more than its {claim.operation} timeout of {duration(claim.seconds)}"
             silence = "it logged no error" if claim.has_logged else "the bundle has no line of the service itself"
             return f"{slow}, or else it hung; {silence} in that time"
-        case claims.FenceRace():
+        case concluded.FenceRace():
             apart = "in the same second" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} apart"
             delay = "; no fencing delay lets one of them win" * claim.is_undelayed
             return f"the nodes {listing(claim.nodes)} fenced each other at {at}, {apart}, and both went down{delay}"
-        case claims.ReleasesDiffer():
+        case concluded.ReleasesDiffer():
             return _describe_releases(claim)
-        case claims.ReleaseTooOld():
+        case concluded.ReleaseTooOld():
             return _describe_old_release(claim, on)
-        case claims.NotRuledOut():
+        case concluded.NotRuledOut():
             return SUSPECTS[claim.suspect]
         case _:
             assert_never(claim)
@@ -215,7 +215,7 @@ def _format_time(at: float | None, began: float | None) -> str:
     return f"{day(at)} {clock(at)}" if began is not None and abs(at - began) > HALF_DAY_S else clock(at)
 
 
-def _describe_lost_change(claim: claims.ChangeLost, at: str, on: str, began: float | None) -> str:
+def _describe_lost_change(claim: concluded.ChangeLost, at: str, on: str, began: float | None) -> str:
     boot = f"the boot at {_format_time(claim.booted, began)} undid {LOST_CHANGES[claim.kind]}{on}"
     peer = f", unlike that of {claim.peer}" if claim.peer else ""
     saved = f"{claim.path} lacks it{peer}" if claim.path else "no logged command saved it"
@@ -227,7 +227,7 @@ def _describe_good_orders(count: int, phase: str) -> str:
     return f"; in {good} that went well, the order was the other way round" if count else ""
 
 
-def _describe_failure_in_shutdown(claim: claims.FailedInShutdown, at: str, on: str) -> str:
+def _describe_failure_in_shutdown(claim: concluded.FailedInShutdown, at: str, on: str) -> str:
     failure = f"the {claim.operation} of {claim.resource}{on} timed out at {at}"
     need = f"systemd may have stopped a unit that {claim.resource} needs"
     if claim.is_host_known:
@@ -235,7 +235,7 @@ def _describe_failure_in_shutdown(claim: claims.FailedInShutdown, at: str, on: s
     return f"{failure}, while Pacemaker was shutting down: if the host was too, {need}"
 
 
-def _describe_absence(claim: claims.NodeUnavailable, began: float | None) -> str:
+def _describe_absence(claim: concluded.NodeUnavailable, began: float | None) -> str:
     away = claim.away
     since, again = (_format_time(at, began) for at in (away.since, away.restarted))
     only = f"; only Corosync was, at {again}" if again else "; Corosync went on running"
@@ -253,27 +253,27 @@ def _describe_absence(claim: claims.NodeUnavailable, began: float | None) -> str
     )
 
 
-def _describe_failed_start(claim: claims.NodeUnavailable, began: float | None) -> str:
+def _describe_failed_start(claim: concluded.NodeUnavailable, began: float | None) -> str:
     if (failure := claim.away.failure) is None:
         return ""
     reason = f" ({failure.reason})" if failure.reason else ""
     return f"{failure.name} failed to start there at {_format_time(failure.at, began)}{reason}"
 
 
-def _describe_dead_link(claim: claims.LinkWasDown, at: str) -> str:
+def _describe_dead_link(claim: concluded.LinkWasDown, at: str) -> str:
     since = f"it had not come up since the start at {at}" if claim.was_never_up else f"since {at}"
     down = f"Corosync's link {claim.link} was already down from {claim.end} to {listing(claim.peers)} ({since})"
     return f"{down}, so link {claim.last_link} was the last link"
 
 
-def _describe_wrong_node(claim: claims.WrongNodeFenced, at: str) -> str:
+def _describe_wrong_node(claim: concluded.WrongNodeFenced, at: str) -> str:
     fell = f"{claim.victim} went down at {at}, just as {claim.device or 'the device'} acted"
     outlived = f", and {claim.target} went on logging" * claim.has_outlived
     setting = f"; {claim.device} has {claim.setting}, which is the outlet of {claim.victim}" * bool(claim.setting)
     return f"the fencing of {claim.target} hit the wrong node: {fell}{outlived}{setting}"
 
 
-def _describe_account(claim: claims.AccountDiffers, on: str) -> str:
+def _describe_account(claim: concluded.AccountDiffers, on: str) -> str:
     label, file = ("uid", "/etc/passwd") if claim.kind == "user" else ("gid", "/etc/group")
     if claim.number is None:
         peer = f"on {claim.peer} it has the {label} {claim.peer_number}"
@@ -285,14 +285,14 @@ def _describe_account(claim: claims.AccountDiffers, on: str) -> str:
     return f"the {claim.kind} {claim.name} has {ids}{effect}"
 
 
-def _describe_effect(claim: claims.EffectStands, at: str, on: str) -> str:
+def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
     state, part = EFFECTS[claim.effect].format(**names), PARTS[claim.part].format(**names)
     is_same = claim.need == claim.target or not claim.need.startswith("/")
     return f"{state}{on} at {at}; {'it' if is_same else claim.need} {part}"
 
 
-def _describe_parameter(claim: claims.ParameterChanged, at: str) -> str:
+def _describe_parameter(claim: concluded.ParameterChanged, at: str) -> str:
     if HIDDEN in (claim.old, claim.new):
         how = "changed" if claim.new else "removed"
     elif claim.new is None:
@@ -315,7 +315,7 @@ def _describe_breakdown(name: str, seconds: float, where: str = "") -> str:
     return f"and {name}, which had worked until then, failed {after} and has not worked{where} since"
 
 
-def _describe_host_change(claim: claims.WorkedUntilChange, at: str, on: str) -> str:
+def _describe_host_change(claim: concluded.WorkedUntilChange, at: str, on: str) -> str:
     what = f"the password of {claim.target}" if claim.kind == "password" else f"the {claim.kind} {claim.target}"
     text = f' ("{claim.old}" became "{claim.new}")' if claim.old and claim.new else ""
     proof = f"with no good start of {claim.user} between that and the failure"
@@ -325,7 +325,7 @@ def _describe_host_change(claim: claims.WorkedUntilChange, at: str, on: str) -> 
     return f"{what} was changed{on} at {at}{text}, {proof}"
 
 
-def _describe_job(claim: claims.JobCoincided, at: str, on: str) -> str:
+def _describe_job(claim: concluded.JobCoincided, at: str, on: str) -> str:
     length = f", for {duration(claim.seconds)}" if claim.seconds else ""
     count = {1: "the failed", 2: "both failed"}.get(claim.failures, f"all {claim.failures} failed")
     failures = f"{count} {claim.operation}{'s' * (claim.failures > 1)} of {claim.resource}"
@@ -333,7 +333,7 @@ def _describe_job(claim: claims.JobCoincided, at: str, on: str) -> str:
     return f"the job {claim.job} ran{on} (at {at}{length}) during {failures}{proof}"
 
 
-def _describe_releases(claim: claims.ReleasesDiffer) -> str:
+def _describe_releases(claim: concluded.ReleasesDiffer) -> str:
     mismatch = claim.mismatch
     releases = f"{mismatch.product.capitalize()} {mismatch.format_releases()}"
     if mismatch.fit == "incompatible":
@@ -345,7 +345,7 @@ def _describe_releases(claim: claims.ReleasesDiffer) -> str:
     return f"the different releases ({releases}) are at fault, although a rolling upgrade allows them"
 
 
-def _describe_old_release(claim: claims.ReleaseTooOld, on: str) -> str:
+def _describe_old_release(claim: concluded.ReleaseTooOld, on: str) -> str:
     if claim.kind == "request":
         sender = f"the request {claim.name} exists since Pacemaker {claim.since}"
         return f"{sender}, so its sender is newer than the release{on or ' that rejected it'}"
@@ -353,20 +353,20 @@ def _describe_old_release(claim: claims.ReleaseTooOld, on: str) -> str:
     return f"the release of Pacemaker{on} is too old for the {claim.kind.replace('_', ' ')} {claim.name}{supported}"
 
 
-def _describe_cut(claim: claims.ConnectionCut) -> str:
+def _describe_cut(claim: concluded.ConnectionCut) -> str:
     change = f"the change of the {'firewall' if claim.is_filter else 'network'} on {listing(claim.nodes)}"
     after = "at once" if claim.seconds < MOMENT_S else f"within {duration(claim.seconds)}"
     peer = f" from {claim.peer}" if claim.peer else ""
     return f"{change} cut {claim.user} off{peer}: the connection failed {after}{' on each' * (len(claim.nodes) > 1)}"
 
 
-def _describe_silence(claim: claims.TargetsSilent) -> str:
+def _describe_silence(claim: concluded.TargetsSilent) -> str:
     targets = "its only target, " * (len(claim.targets) == 1) + list_first(claim.targets, MAX_INTERFACES)
     setter = f"the resource {claim.resource} sets {claim.attribute} by pinging {targets}"
     return f"{setter}; {listing(claim.nodes)} got no answer"
 
 
-def _describe_wait(claim: claims.RecoveryWaited, began: float | None) -> str:
+def _describe_wait(claim: concluded.RecoveryWaited, began: float | None) -> str:
     length = "" if claim.seconds is None else f" for {duration(claim.seconds)}"
     device = f" with {claim.device}" if claim.device else ""
     since = _format_time(claim.failing_since, began)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.claims import EndState, NodeEndState, ServiceEndState, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 
-from pcmklog.incidents.claims import EndState
+from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
 from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states

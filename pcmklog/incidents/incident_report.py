@@ -5,24 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pcmklog.incidents.claims import (
-    AnyClaim,
-    Basis,
-    Claim,
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Basis, Claim, LogSpan, cite
+from pcmklog.incidents.claims.concluded import (
     Conclusion,
-    EndState,
     FailedInShutdown,
-    Found,
-    LogSpan,
-    NodeReturned,
     NodeUnavailable,
-    NoOutage,
     ParameterChanged,
-    ProgramLogged,
     RecoveryWaited,
+)
+from pcmklog.incidents.claims.observed import (
+    EndState,
+    Found,
+    NodeReturned,
+    NoOutage,
+    ProgramLogged,
     RuleStates,
     ServiceDown,
-    cite,
 )
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.downtime import merge_outages

@@ -7,7 +7,8 @@ from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims import NodeEndState, NodeUnavailable
+from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple, assert_never
 
-from pcmklog.incidents import claims
-from pcmklog.incidents.claims import AnyClaim, EndState
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
 from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
 from pcmklog.incidents.impact import describe_effect
@@ -41,53 +41,53 @@ NO_SERVICES = "These logs do not show whether a service was down."
 
 def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
     """Return what a claim says, as a clause without its node and time, or as sentences where it has neither."""
-    if isinstance(claim, claims.Conclusion):
+    if isinstance(claim, concluded.Conclusion):
         return describe_conclusion(claim)
     match claim:
-        case claims.Found():
+        case observed.Found():
             return _describe_finding(claim)
-        case claims.RuleStates() | claims.HostRecorded():
+        case observed.RuleStates() | observed.HostRecorded():
             return claim.text
-        case claims.ProgramLogged():
+        case observed.ProgramLogged():
             return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
-        case claims.CommandRun():
+        case observed.CommandRun():
             return f"{claim.user} ran: {claim.quote}"
-        case claims.ConfigurationChanged():
+        case observed.ConfigurationChanged():
             return _describe_change(claim)
-        case claims.AttributeChanged():
+        case observed.AttributeChanged():
             return f"the node attribute {claim.name} of {claim.owner} changed from {claim.old} to {claim.new}"
-        case claims.FencingRequested():
+        case observed.FencingRequested():
             return f"somebody asked for the fencing of {claim.target} (node attribute terminate)"
-        case claims.ShutdownRequested():
+        case observed.ShutdownRequested():
             return f"Pacemaker was asked to shut down on {claim.node}"
-        case claims.PacemakerStarted():
+        case observed.PacemakerStarted():
             return f"Pacemaker started on {listing(claim.nodes)}"
-        case claims.MovedOffFencedNode():
+        case observed.MovedOffFencedNode():
             return f"{claim.resource} had to leave {claim.target}, which was to be fenced"
-        case claims.Recovering():
+        case observed.Recovering():
             return f"the cluster was recovering from a failed {claim.operation} of {claim.resource}"
-        case claims.CleanedUp():
+        case observed.CleanedUp():
             return f"the history of {claim.resource} was cleaned up"
-        case claims.FencingDelayed():
+        case observed.FencingDelayed():
             attempts = "1 attempt" if claim.attempts == 1 else f"{claim.attempts} attempts"
             return f"{attempts} to fence {claim.target} failed, which delayed the recovery by {duration(claim.seconds)}"
-        case claims.StopTimedOut():
+        case observed.StopTimedOut():
             return f"the cluster waited {duration(claim.seconds)} for the stop of {claim.resource} to time out"
-        case claims.NoPlace():
+        case observed.NoPlace():
             text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
             text += OLDER_THAN_LOGS * claim.is_older_than_logs
             return capitalize_clause(text) if claim.effect == "blocked" else text
-        case claims.ServiceDown():
+        case observed.ServiceDown():
             return describe_outage(claim.outage)
-        case claims.NoOutage():
+        case observed.NoOutage():
             return f"{claim.effect} {_describe_no_outage(claim)}".strip()
-        case claims.NodeReturned():
+        case observed.NodeReturned():
             return next(describe_returns([claim]))
-        case claims.ServiceEndState() | claims.NodeEndState():
+        case observed.ServiceEndState() | observed.NodeEndState():
             return next(describe_end_states([claim]))
-        case claims.NothingStandsOut():
+        case observed.NothingStandsOut():
             return f"no line of {claim.node} stands out around that time"
-        case claims.KernelFaultsAbsent():
+        case observed.KernelFaultsAbsent():
             *others, last = claim.faults
             return f"no {', '.join(others)}{' or ' * bool(others)}{last} in the kernel log of {claim.node}"
         case _:
@@ -99,7 +99,7 @@ def capitalize_clause(clause: str) -> str:
     return clause[0].upper() + clause[1:] if re.match(r"(?:at|in|on|no|new|the) ", clause) else clause
 
 
-def _describe_finding(claim: claims.Found) -> str:
+def _describe_finding(claim: observed.Found) -> str:
     finding = claim.finding
     if claim.also_on:
         group = [finding, *claim.also_on]
@@ -107,7 +107,7 @@ def _describe_finding(claim: claims.Found) -> str:
     return full_stop(finding.title)
 
 
-def _describe_no_outage(claim: claims.NoOutage) -> str:
+def _describe_no_outage(claim: observed.NoOutage) -> str:
     if names := claim.unplaced:
         who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
         return f"{who} left without a node; these logs do not show since when."
@@ -117,11 +117,11 @@ def _describe_no_outage(claim: claims.NoOutage) -> str:
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
 
 
-def _name_failure(claim: claims.ProgramLogged) -> str:
+def _name_failure(claim: observed.ProgramLogged) -> str:
     return f"the {claim.operation} of {claim.resource} failed: " if claim.resource else ""
 
 
-def _describe_change(claim: claims.ConfigurationChanged) -> str:
+def _describe_change(claim: observed.ConfigurationChanged) -> str:
     if not claim.user:
         return "the configuration was changed"
     edits = "; ".join(claim.edits[:MAX_EDITS]) + ("; and more" if len(claim.edits) > MAX_EDITS else "")
@@ -146,9 +146,9 @@ class Sentence(NamedTuple):
 
 def state_claim(claim: AnyClaim) -> str:
     """Return a claim as a sentence that begins with its node and time, for a paragraph."""
-    if isinstance(claim, claims.Found):
+    if isinstance(claim, observed.Found):
         return describe_claim(claim)
-    if isinstance(claim, claims.Conclusion):
+    if isinstance(claim, concluded.Conclusion):
         return full_stop(capitalize_clause(describe_claim(claim)))
     place = " ".join(filter(None, (_name_node(claim), "" if claim.at is None else f"at {clock(claim.at)}")))
     return full_stop(f"{capitalize_clause(place)}, {describe_claim(claim)}" if place else describe_claim(claim))
@@ -157,25 +157,25 @@ def state_claim(claim: AnyClaim) -> str:
 def introduce_claim(claim: AnyClaim, began: float | None, line: Evidence | None = None, lead: str = "") -> Sentence:
     """Return a claim as an entry of a post-mortem, above its `line`; times of other days than `began` get a date."""
     time, text = _format_time(claim.at, began), describe_claim(claim)
-    if isinstance(claim, claims.Found):
+    if isinstance(claim, observed.Found):
         return Sentence(f"{lead}{full_stop(claim.finding.lead) if claim.omits_quote and claim.finding.lead else text}")
-    if isinstance(claim, claims.Conclusion):
+    if isinstance(claim, concluded.Conclusion):
         return Sentence(capitalize_clause(f"{lead}{full_stop(describe_conclusion(claim, began))}"))
     if claim.role is None:
         return Sentence(full_stop(capitalize_clause(text)))
     if claim.role == "worse":
         text = ": ".join(filter(None, (text, _name_error(claim))))
-    elif isinstance(claim, claims.ProgramLogged):
+    elif isinstance(claim, observed.ProgramLogged):
         return _introduce_line(claim, time, line, lead)
-    elif isinstance(claim, claims.CommandRun) or (
-        claim.role != "cause" and not isinstance(claim, claims.NoPlace | claims.RuleStates)
+    elif isinstance(claim, observed.CommandRun) or (
+        claim.role != "cause" and not isinstance(claim, observed.NoPlace | observed.RuleStates)
     ):
         return _introduce_event(claim, time, line, lead)
-    doubt = lead if claim.role == "candidate" and isinstance(claim, claims.RuleStates) else ""
+    doubt = lead if claim.role == "candidate" and isinstance(claim, observed.RuleStates) else ""
     return Sentence(capitalize_clause(doubt + _append_place(text, claim, time)))  # a state of affairs
 
 
-def _introduce_line(claim: claims.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
+def _introduce_line(claim: observed.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
     program, quote = _split_quote(claim, line)
     where = _name_node(claim)
     who = f"{program} {where}".strip() if program else claim.node if where else "the node"
@@ -183,10 +183,10 @@ def _introduce_line(claim: claims.ProgramLogged, time: str, line: Evidence | Non
 
 
 def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: str) -> Sentence:
-    has_node = isinstance(claim, claims.ShutdownRequested | claims.PacemakerStarted)
+    has_node = isinstance(claim, observed.ShutdownRequested | observed.PacemakerStarted)
     place = " ".join(filter(None, (time and f"at {time}", "" if has_node else _name_node(claim))))
     opening, text = f"{lead}{place if lead else capitalize_clause(place)}{', ' * bool(place)}", describe_claim(claim)
-    if not isinstance(claim, claims.CommandRun):
+    if not isinstance(claim, observed.CommandRun):
         return Sentence(capitalize_clause(f"{opening}{full_stop(text)}"))
     is_quoted = line is not None and claim.quote in " ".join(line.text.split())
     return Sentence(f"{opening}{claim.user} ran:", claim.quote) if is_quoted else Sentence(f"{opening}{text}")
@@ -200,18 +200,18 @@ def introduce_causes(
     Of several lines that one program logged in the same second, only the first has an introduction.
     """
     entries = [*entries]
-    goes_deeper = any(isinstance(claim, claims.Conclusion) and claim.role == "cause" for claim, _ in entries)
+    goes_deeper = any(isinstance(claim, concluded.Conclusion) and claim.role == "cause" for claim, _ in entries)
     opening, previous, has_clue = "" if goes_deeper else find_reason_lesson(reason, "cause"), None, False
     candidates = [claim for claim, _ in entries if claim.role == "candidate"]
     for claim, line in entries:
-        if isinstance(claim, claims.Found):
+        if isinstance(claim, observed.Found):
             is_doubtful = claim.basis == "same time" and not is_nearby
             yield introduce_claim(claim, began, line, "Not shown to have led to it: " * is_doubtful)
-        elif isinstance(claim, claims.NothingStandsOut):
+        elif isinstance(claim, observed.NothingStandsOut):
             yield Sentence(f"The logs do not show why: {describe_claim(claim)}.")
         elif claim.role == "cause":
             text, quote = introduce_claim(claim, began, line)
-            is_classed = isinstance(claim, claims.ProgramLogged)
+            is_classed = isinstance(claim, observed.ProgramLogged)
             yield Sentence("" if quote and text == previous else f"{opening * is_classed} {text}".strip(), quote)
             opening, previous = "" if is_classed else opening, text
         elif claim.role == "candidate":
@@ -247,7 +247,7 @@ def _name_error(claim: AnyClaim) -> str:
     return finding.quote or finding.extra.get("reason", "")
 
 
-def _split_quote(claim: claims.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
+def _split_quote(claim: observed.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
     """Return program and message; where the line has both in one piece, as a message without a program.
 
     What looks like a program may be the word by which a secret behind it is recognised later.
@@ -260,9 +260,9 @@ def _split_quote(claim: claims.ProgramLogged, line: Evidence | None) -> tuple[st
 # ---------------------------------------------------------------------- services and nodes
 
 
-def describe_returns(returns: Iterable[claims.NodeReturned]) -> Iterator[str]:
+def describe_returns(returns: Iterable[observed.NodeReturned]) -> Iterator[str]:
     """Yield when nodes booted and rejoined; those that did so in the same seconds share a sentence."""
-    alike: dict[tuple[int | None, ...], list[claims.NodeReturned]] = {}
+    alike: dict[tuple[int | None, ...], list[observed.NodeReturned]] = {}
     for claim in returns:
         alike.setdefault(_in_seconds(claim.absence.booted, claim.absence.rejoined), []).append(claim)
     for same in alike.values():
@@ -276,7 +276,7 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
     for claim in states:
         alike.setdefault(_identify_state(claim), []).append(claim)
     for first, *others in alike.values():
-        if isinstance(first, claims.ServiceEndState):
+        if isinstance(first, observed.ServiceEndState):
             words = _describe_place(first.place, is_plural=bool(others))
         else:
             words = _describe_node_state(first.state, is_plural=bool(others))
@@ -285,7 +285,7 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
 
 def _identify_state(claim: EndState) -> object:
     """Return all that the words for a state depend on."""
-    if isinstance(claim, claims.ServiceEndState):
+    if isinstance(claim, observed.ServiceEndState):
         return claim.place if claim.place.nodes else claim.place.state
     state, absence = claim.state, claim.state.absence
     if state.state in ("member", "separated", "down") and absence:
@@ -331,10 +331,10 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
 # ---------------------------------------------------------------------- outages
 
 
-def describe_harm(outages: Iterable[claims.ServiceDown], states: Iterable[EndState]) -> str:
+def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState]) -> str:
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
     rows = [claim.outage for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
-    ends = [one for one in states if isinstance(one, claims.ServiceEndState)]
+    ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
     still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
     if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
@@ -357,7 +357,7 @@ def describe_harm(outages: Iterable[claims.ServiceDown], states: Iterable[EndSta
     return f"{who} {'were down, the longest for' if is_plural else 'was down for'} {length}."
 
 
-def describe_outages(outages: Iterable[claims.ServiceDown]) -> Iterator[str]:
+def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
     """Yield a sentence for each service that was down; those of which the same is said share one."""
     alike: dict[str, list[Row]] = {}
     for row in (claim.outage for claim in outages):

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from pcmklog.incidents.claims import AnyClaim, Found
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.grouping import list_root_causes
 from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport

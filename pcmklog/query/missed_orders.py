@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.claims import UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
 from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding

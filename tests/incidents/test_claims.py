@@ -8,7 +8,8 @@ import pytest
 
 from pcmklog import report as reports
 from pcmklog.analyze import build_report, examine
-from pcmklog.incidents.claims import CleanedUp, LogSpan
+from pcmklog.incidents.claims.base import LogSpan
+from pcmklog.incidents.claims.observed import CleanedUp
 from pcmklog.model import Line
 from pcmklog.query import timeline
 from pcmklog.report.postmortem.types import LABELS

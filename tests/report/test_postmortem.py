@@ -8,7 +8,8 @@ import pytest
 
 from pcmklog import report as reports
 from pcmklog.analyze import build_report, examine
-from pcmklog.incidents.claims import NoPlace, ProgramLogged, RuleStates, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence

@@ -9,7 +9,8 @@ import pytest
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, build_report, examine
-from pcmklog.incidents.claims import NothingStandsOut, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import NothingStandsOut
 from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
 from pcmklog.incidents.story.wording import summarize_cause

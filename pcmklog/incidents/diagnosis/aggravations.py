@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from operator import itemgetter
 
-from pcmklog.incidents.claims import AnyClaim, FencingDelayed, StopTimedOut, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import FencingDelayed, StopTimedOut
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from pcmklog.incidents.claims import AnyClaim, Basis, CommandRun, ConfigurationChanged, HostRecorded, Role, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Basis, Role, cite
+from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activities import Activity, read_activities

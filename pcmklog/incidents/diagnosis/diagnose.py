@@ -9,21 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from pcmklog.incidents.claims import (
-    AnyClaim,
-    Basis,
-    FencingDelayed,
-    Found,
-    HostRecorded,
-    NodeUnavailable,
-    NothingStandsOut,
-    ParameterChanged,
-    ProgramLogged,
-    RecoveryWaited,
-    Role,
-    WorkedUntilChange,
-    cite,
-)
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Basis, Role, cite
+from pcmklog.incidents.claims.concluded import NodeUnavailable, ParameterChanged, RecoveryWaited, WorkedUntilChange
+from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.chain import Answer, follow_chain
 from pcmklog.incidents.diagnosis.citations import cite_activity

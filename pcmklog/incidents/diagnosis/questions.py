@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims import AnyClaim, ProgramLogged, Role
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.ranking import Telling
 from pcmklog.incidents.diagnosis.remedies import Remedy
 from pcmklog.incidents.diagnosis.subjects import Subject

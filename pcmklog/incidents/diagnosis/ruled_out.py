@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.claims import AnyClaim, HostRecorded, KernelFaultsAbsent, LogSpan, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import LogSpan, cite
+from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
 from pcmklog.incidents.diagnosis.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements.gather import read_measurements

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.incidents.claims import AnyClaim, Role, RuleStates, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.observed import RuleStates
 from pcmklog.model import Finding
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table

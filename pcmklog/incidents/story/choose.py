@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from math import inf, log2
 from typing import NamedTuple, get_args
 
-from pcmklog.incidents.claims import Claim
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.context import Period, list_context

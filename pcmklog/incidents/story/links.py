@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pcmklog.incidents.claims import AnyClaim, Found, NodeReturned, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import Found, NodeReturned
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.entry import (

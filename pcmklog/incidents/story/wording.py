@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.claims import AnyClaim, Found
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.diagnosis.subjects import is_operation
 from pcmklog.incidents.downtime import MOMENT_S
 from pcmklog.incidents.impact import describe_effect, get_impact

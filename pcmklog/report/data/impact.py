@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.claims import NodeEndState, ServiceEndState
+from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim, describe_end_states, describe_parts

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from pcmklog.incidents.claims import AnyClaim, EndState, Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import EndState, Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from dataclasses import fields
 from math import inf
 
-from pcmklog.incidents.claims import AnyClaim, Claim
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.downtime import MOMENT_S, is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.wording import find_main_cause, summarize_cause, summarize_harm

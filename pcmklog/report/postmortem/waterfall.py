@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import Claim
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -8,7 +8,8 @@ from __future__ import annotations
 import re
 from itertools import chain
 
-from pcmklog.incidents.claims import AnyClaim, Role
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import (
     REACTION_S,

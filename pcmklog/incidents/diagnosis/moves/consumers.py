@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pcmklog.incidents.claims import HostRecorded, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.moves.owners.units import is_of_cluster
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.reasons import LIMITS, classify_reason

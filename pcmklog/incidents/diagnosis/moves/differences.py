@@ -9,7 +9,8 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyNotJoined
 from pcmklog.incidents.diagnosis.ranking import list_own_lines
 from pcmklog.incidents.diagnosis.reasons import classify_reason, list_named_things

@@ -13,7 +13,8 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import AgentNotRun, EffectStands, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AgentNotRun, EffectStands
 from pcmklog.incidents.diagnosis import footprints
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.configuration import advise_revert

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims import NotInstalled, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import NotInstalled
 from pcmklog.incidents.diagnosis.footprints import find_agent_file
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy

@@ -10,7 +10,9 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.claims import HostRecorded, JobCoincided, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import JobCoincided
+from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import make_remedy

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from pcmklog.incidents.claims import AnyClaim, ProgramLogged, RuleStates, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question, WhoRanUnit, WhoSet, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding, Line

@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
-from pcmklog.incidents.claims import OperationWasSlow, SlowOrStuck, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import OperationWasSlow, SlowOrStuck
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.ranking import list_own_lines, reports_trouble
 from pcmklog.incidents.diagnosis.remedies import make_remedy

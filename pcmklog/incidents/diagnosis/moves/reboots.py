@@ -10,17 +10,9 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
-from pcmklog.incidents.claims import (
-    AnyClaim,
-    ChangeLost,
-    CutOff,
-    FileDiffers,
-    LoadedAtBoot,
-    NotRuledOut,
-    Role,
-    Suspect,
-    cite,
-)
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.concluded import ChangeLost, CutOff, FileDiffers, LoadedAtBoot, NotRuledOut, Suspect
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.differences import compare_startup
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyNotJoined

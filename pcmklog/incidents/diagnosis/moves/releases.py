@@ -12,7 +12,9 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import AnyClaim, NotRuledOut, ReleasesDiffer, ReleaseTooOld, Role, Support, Suspect, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, Support, cite
+from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, Suspect
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding

@@ -6,7 +6,9 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import AnyClaim, HostRecorded, Role, RuleStates, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.observed import HostRecorded, RuleStates
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet, WhyFound, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy

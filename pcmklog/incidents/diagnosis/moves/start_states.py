@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 
-from pcmklog.incidents.claims import AnyClaim, FileDiffers, ProgramLogged, Role, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.concluded import FileDiffers
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.state.config.start_states import JOINED, StandbySetting, find_forced_standby, list_standby_settings

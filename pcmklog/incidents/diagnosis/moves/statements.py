@@ -6,7 +6,9 @@ import re
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.incidents.claims import AnyClaim, ProgramLogged, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.configuration import (
     ANYWHERE,
     has_configuration,

@@ -10,16 +10,10 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims import (
-    AnyClaim,
-    AttributeChanged,
-    Found,
-    NodeUnavailable,
-    NoPlace,
-    ProgramLogged,
-    Role,
-    cite,
-)
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role, cite
+from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
 from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes

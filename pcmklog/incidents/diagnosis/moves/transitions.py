@@ -10,15 +10,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import astuple
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import (
-    AnyClaim,
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import (
     CleanedUp,
     ConfigurationChanged,
     MovedOffFencedNode,
     PacemakerStarted,
     Recovering,
     ShutdownRequested,
-    cite,
 )
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.claims import AnyClaim, BothVotesNeeded, VoteOfRetiredNode, WaitsForAll, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import BothVotesNeeded, VoteOfRetiredNode, WaitsForAll
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import make_remedy

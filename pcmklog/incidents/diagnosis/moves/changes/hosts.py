@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
-from pcmklog.incidents.claims import WorkedUntilChange, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import WorkedUntilChange
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.configuration import advise_revert
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths

@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from math import ceil, inf
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import OldValueUsed, ParameterChanged, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import OldValueUsed, ParameterChanged
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.configuration import locate_configuration
 from pcmklog.incidents.diagnosis.moves.changes.history import Breakdown, is_in_any

@@ -6,7 +6,9 @@ from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import FenceRace, FencingRequested, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import FenceRace
+from pcmklog.incidents.claims.observed import FencingRequested
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.state.fencing.episodes import list_fencing_episodes

@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import AnyClaim, RuleStates, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import RuleStates
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy

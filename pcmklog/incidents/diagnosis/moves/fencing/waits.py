@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.incidents.claims import RecoveryWaited, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import RecoveryWaited
 from pcmklog.incidents.diagnosis.moves.changes import find_change_of_device
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, make_remedy

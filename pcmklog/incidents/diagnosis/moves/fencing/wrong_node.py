@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
-from pcmklog.incidents.claims import WrongNodeFenced, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import WrongNodeFenced
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.state.fencing.requests import FencingRow, read_fencings

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from itertools import chain
 
-from pcmklog.incidents.claims import AddressRemoved, LinkDropped, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AddressRemoved, LinkDropped
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S, SESSION_S
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFailed, WhyFound

@@ -9,7 +9,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.claims import AnyClaim, ConnectionCut, HostRecorded, cite
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import ConnectionCut
+from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.network import changes as network
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyFound

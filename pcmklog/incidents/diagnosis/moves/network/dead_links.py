@@ -6,7 +6,8 @@ import re
 from collections.abc import Sequence
 from itertools import islice
 
-from pcmklog.incidents.claims import LinkWasDown, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import LinkWasDown
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.network.changes import list_network_changes
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyRedundancyFailed

@@ -6,7 +6,9 @@ from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims import AttributeChanged, NoPlace, TargetsSilent, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import TargetsSilent
+from pcmklog.incidents.claims.observed import AttributeChanged, NoPlace
 from pcmklog.incidents.diagnosis.moves.network.connections import (
     DEFAULT_TIMEOUT_S,
     ICMP,

@@ -7,7 +7,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.claims import FailedInShutdown, UnitStartedLate, UnitStoppedFirst, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import FailedInShutdown, UnitStartedLate, UnitStoppedFirst
 from pcmklog.incidents.diagnosis.moves.ordering import attempts, needs
 from pcmklog.incidents.diagnosis.moves.ordering.needs import Attempt, Lack, Need
 from pcmklog.incidents.diagnosis.moves.owners import units

@@ -6,7 +6,8 @@ import re
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims import AccountDiffers, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AccountDiffers
 from pcmklog.incidents.diagnosis.moves.differences import find_good_peer
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.moves.owners.providers import list_providers

@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims import AddressWasMoving, DeviceValue, ValueRejected, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AddressWasMoving, DeviceValue, ValueRejected
 from pcmklog.incidents.diagnosis.moves.owners.errors import is_unanswered
 from pcmklog.incidents.diagnosis.moves.owners.providers import list_providers
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link

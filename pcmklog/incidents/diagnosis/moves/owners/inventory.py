@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims import PortHeld, ValueNotOnNode, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import PortHeld, ValueNotOnNode
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.diagnosis.remedies import make_remedy

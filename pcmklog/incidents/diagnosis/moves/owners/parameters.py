@@ -6,7 +6,8 @@ import re
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims import LoginRefused, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import LoginRefused
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
 from pcmklog.incidents.diagnosis.reasons import classify_reason

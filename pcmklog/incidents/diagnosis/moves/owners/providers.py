@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims import FileLeftBehind, OwnerNotReady, OwnerState, cite
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import FileLeftBehind, OwnerNotReady, OwnerState
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link
 from pcmklog.incidents.diagnosis.reasons import Thing

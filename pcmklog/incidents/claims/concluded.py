@@ -1,221 +1,22 @@
-"""The claims that an incident is made of: values with a basis and evidence.  `sentences.py` words them."""
+"""Claims that the moves of a diagnosis conclude."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
 
-from pcmklog.model import Finding, Line
+from pcmklog.incidents.claims.base import Claim
 
 if TYPE_CHECKING:
-    from pcmklog.state.nodes.absences import Absence
     from pcmklog.state.nodes.away import Away
-    from pcmklog.state.nodes.presence import NodeState
-    from pcmklog.state.placement.reasons import Reason
     from pcmklog.state.releases.installed import Mismatch
-    from pcmklog.state.resources.places import Place
-    from pcmklog.store import Row
 
-Basis = Literal["logged", "inferred", "same time", "not in the logs"]
-"""The logs state the link to the incident; it follows from names or ids; only the time is near; nothing was found."""
-Role = Literal["trigger", "cause", "candidate", "before", "clue", "worse"]
-"""What set it off; what was wrong; what may have been, on one piece of evidence; an earlier act that touched the cause;
-what only stands out; what made it worse."""
 Suspect = Literal[
     "corosync", "pacemaker", "key", "encryption", "other cluster", "startup", "lost messages", "firewall", "address"
 ]
 """What may keep nodes apart; the first two stand for the releases of these products."""
 OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
 DeviceValue = Literal["plug", "login", "address"]
-
-
-class LogSpan(NamedTuple):
-    """The logs of some nodes in a time range; no nodes are all, and no times are the whole bundle."""
-
-    nodes: tuple[str, ...] = ()
-    since: float | None = None
-    until: float | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class Claim:
-    """Something that is said about an incident.
-
-    It rests on `evidence`, the best first, or on the logs that were `searched` as a whole.  `role` is its part in a
-    diagnosis, and `finding` the finding that reports the same.
-    """
-
-    basis: Basis
-    evidence: tuple[int | Line, ...] = ()
-    searched: LogSpan | None = None
-    at: float | None = None
-    node: str | None = None
-    role: Role | None = None
-    finding: Finding | None = None
-
-    def __post_init__(self) -> None:
-        if not self.evidence and self.searched is None:
-            raise ValueError(f"{type(self).__name__} has no evidence, and names no logs that were searched")
-
-    def says_the_same(self, other: Claim) -> bool:
-        """Return whether two claims differ only in their role and in what they rest on."""
-        return self == replace(other, basis=self.basis, evidence=self.evidence, searched=self.searched, role=self.role)
-
-
-class Support(TypedDict):
-    """The fields of a claim that say what it rests on, where and when."""
-
-    basis: Basis
-    evidence: tuple[int | Line, ...]
-    searched: LogSpan | None
-    at: float | None
-    node: str | None
-
-
-def cite(basis: Basis, proof: int | Line | None, at: float | None = None, node: str | None = None) -> Support:
-    """Return the support of one line; where no single line states a claim, it rests on the node's log at that time."""
-    searched = LogSpan((node,) if node else (), at, at) if proof is None else None
-    return Support(basis=basis, evidence=() if proof is None else (proof,), searched=searched, at=at, node=node)
-
-
-# ---------------------------------------------------------------------- what rules report
-
-
-@dataclass(frozen=True, kw_only=True)
-class Found(Claim):
-    """A finding.  With `omits_quote`, a better line is quoted beside it; `also_on` are nodes with the same finding."""
-
-    finding: Finding
-    omits_quote: bool = False
-    also_on: tuple[Finding, ...] = ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class RuleStates(Claim):
-    """What the table of a rule says about one of its findings."""
-
-    text: str
-
-
-# ---------------------------------------------------------------------- what programs logged, and people did
-
-
-@dataclass(frozen=True, kw_only=True)
-class ProgramLogged(Claim):
-    """A line of any program.  `operation` and `resource` name what failed, if that is not the incident's subject."""
-
-    program: str
-    quote: str
-    operation: str = ""
-    resource: str = ""
-
-
-@dataclass(frozen=True, kw_only=True)
-class CommandRun(Claim):
-    """A command that somebody ran."""
-
-    user: str
-    quote: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class HostRecorded(Claim):
-    """A login, a change of packages, a measurement or another record of the machine, in the words of its reader."""
-
-    text: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class ConfigurationChanged(Claim):
-    """A change of the CIB whose command is not known; without `edits`, nothing but its time is."""
-
-    user: str = ""
-    tool: str = ""
-    edits: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class AttributeChanged(Claim):
-    """A new value of an attribute of the node `owner`."""
-
-    name: str
-    owner: str
-    old: str
-    new: str
-
-
-# ---------------------------------------------------------------------- what the cluster did
-
-
-@dataclass(frozen=True, kw_only=True)
-class FencingRequested(Claim):
-    """Somebody set the attribute `terminate` of a node."""
-
-    target: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class ShutdownRequested(Claim):
-    """Pacemaker was asked to stop on the claim's node."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class PacemakerStarted(Claim):
-    """Pacemaker started on these nodes."""
-
-    nodes: tuple[str, ...]
-
-
-@dataclass(frozen=True, kw_only=True)
-class MovedOffFencedNode(Claim):
-    """A resource had to leave a node that was to be fenced."""
-
-    resource: str
-    target: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class Recovering(Claim):
-    """The cluster was recovering from a failed operation."""
-
-    resource: str
-    operation: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class CleanedUp(Claim):
-    """The operation history of a resource was cleared."""
-
-    resource: str
-
-
-@dataclass(frozen=True, kw_only=True)
-class FencingDelayed(Claim):
-    """Attempts to fence a node failed before one succeeded."""
-
-    target: str
-    attempts: int
-    seconds: float
-
-
-@dataclass(frozen=True, kw_only=True)
-class StopTimedOut(Claim):
-    """The cluster waited until the stop of a resource timed out."""
-
-    resource: str
-    seconds: float
-
-
-@dataclass(frozen=True, kw_only=True)
-class NoPlace(Claim):
-    """A reason in the CIB that kept a resource from running: from the start, later, from recovery, or from failover."""
-
-    reason: Reason
-    effect: Literal["blocked", "blocked later", "no recovery", "no failover"] = "blocked"
-    is_older_than_logs: bool = False
-
-
-# ---------------------------------------------------------------------- what the moves of a diagnosis conclude
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -639,84 +440,6 @@ class NotRuledOut(Claim):
     suspect: Suspect
 
 
-# ---------------------------------------------------------------------- what it did to services and nodes
-
-
-@dataclass(frozen=True, kw_only=True)
-class ServiceDown(Claim):
-    """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault."""
-
-    outage: Row
-    is_earlier: bool = False
-
-
-@dataclass(frozen=True, kw_only=True)
-class NoOutage(Claim):
-    """The incident has no outage; without `are_services_logged`, none could have been found.
-
-    `effect` is from the rule's table.  `down_meanwhile` are the services whose outages only overlap the incident.
-    """
-
-    are_services_logged: bool
-    unplaced: tuple[str, ...] = ()  # the services that the CIB shows without a place
-    effect: str = ""
-    down_meanwhile: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class NodeReturned(Claim):
-    """A node booted or rejoined after an absence."""
-
-    absence: Absence
-
-
-@dataclass(frozen=True, kw_only=True)
-class ServiceEndState(Claim):
-    """Where a resource, or these `resources` of a group, run when the logs end; `incidents` are those that hit it."""
-
-    name: str
-    resources: tuple[str, ...]
-    place: Place
-    incidents: tuple[str, ...]
-
-    @property
-    def is_well(self) -> bool:
-        """Whether nothing has to be done about it."""
-        return self.place.state in ("running", "stopped", "removed")
-
-
-@dataclass(frozen=True, kw_only=True)
-class NodeEndState(Claim):
-    """The state of a node when the logs end; `incidents` are those in which it was absent."""
-
-    name: str
-    state: NodeState
-    incidents: tuple[str, ...]
-
-    @property
-    def is_well(self) -> bool:
-        """Whether it is a member, or was stopped on purpose."""
-        absence = self.state.absence
-        is_stopped = bool(absence and absence.is_planned and absence.rejoined is None)
-        return self.state.state == "member" or (is_stopped and self.state.state != "separated")
-
-
-# ---------------------------------------------------------------------- what was searched in vain
-
-
-@dataclass(frozen=True, kw_only=True)
-class NothingStandsOut(Claim):
-    """No line of the claim's node tells why."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class KernelFaultsAbsent(Claim):
-    """The kernel log of the claim's node has none of these faults."""
-
-    faults: tuple[str, ...]
-
-
-EndState = ServiceEndState | NodeEndState
 Conclusion = (
     WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
@@ -729,10 +452,3 @@ Conclusion = (
     | ReleasesDiffer | ReleaseTooOld | NotRuledOut
     | LinkWasDown | WrongNodeFenced
 )  # fmt: skip
-AnyClaim = (
-    Found | RuleStates | ProgramLogged | CommandRun | HostRecorded | ConfigurationChanged | AttributeChanged
-    | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
-    | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
-    | NothingStandsOut | KernelFaultsAbsent | Conclusion
-)  # fmt: skip
-"""Every kind of claim; the type checker makes sure that each has its words."""

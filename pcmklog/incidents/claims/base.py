@@ -1,0 +1,63 @@
+"""What every claim has: its basis, its evidence and its role."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Literal, NamedTuple, TypedDict
+
+from pcmklog.model import Finding, Line
+
+Basis = Literal["logged", "inferred", "same time", "not in the logs"]
+"""The logs state the link to the incident; it follows from names or ids; only the time is near; nothing was found."""
+Role = Literal["trigger", "cause", "candidate", "before", "clue", "worse"]
+"""What set it off; what was wrong; what may have been, on one piece of evidence; an earlier act that touched the cause;
+what only stands out; what made it worse."""
+
+
+class LogSpan(NamedTuple):
+    """The logs of some nodes in a time range; no nodes are all, and no times are the whole bundle."""
+
+    nodes: tuple[str, ...] = ()
+    since: float | None = None
+    until: float | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Claim:
+    """Something that is said about an incident.
+
+    It rests on `evidence`, the best first, or on the logs that were `searched` as a whole.  `role` is its part in a
+    diagnosis, and `finding` the finding that reports the same.
+    """
+
+    basis: Basis
+    evidence: tuple[int | Line, ...] = ()
+    searched: LogSpan | None = None
+    at: float | None = None
+    node: str | None = None
+    role: Role | None = None
+    finding: Finding | None = None
+
+    def __post_init__(self) -> None:
+        if not self.evidence and self.searched is None:
+            raise ValueError(f"{type(self).__name__} has no evidence, and names no logs that were searched")
+
+    def says_the_same(self, other: Claim) -> bool:
+        """Return whether two claims differ only in their role and in what they rest on."""
+        return self == replace(other, basis=self.basis, evidence=self.evidence, searched=self.searched, role=self.role)
+
+
+class Support(TypedDict):
+    """The fields of a claim that say what it rests on, where and when."""
+
+    basis: Basis
+    evidence: tuple[int | Line, ...]
+    searched: LogSpan | None
+    at: float | None
+    node: str | None
+
+
+def cite(basis: Basis, proof: int | Line | None, at: float | None = None, node: str | None = None) -> Support:
+    """Return the support of one line; where no single line states a claim, it rests on the node's log at that time."""
+    searched = LogSpan((node,) if node else (), at, at) if proof is None else None
+    return Support(basis=basis, evidence=() if proof is None else (proof,), searched=searched, at=at, node=node)

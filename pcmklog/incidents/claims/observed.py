@@ -1,0 +1,239 @@
+"""Claims about what rules report, what was logged and done, and what became of services and nodes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal
+
+from pcmklog.incidents.claims.base import Claim
+from pcmklog.model import Finding
+
+if TYPE_CHECKING:
+    from pcmklog.state.nodes.absences import Absence
+    from pcmklog.state.nodes.presence import NodeState
+    from pcmklog.state.placement.reasons import Reason
+    from pcmklog.state.resources.places import Place
+    from pcmklog.store import Row
+
+
+# ---------------------------------------------------------------------- what rules report
+
+
+@dataclass(frozen=True, kw_only=True)
+class Found(Claim):
+    """A finding.  With `omits_quote`, a better line is quoted beside it; `also_on` are nodes with the same finding."""
+
+    finding: Finding
+    omits_quote: bool = False
+    also_on: tuple[Finding, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RuleStates(Claim):
+    """What the table of a rule says about one of its findings."""
+
+    text: str
+
+
+# ---------------------------------------------------------------------- what programs logged, and people did
+
+
+@dataclass(frozen=True, kw_only=True)
+class ProgramLogged(Claim):
+    """A line of any program.  `operation` and `resource` name what failed, if that is not the incident's subject."""
+
+    program: str
+    quote: str
+    operation: str = ""
+    resource: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CommandRun(Claim):
+    """A command that somebody ran."""
+
+    user: str
+    quote: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class HostRecorded(Claim):
+    """A login, a change of packages, a measurement or another record of the machine, in the words of its reader."""
+
+    text: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConfigurationChanged(Claim):
+    """A change of the CIB whose command is not known; without `edits`, nothing but its time is."""
+
+    user: str = ""
+    tool: str = ""
+    edits: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class AttributeChanged(Claim):
+    """A new value of an attribute of the node `owner`."""
+
+    name: str
+    owner: str
+    old: str
+    new: str
+
+
+# ---------------------------------------------------------------------- what the cluster did
+
+
+@dataclass(frozen=True, kw_only=True)
+class FencingRequested(Claim):
+    """Somebody set the attribute `terminate` of a node."""
+
+    target: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class ShutdownRequested(Claim):
+    """Pacemaker was asked to stop on the claim's node."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class PacemakerStarted(Claim):
+    """Pacemaker started on these nodes."""
+
+    nodes: tuple[str, ...]
+
+
+@dataclass(frozen=True, kw_only=True)
+class MovedOffFencedNode(Claim):
+    """A resource had to leave a node that was to be fenced."""
+
+    resource: str
+    target: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class Recovering(Claim):
+    """The cluster was recovering from a failed operation."""
+
+    resource: str
+    operation: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class CleanedUp(Claim):
+    """The operation history of a resource was cleared."""
+
+    resource: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class FencingDelayed(Claim):
+    """Attempts to fence a node failed before one succeeded."""
+
+    target: str
+    attempts: int
+    seconds: float
+
+
+@dataclass(frozen=True, kw_only=True)
+class StopTimedOut(Claim):
+    """The cluster waited until the stop of a resource timed out."""
+
+    resource: str
+    seconds: float
+
+
+@dataclass(frozen=True, kw_only=True)
+class NoPlace(Claim):
+    """A reason in the CIB that kept a resource from running: from the start, later, from recovery, or from failover."""
+
+    reason: Reason
+    effect: Literal["blocked", "blocked later", "no recovery", "no failover"] = "blocked"
+    is_older_than_logs: bool = False
+
+
+# ---------------------------------------------------------------------- what it did to services and nodes
+
+
+@dataclass(frozen=True, kw_only=True)
+class ServiceDown(Claim):
+    """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault."""
+
+    outage: Row
+    is_earlier: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class NoOutage(Claim):
+    """The incident has no outage; without `are_services_logged`, none could have been found.
+
+    `effect` is from the rule's table.  `down_meanwhile` are the services whose outages only overlap the incident.
+    """
+
+    are_services_logged: bool
+    unplaced: tuple[str, ...] = ()  # the services that the CIB shows without a place
+    effect: str = ""
+    down_meanwhile: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class NodeReturned(Claim):
+    """A node booted or rejoined after an absence."""
+
+    absence: Absence
+
+
+@dataclass(frozen=True, kw_only=True)
+class ServiceEndState(Claim):
+    """Where a resource, or these `resources` of a group, run when the logs end; `incidents` are those that hit it."""
+
+    name: str
+    resources: tuple[str, ...]
+    place: Place
+    incidents: tuple[str, ...]
+
+    @property
+    def is_well(self) -> bool:
+        """Whether nothing has to be done about it."""
+        return self.place.state in ("running", "stopped", "removed")
+
+
+@dataclass(frozen=True, kw_only=True)
+class NodeEndState(Claim):
+    """The state of a node when the logs end; `incidents` are those in which it was absent."""
+
+    name: str
+    state: NodeState
+    incidents: tuple[str, ...]
+
+    @property
+    def is_well(self) -> bool:
+        """Whether it is a member, or was stopped on purpose."""
+        absence = self.state.absence
+        is_stopped = bool(absence and absence.is_planned and absence.rejoined is None)
+        return self.state.state == "member" or (is_stopped and self.state.state != "separated")
+
+
+# ---------------------------------------------------------------------- what was searched in vain
+
+
+@dataclass(frozen=True, kw_only=True)
+class NothingStandsOut(Claim):
+    """No line of the claim's node tells why."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class KernelFaultsAbsent(Claim):
+    """The kernel log of the claim's node has none of these faults."""
+
+    faults: tuple[str, ...]
+
+
+EndState = ServiceEndState | NodeEndState
+Observation = (
+    Found | RuleStates | ProgramLogged | CommandRun | HostRecorded | ConfigurationChanged | AttributeChanged
+    | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
+    | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
+    | NothingStandsOut | KernelFaultsAbsent
+)  # fmt: skip
