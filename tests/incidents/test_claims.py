@@ -1,4 +1,4 @@
-"""An incident is made of claims: no view reads a title or an advice, and none changes a quotation."""
+"""An incident is made of claims: no view reads a title, an advice or an edit, and none changes a quotation."""
 
 import html
 import re
@@ -13,7 +13,9 @@ from pcmklog.incidents.claims.observed import CleanedUp
 from pcmklog.model import Line
 from pcmklog.query import timeline
 from pcmklog.report.postmortem.types import LABELS
-from pcmklog.state.config.changes import Change
+from pcmklog.state.config import changes
+from pcmklog.state.config.changes import Change, Difference
+from pcmklog.state.config.edit_wording import describe_edit
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
@@ -82,10 +84,39 @@ def test_other_titles_change_nothing_that_a_timeline_selects_by_name():
     assert select(others, "db1") == []
 
 
+def test_other_words_for_edits_change_no_claim_and_nothing_that_is_selected_by_name(tmp_path, monkeypatch):
+    command = "/usr/sbin/crm resource param db set pgport 5433"
+    before_stop = [
+        f"07:19:59.000 node1 sudo[5]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND={command}",
+        "07:20:00.200 node1 pacemaker-schedulerd[9]:  notice: Actions: Restart    db    ( node1 )",
+        "07:20:00.200 node1 pacemaker-schedulerd[9]:  notice: Calculated transition 7, saving inputs in pe-input-7.bz2",
+    ]
+    (tmp_path / "messages").write_text("".join(f"Nov 22 {text}\n" for text in before_stop))
+    (tmp_path / "pacemaker.log").write_text((SAMPLES / "rules/CFG714/bad/pacemaker.log").read_text())
+
+    def conclude():
+        done = examine([tmp_path])
+        shown = (timeline.build_timeline(done.store, "", [], timeline.Wanted(about=[one])) for one in ("db", "db1"))
+        edits = [[entry.edits for entry in one.entries if entry.edits] for one in shown]
+        report = build_report(done, page=False)
+        return edits, [one["code"] for one in report["findings"]], list_claims(report)
+
+    def reword(edit, nodes):
+        return (one._replace(text=AWKWARD) for one in describe_edit(edit, nodes))
+
+    edits, codes, claims = conclude()
+    assert edits == [["resource db: pgport = 5433"], []]
+    assert "CFG714" in codes
+    assert "ops ran" in str(claims)
+    monkeypatch.setattr(changes, "describe_edit", reword)
+    assert conclude() == ([[AWKWARD], []], codes, claims)
+
+
 def test_a_timeline_has_the_whole_change_of_a_user_with_brackets_in_the_name(monkeypatch):
     done = examine([BUNDLES[0]])
     at, proof = done.findings[0].at, Line(done.store.table("source")[0].id, 1)
-    change = Change(at, "", "pcmk-1", "cibadmin", "ops (night)", "", by_hand=True, edits=(AWKWARD,), proof=proof)
+    edits = (Difference(AWKWARD),)
+    change = Change(at, "", "pcmk-1", "cibadmin", "ops (night)", "", by_hand=True, differences=edits, proof=proof)
     monkeypatch.setattr(timeline.entries, "read_changes", lambda _: [change])
     found = timeline.build_timeline(done.store, "", [], timeline.Wanted())
     assert f"configuration changed by ops (night): {AWKWARD}\n" in timeline.render(found, "text", width=300)

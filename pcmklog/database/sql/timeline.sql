@@ -14,6 +14,7 @@ select
     when 'trace' then 0 when 'debug' then 1 when 'info' then 2 when 'warning' then 4 when 'error' then 5
     when 'crit' then 6 when 'alert' then 7 when 'emerg' then 8 else 3 end as severity,
   e.kind, e.text,
+  null::varchar as terms,   -- of a change of the configuration: its names and values, for the text is ours
   e.source, s.path as file, e.line,
   t.findings                -- null: it proves none
 from event e
@@ -25,5 +26,6 @@ where e.ts is not null and e.node is not null;
 
 -- Changes of the configuration that people made.
 create or replace temp table edited (
-  ts double, node varchar, tool varchar, source integer, line bigint, edits varchar, author varchar
+  ts double, node varchar, tool varchar, source integer, line bigint, edits varchar, author varchar,
+  terms varchar
 );

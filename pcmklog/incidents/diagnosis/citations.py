@@ -28,10 +28,10 @@ def cite_activity(activity: Activity, role: Role, basis: Basis) -> AnyClaim:
 
 def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
-    edits = " ".join(change.edits[:MAX_EDITS])
+    terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
     since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
     for one in read_typed_commands(store, since, change.ts + SLACK_S, {change.node}):
-        names = set(WORD.findall(one.subject)[1:]) & set(WORD.findall(edits)) - {"node", "resource", "group"}
+        names = terms.intersection(WORD.findall(one.subject)[1:])
         if changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
             return cite_activity(one, role, basis)
     support, user = cite(basis, change.proof, change.ts, change.node), change.user or "somebody"

@@ -50,6 +50,7 @@ OK, FAILED = "ok", "failed"
 ABORTED = re.compile(r"^Transition (?:-?\d+ )?aborted(?: by|:) ")
 TRIGGERED = re.compile(r"^(?:\w+:\d+ - )?Triggered transition abort \((.*)\) : (.*)")
 """The same in old releases."""
+OPERATION = re.compile(r"(\S+_\d+) ")  # at the start of the reason for an abort
 CAUSE = re.compile(r"tag=(\w+), id=([^(,][^,]*)")
 
 
@@ -58,6 +59,7 @@ class Step:
     """A reason, an operation, or an action of the plan; the `outcome` of an action is OK, FAILED or empty.
 
     An action has its `verb`, the resource or node that is its `subject`, and the `nodes` that a resource moves between.
+    A reason has the `quote` of its line, and the key of the `operation` that it is about, if any.
     """
 
     ts: float | None
@@ -67,6 +69,8 @@ class Step:
     verb: str = ""
     subject: str = ""
     nodes: tuple[str, ...] = ()
+    quote: str = ""
+    operation: str = ""
 
 
 class Score(NamedTuple):
@@ -147,7 +151,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
         for n, one in enumerate(known):
             before, after = begins[n], begins[n + 2]
             last = max(before, times[bisect_left(times, one.ts) - 1]) if one.ts > times[0] else before
-            why = [Step(row.ts, _reason(row), kind=row.kind) for row in reasons.between(node, before, one.ts)]
+            why = [_make_reason(row) for row in reasons.between(node, before, one.ts)]
             why += [
                 Step(each.ts, f"{'; '.join(each.edits)} (changed by {each.user or each.tool})")
                 for each in by_hand
@@ -172,7 +176,13 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
     return sorted(found, key=lambda plan: plan.ts)
 
 
-def _reason(row: Row) -> str:
+def _make_reason(row: Row) -> Step:
+    quote = _quote_reason(row)
+    operation = OPERATION.match(quote)
+    return Step(row.ts, quote, kind=row.kind, quote=quote, operation=operation[1] if operation else "")
+
+
+def _quote_reason(row: Row) -> str:
     """Why a plan was made: what ended the one before, or what the scheduler found."""
     text = ABORTED.sub("", str(row.text).partition(" | ")[0].strip("* "))
     if old := TRIGGERED.match(text):

@@ -10,6 +10,7 @@ from importlib.resources import files
 from itertools import groupby
 from typing import Any, NamedTuple
 
+from duckdb import CoalesceOperator as Coalesce
 from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
@@ -32,7 +33,7 @@ EDITED = """
 insert into entry by name
 select -c.rowid - 1 as id, c.ts, c.ts as logged, null as face, 3 as digits, c.node, c.tool as daemon, '' as role,
   '' as subsystem, null as pid, 'notice' as level, 3 as severity, 'config.changed' as kind,
-  format('{} (changed by {})', c.edits, c.author) as text, c.source, s.path as file, c.line
+  format('{} (changed by {})', c.edits, c.author) as text, c.terms, c.source, s.path as file, c.line
 from edited c join source s on s.id = c.source
 """
 EDITS = "select -rowid - 1 as id, edits, author from edited"
@@ -125,7 +126,7 @@ def build_timeline(store: Store, bundle: str, findings: Sequence[Finding], wante
     nodes, since, until = resolve_nodes_and_range(store, findings, wanted)
     inside = (Column("ts") >= Constant(since)) & (Column("ts") <= Constant(until))
     inside = inside & Column("node").isin(*map(Constant, nodes))
-    for condition in build_filter_conditions(wanted):
+    for condition in build_filter_conditions(wanted, Coalesce(Column("terms"), Column("text"))):
         inside = inside & condition
     heavy = _heavy(wanted)
     chosen = store.connection.table("entry").filter(inside)
@@ -156,9 +157,12 @@ def _make_entry(row: tuple[Any, ...], edits: str, author: str) -> TimelineEntry:
     return TimelineEntry._make((*row[1:-1], tuple(sorted(row[-1] or (), key=_number)), edits, author))
 
 
-def build_filter_conditions(wanted: Wanted) -> list[Expression]:
-    """Return the SQL conditions for the daemon, name and text filters; raise PcmklogError for an invalid one."""
-    found = [fields.match_names(list(wanted.about))] if wanted.about else []
+def build_filter_conditions(wanted: Wanted, words: Expression) -> list[Expression]:
+    """Return the SQL conditions for the daemon, name and text filters; raise PcmklogError for an invalid one.
+
+    Names are looked for in `words`.
+    """
+    found = [fields.match_names(list(wanted.about), words)] if wanted.about else []
     if wanted.daemons:
         names = list(wanted.daemons)
         found.append(fields.match_any_value("daemon", names) | fields.match_any_value("role", names))
@@ -208,6 +212,7 @@ def _insert_changes(store: Store) -> None:
     columns |= {name: [getattr(change.proof, name) for change in by_hand] for name in ("source", "line")}
     columns["edits"] = ["; ".join(change.edits) for change in by_hand]
     columns["author"] = [change.user or change.tool for change in by_hand]
+    columns["terms"] = [" ".join((*change.list_terms(), change.user or change.tool)) for change in by_hand]
     store.insert("edited", columns)
     store.execute(EDITED)
 

@@ -72,9 +72,9 @@ def make_name_pattern(names: Sequence[str]) -> str:
     return rf"(?:^|[^\w.-])(?:{some})(?:$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
 
 
-def match_names(names: Sequence[str]) -> Expression:
-    """Build the SQL condition that a row's node is one of the names, or its text mentions one."""
-    return match_any_value("node", list(names)) | _matching(Column("text"), make_name_pattern(names))
+def match_names(names: Sequence[str], words: Expression) -> Expression:
+    """Build the SQL condition that a row's node is one of the names, or its `words` mention one."""
+    return match_any_value("node", list(names)) | _matching(words, make_name_pattern(names))
 
 
 def _equal(field: str, value: str) -> Expression:

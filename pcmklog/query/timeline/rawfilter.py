@@ -45,7 +45,7 @@ left join daemon d on d.name = coalesce(nullif(a.daemon, ''), r.daemon)
 
 def build_line_filter(wanted: Wanted) -> Expression | None:
     """Combine the user's filters into one SQL condition on log lines; return None if there are none."""
-    found = build_filter_conditions(wanted)
+    found = build_filter_conditions(wanted, Column("text"))
     if wanted.min_severity:
         found.append(Column("severity") >= Constant(fields.parse_level(wanted.min_severity)))
     every = None

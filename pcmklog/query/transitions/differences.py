@@ -25,7 +25,6 @@ group by all order by aspect, node
 PARTS = "select resource from service where parent in (select unnest(?::varchar[]))"
 NAMED = re.compile(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 """How a transition is called: by its number, or by the input of the scheduler."""
-OPERATION = re.compile(r"\S+_\d+ ")
 OF_THE_CLUSTER = ("members", "quorum", "dc")
 
 
@@ -59,8 +58,7 @@ def filter_by_names(store: Store, every: Sequence[Plan], names: Sequence[str]) -
     found = []
     for plan in every:
         if actions := tuple(step for step in plan.actions if any(map(pattern.match, (step.subject, *step.nodes)))):
-            others = tuple(step for step in plan.why if OPERATION.match(step.text) and not pattern.search(step.text))
-            why = tuple(step for step in plan.why if step not in others)
+            why = tuple(step for step in plan.why if not step.operation or pattern.search(step.quote))
             found.append(replace(plan, actions=actions, why=why))
     if not found:
         known = listing(strip_instance(step.subject) for plan in every for step in plan.actions)

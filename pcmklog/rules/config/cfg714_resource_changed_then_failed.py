@@ -18,7 +18,6 @@ way to recover it.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from pcmklog.model import Finding
@@ -31,7 +30,6 @@ from pcmklog.words import clock, duration
 
 SOON = 60.0  # seconds
 SLACK = 1.0
-EDIT = re.compile(r"resource (?P<rsc>\S+): (?P<name>operation \S+|[\w-]+)(?:: | = | changed)")
 # Attributes that say whether and where a resource runs, and nothing of how.
 PLACEMENT = frozenset(
     ["target-role", "is-managed", "maintenance", "priority", "resource-stickiness", "migration-threshold",
@@ -66,14 +64,14 @@ def _time(failure: Failure) -> float:
 def _edited(change: Change) -> dict[str, list[str]]:
     """What was changed of how each resource runs."""
     found: dict[str, list[str]] = {}
-    for text in change.edits:
-        if (edit := EDIT.match(text)) and edit["name"] not in PLACEMENT:
-            found.setdefault(edit["rsc"], []).append(text)
+    for one in change.differences:
+        if one.resource and one.attribute not in PLACEMENT:
+            found.setdefault(one.resource, []).append(one.text)
     return found
 
 
 def _finding(change: Change, failure: Failure, edits: list[str]) -> Finding:
-    later = duration(max(_time(failure) - change.ts, 0.0))
+    later, changed = duration(max(_time(failure) - change.ts, 0.0)), "; ".join(dict.fromkeys(edits))
     return Finding(
         failure.node,
         f"{failure.rsc} failed {later} after its configuration was changed by {change.user or change.tool} at "
@@ -81,7 +79,7 @@ def _finding(change: Change, failure: Failure, edits: list[str]) -> Finding:
         at=change.ts,
         evidence=(change.proof, *failure.events[:3]),
         nodes=tuple(dict.fromkeys(name for name in (failure.node, change.node) if name)),
-        explanation=f"Changed: {'; '.join(edits)}. The resource had worked before, and had not failed in these logs.",
+        explanation=f"Changed: {changed}. The resource had worked before, and had not failed in these logs.",
         extra={"resource": failure.rsc},
         resources=(failure.rsc,),
         operation=failure.task,

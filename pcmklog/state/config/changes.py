@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Line
 from pcmklog.state.config.commands import SLACK_S, Command, find_changing_command
-from pcmklog.state.config.edit_wording import describe_edit
+from pcmklog.state.config.edit_wording import Difference, describe_edit
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
@@ -15,7 +15,7 @@ from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import ValueChange, list_owners, list_value_changes
 from pcmklog.store import Query, Row, Store, once
 
-__all__ = ["SLACK_S", "Change", "ValueChange", "read_changes"]
+__all__ = ["SLACK_S", "Change", "Difference", "ValueChange", "read_changes"]
 
 DAEMONS = frozenset(
     [
@@ -47,7 +47,7 @@ select distinct on (admin, epoch) admin, epoch, origin, client, "user" from (
 
 
 class Change(NamedTuple):
-    """What one update of the CIB did: `edits` are its differences in words.
+    """What one update of the CIB did.
 
     `by_hand` says that no daemon of the cluster did it; `command` is what was typed, where a log has it.
     `ids` are the CIB ids of the elements that it added or set, and `owners` the resources and nodes that it touches.
@@ -60,13 +60,22 @@ class Change(NamedTuple):
     user: str
     command: str
     by_hand: bool
-    edits: tuple[str, ...]
+    differences: tuple[Difference, ...]
     proof: Line
     ids: tuple[str, ...] = ()
     values: tuple[ValueChange, ...] = ()
     owners: tuple[str, ...] = ()
     typed: Command | None = None  # `command` with its time, session and proof
-    edits_by_id: tuple[tuple[str, str], ...] = ()  # the id of each edited element, with each of its `edits`
+
+    @property
+    def edits(self) -> tuple[str, ...]:
+        """The differences in words, for printing."""
+        return tuple(dict.fromkeys(one.text for one in self.differences))
+
+    def list_terms(self, limit: int | None = None) -> list[str]:
+        """Return the names and values that the differences are about, or the first so many differences."""
+        distinct = [*dict.fromkeys(one.terms for one in self.differences)]
+        return [term for terms in distinct[:limit] for term in terms if term]
 
 
 @once
@@ -82,14 +91,13 @@ def read_changes(store: Store) -> tuple[Change, ...]:
             continue
         seen.add(key)
         change = _make_change(update, history.apply(update), users.get(key[0]), nodes)
-        if change.edits:
+        if change.differences:
             found.append(_add_command(store, change, update) if change.by_hand else change)
     return tuple(found)
 
 
 def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes: Mapping[str, str]) -> Change:
     tool = update.client or (by.client if by else "")
-    described = [(edit, text) for edit in edits for text in describe_edit(edit, nodes)]
     return Change(
         update.ts,
         update.version,
@@ -98,8 +106,7 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
         user=update.user or ((by.user if by and by.client == tool else "") or ""),
         command="",
         by_hand=bool(tool) and tool not in DAEMONS,
-        edits=tuple(dict.fromkeys(text for _, text in described)),
-        edits_by_id=tuple((edit.id, text) for edit, text in described),
+        differences=tuple(one for edit in edits for one in describe_edit(edit, nodes)),
         proof=Line(update.source, update.line),
         ids=tuple(name for edit in edits for name in list_ids(edit)),
         values=tuple(list_value_changes(edits, nodes)),

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.values import HIDDEN, RESOURCES, SECTIONS, find_owner, name_element, read_values
 
 SETS = ("cluster_property_set", "meta_attributes", "instance_attributes", "utilization", "operations")
+AGENTS = ("primitive", "template")  # elements that name an agent
 CONSTRAINTS = {
     "rsc_location": "location constraint",
     "rsc_colocation": "colocation constraint",
@@ -18,61 +20,107 @@ ENDS = ("rsc", "with-rsc", "first", "then", "node", "score", "kind", "role")
 """Attributes of constraints that say what they ask for."""
 
 
-def describe_edit(edit: Edit, nodes: Mapping[str, str]) -> Iterator[str]:
+class Difference(NamedTuple):
+    """One thing that an edit of the element `element_id` made different; its `text` is only for printing.
+
+    `terms` are the kind of the element, and the names and values that the difference is about.  If an attribute or an
+    operation of a `resource` was set, `attribute` is its name.
+    """
+
+    text: str
+    terms: tuple[str, ...] = ()
+    element_id: str = ""
+    resource: str = ""
+    attribute: str = ""
+
+
+def describe_edit(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:
     """Describe an edit; `nodes` are the names of nodes by their ids."""
-    if edit.tag in (*SETS, "nvpair", "op"):
-        for one in (edit, *edit.inside):
-            yield from _describe_operation(one, nodes) if one.tag == "op" else _describe_nvpair(one, nodes)
+    if edit.tag not in (*SETS, "nvpair", "op"):
+        yield from _describe_element(edit, nodes)
         return
+    for one in (edit, *edit.inside):
+        found = _describe_operation(one, nodes) if one.tag == "op" else _describe_nvpair(one, nodes)
+        yield from (difference._replace(element_id=edit.id) for difference in found)
+
+
+def _describe_element(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:
+    kind = _name_tag(edit.tag)
     name = edit.values.get("uname") or (find_owner(edit, nodes) if edit.tag == "node" else edit.id)
-    what = f"{_name_tag(edit.tag)} {name}".strip()
+    what = f"{kind} {name}".strip()
+    values = {key: value for key, value in edit.values.items() if key not in ("id", "uname")}
     if edit.how == "added":
-        yield f"{what} added{_describe_details(edit)}"
+        details = _list_details(edit)
+        text = (":" if edit.tag in AGENTS else ", ").join(details)
+        yield Difference(f"{what} added{text and f' ({text})'}", (kind, name, *details), edit.id)
     elif edit.how == "removed":
-        yield f"{what} removed"
-    elif edit.how == "set" and edit.tag not in ("cib", "configuration"):
-        details = [f"{key} = {value}" for key, value in edit.values.items() if key not in ("id", "uname")]
-        yield from [f"{what}: {', '.join(details)}"] if details else []
+        yield Difference(f"{what} removed", (kind, name), edit.id)
+    elif edit.how == "set" and edit.tag not in ("cib", "configuration") and values:
+        text = f"{what}: {', '.join(f'{key} = {value}' for key, value in values.items())}"
+        setting = (name, next(iter(values))) if edit.tag == "primitive" else ("", "")
+        yield Difference(text, (kind, name, *values, *values.values()), edit.id, *setting)
 
 
-def _describe_nvpair(edit: Edit, nodes: Mapping[str, str]) -> Iterator[str]:
+def _describe_nvpair(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:
+    scope = _find_scope(edit, nodes)
     for value in read_values(edit, nodes):
-        subject = f"{_describe_scope(edit, nodes)} {value.name}"
+        subject = f"{scope.text} {value.name}"
+        terms = (*scope, value.name, *(one for one in (value.old, value.new) if one and one != HIDDEN))
         if value.new is None:
-            yield f"{subject} removed" + (f" (was {value.old})" if value.old not in (None, HIDDEN) else "")
-        elif value.new == HIDDEN:
-            yield f"{subject} changed"
+            was = f" (was {value.old})" if value.old not in (None, HIDDEN) else ""
+            yield Difference(f"{subject} removed{was}", terms)
+            continue
+        if value.new == HIDDEN:
+            text = f"{subject} changed"
         else:
-            yield f"{subject} = {value.new}" if value.old is None else f"{subject}: {value.old} -> {value.new}"
+            text = f"{subject} = {value.new}" if value.old is None else f"{subject}: {value.old} -> {value.new}"
+        yield Difference(text, terms, resource=scope.resource, attribute=value.name)
 
 
-def _describe_operation(edit: Edit, nodes: Mapping[str, str]) -> Iterator[str]:
-    subject = f"{_describe_scope(edit, nodes)} operation {name_element(edit)}".strip()
-    details = ", ".join(f"{one.name} = {one.new}" for one in read_values(edit, nodes) if one.new is not None)
-    yield (
-        f"{subject} removed" if edit.how == "removed" else f"{subject}: {details}" if details else f"{subject} changed"
-    )
+def _describe_operation(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:
+    scope, name = _find_scope(edit, nodes), name_element(edit)
+    subject = f"{scope.text} operation {name}".strip()
+    if edit.how == "removed":
+        yield Difference(f"{subject} removed", (*scope, name))
+        return
+    values = {one.name: one.new for one in read_values(edit, nodes) if one.new is not None}
+    details = ", ".join(f"{key} = {value}" for key, value in values.items())
+    text = f"{subject}: {details}" if details else f"{subject} changed"
+    yield Difference(text, (*scope, name, *values, *values.values()), resource=scope.resource, attribute=name)
 
 
-def _describe_scope(edit: Edit, nodes: Mapping[str, str]) -> str:
+class _Scope(NamedTuple):
+    """The resource, node or section that an attribute is in."""
+
+    kind: str = ""
+    owner: str = ""
+
+    @property
+    def text(self) -> str:
+        return f"{self.kind} {self.owner}:" if self.kind in ("node", "resource") else self.kind
+
+    @property
+    def resource(self) -> str:
+        return self.owner if self.kind == "resource" else ""
+
+
+def _find_scope(edit: Edit, nodes: Mapping[str, str]) -> _Scope:
     for tag, _ in reversed(edit.steps):
         if tag in (*RESOURCES, "node"):
-            return f"{'node' if tag == 'node' else 'resource'} {find_owner(edit, nodes)}:"
+            return _Scope("node" if tag == "node" else "resource", find_owner(edit, nodes))
         if tag in SECTIONS:
-            return SECTIONS[tag]
-    return ""
+            return _Scope(SECTIONS[tag])
+    return _Scope()
 
 
 def _name_tag(tag: str) -> str:
     return "resource" if tag == "primitive" else CONSTRAINTS.get(tag, tag.replace("_", " "))
 
 
-def _describe_details(edit: Edit) -> str:
-    if edit.tag in ("primitive", "template"):
-        parts = [edit.values[each] for each in ("class", "provider", "type") if edit.values.get(each)]
-        return f" ({':'.join(parts)})" if parts else ""
+def _list_details(edit: Edit) -> list[str]:
+    """Return the agent of a new resource, what a new constraint asks for, or the members of a new element."""
+    if edit.tag in AGENTS:
+        return [edit.values[each] for each in ("class", "provider", "type") if edit.values.get(each)]
     if edit.tag in CONSTRAINTS:
-        details = [f"{each} {edit.values[each]}" for each in ENDS if edit.values.get(each)]
-        return f" ({', '.join(details)})" if details else ""
-    members = [one.id for one in edit.inside if one.tag == "primitive"]
-    return f" ({', '.join(members)})" if members else ""
+        return [f"{each} {edit.values[each]}" for each in ENDS if edit.values.get(each)]
+    return [one.id for one in edit.inside if one.tag == "primitive"]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from pcmklog.state.config.changes import SLACK_S, Change, read_changes
 from pcmklog.store import Store, once
@@ -16,10 +16,10 @@ def find_origin(store: Store, ids: Iterable[str], before: float | None = None) -
     return max(found, key=lambda each: each.ts, default=None)
 
 
-def select_edits(change: Change, ids: Iterable[str]) -> tuple[str, ...]:
-    """Return the edits of a change that added or set these CIB ids; all of them if that is not known."""
-    own = {text for name in ids for edited, text in change.edits_by_id if edited == name}
-    return tuple(text for text in change.edits if text in own) or change.edits
+def narrow_change(change: Change, ids: Collection[str]) -> Change:
+    """Return a change with only the differences of these CIB ids; with all of them if it has none."""
+    own = tuple(one for one in change.differences if one.element_id in ids)
+    return change._replace(differences=own) if own else change
 
 
 @once

@@ -25,7 +25,7 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject, find_stems
 from pcmklog.model import Finding
-from pcmklog.state.config.origins import find_origin, select_edits
+from pcmklog.state.config.origins import find_origin, narrow_change
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
@@ -47,7 +47,7 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     if not (change and change.by_hand):
         return None
     is_trigger = question.began is not None and abs(question.began - change.ts) <= REACTION_S
-    change = change._replace(edits=select_edits(change, question.ids))
+    change = narrow_change(change, question.ids)
     return Link((cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred"),))
 
 

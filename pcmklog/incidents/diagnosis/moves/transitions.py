@@ -141,7 +141,7 @@ def _find_change(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     for change in reversed(recent):
         if change.version.rpartition(".")[0] in versions:
             yield cite_change(store, change, "trigger", "logged")
-        elif not versions and change.ts > plan.since and _names_plan(" ".join(change.edits), plan):
+        elif not versions and change.ts > plan.since and _names_plan(" ".join(change.list_terms()), plan):
             yield cite_change(store, change, "trigger", "inferred")
 
 

@@ -18,7 +18,7 @@ from tests.incidents.diagnosis.moves.scenes import (
 )
 from tests.rules.checks.cibs import primitive
 
-CHANGE = Change(0.0, "", "n1", "", "", "", by_hand=True, edits=(), proof=PROOF)
+CHANGE = Change(0.0, "", "n1", "", "", "", by_hand=True, differences=(), proof=PROOF)
 
 
 def select_value(*edits, error="unknown pool gamma"):
