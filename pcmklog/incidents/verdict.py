@@ -24,17 +24,6 @@ MAX_OTHER_INCIDENTS = 2
 MAX_UNKNOWNS = 4
 MAX_REMARKS = 2
 MAX_CASES = 2  # of one open question that are named
-OPEN = {
-    "When did the node last log anything?": "when the node last logged anything",
-    "Did the other nodes notice the loss?": "whether the other nodes noticed the loss",
-    "Was recovery calculated?": "whether recovery was calculated",
-    "Was fencing scheduled?": "whether fencing was scheduled",
-    "Was fencing attempted?": "whether fencing was attempted",
-    "Did fencing succeed?": "whether fencing succeeded",
-    "What was the result?": "the result",
-    "What did the agent print?": "what the agent printed",
-    "What did the cluster do, and was the resource recovered?": "what the cluster did",
-}
 
 
 @dataclass(frozen=True)
@@ -170,7 +159,7 @@ def _list_unknown(findings: Sequence[Finding], sections: Section) -> Iterator[st
     for case in sections.get("questions") or ():
         # An answer with lines is known as far as the logs go: that they end before the recovery is no open question.
         open_ = (row for row in case["answers"] if row["verdict"] == "unknown" and not row.get("evidence"))
-        lacking = [OPEN.get(row["question"], row["question"]) for row in open_]
+        lacking = [row["indirect"] for row in open_]
         if lacking:
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():

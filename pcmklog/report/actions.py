@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.incidents.verdict import OPEN
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.words import listing
@@ -124,7 +123,7 @@ def summarize_case(case: Row) -> str:
         if verdict != "unknown" and at not in implied
     ]
     open_ = [
-        OPEN.get(str(answer.get("question")), str(answer.get("question")))
+        str(answer.get("indirect"))
         for at, (answer, verdict) in enumerate(zip(answers[1:], verdicts, strict=True))
         if verdict == "unknown" and at not in implied
     ]

@@ -84,8 +84,8 @@ def test_another_incident_is_told_separately():
 def test_it_says_what_it_does_not_know():
     told = {
         "questions": [
-            {"title": "node2 was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "unknown"}]},
-            {"title": "node3 was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "yes"}]},
+            {"title": "node2 was lost", "answers": [{"indirect": "whether fencing succeeded", "verdict": "unknown"}]},
+            {"title": "node3 was lost", "answers": [{"indirect": "whether fencing succeeded", "verdict": "yes"}]},
         ]
     }
     found = judged(finding("ORD101"), finding("LOG001", at=None, title="There are no logs of node2."), told=told)
@@ -105,7 +105,7 @@ def test_the_first_numbered_step_is_the_next_one_with_its_command():
 
 def test_an_open_question_is_asked_once_for_several_cases():
     rows = [
-        {"title": f"node{n} was lost", "answers": [{"question": "Did fencing succeed?", "verdict": "unknown"}]}
+        {"title": f"node{n} was lost", "answers": [{"indirect": "whether fencing succeeded", "verdict": "unknown"}]}
         for n in "234"
     ]
     found = judged(finding("ORD101"), told={"questions": rows})

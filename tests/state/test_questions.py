@@ -12,7 +12,7 @@ from tests.support.logs import COROSYNC_STOP, corosync, loaded, pacemaker_stop
 
 
 def answers(case):
-    return {answer.question: answer for answer in case.answers}
+    return {answer.question.text: answer for answer in case.answers}
 
 
 def test_a_lost_and_fenced_node_has_six_answers_with_proofs(tmp_path):

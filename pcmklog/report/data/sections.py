@@ -189,7 +189,8 @@ def _case(case: Case, prove: Prove) -> Section:
         "title": case.title,
         "answers": [
             {
-                "question": answer.question,
+                "question": answer.question.text,
+                "indirect": answer.question.indirect,
                 "verdict": answer.verdict,
                 "text": answer.text,
                 "missing": answer.missing or None,

@@ -40,10 +40,18 @@ Request = CommandRequest | LogRequest
 
 
 @dataclass(frozen=True)
+class Question:
+    """A question as it is asked, and in its `indirect` form, which follows words such as "not known"."""
+
+    text: str
+    indirect: str
+
+
+@dataclass(frozen=True)
 class Answer:
     """`collect` is the request that fetches what would tell, where the bundle cannot say."""
 
-    question: str
+    question: Question
     verdict: str
     text: str
     proofs: tuple[int | Line, ...] = ()
@@ -63,14 +71,14 @@ class Case:
     answers: tuple[Answer, ...]
 
 
-def answer_missing(question: str, missing: str, collect: Request, hint: str = "") -> Answer:
+def answer_missing(question: Question, missing: str, collect: Request, hint: str = "") -> Answer:
     """Return the answer that something is missing in the bundle, with how to collect it."""
     return Answer(
         question, UNKNOWN, f"Not in this log: there is no {missing}{hint and f'; {hint}'}.", (), collect, missing
     )
 
 
-def answer_log_ends(question: str, seconds: float | None, collect: Request) -> Answer:
+def answer_log_ends(question: Question, seconds: float | None, collect: Request) -> Answer:
     """Return the answer that the logs end before they would show it."""
     ends = f"it ends {duration(seconds)} after that" if seconds is not None and seconds >= 0 else "it ends before that"
     return Answer(question, UNKNOWN, f"Not in this log: {ends}.", (), collect)

@@ -18,6 +18,7 @@ from pcmklog.state.questions.answers import (
     Answer,
     Case,
     CommandRequest,
+    Question,
     answer_missing,
     request_logs,
 )
@@ -108,10 +109,11 @@ def _build_case(facts: _Facts, group: list[Failure]) -> Case:
     count = f", {times(len(group))} until {clock(group[-1].ts)}" if len(group) > 1 else ""
     operation = f"{first.task if first.is_task_read else 'an operation'} of {first.rsc}"
     doubt = "" if first.is_task_read else "; no line says which"
+    which, firsts = Question("Which operation failed?", "which operation failed"), tuple(f.events[0] for f in group[:4])
     answers = (
-        Answer("Which operation failed?", YES if first.is_task_read else UNKNOWN, f"{operation}{doubt}.", own),
-        Answer("On which node?", YES, f"{first.node}.", own),
-        Answer("When?", YES, f"{first.when.capitalize()}{count}.", tuple(f.events[0] for f in group[:4])),
+        Answer(which, YES if first.is_task_read else UNKNOWN, f"{operation}{doubt}.", own),
+        Answer(Question("On which node?", "on which node"), YES, f"{first.node}.", own),
+        Answer(Question("When?", "when"), YES, f"{first.when.capitalize()}{count}.", firsts),
         _answer_result(first, told),
         _answer_output(facts, first),
         _answer_recovery(facts, first),
@@ -121,7 +123,7 @@ def _build_case(facts: _Facts, group: list[Failure]) -> Case:
 
 
 def _answer_result(failure: Failure, told: list[Row]) -> Answer:
-    question = "What was the result?"
+    question = Question("What was the result?", "the result")
     proof = failure.events[:1]
     if failure.timed_out:
         return Answer(question, YES, f"It timed out{f': {failure.reason}' if failure.reason else ''}.", proof)
@@ -144,7 +146,7 @@ def _parse_exit_code(text: str) -> str | None:
 
 
 def _answer_output(facts: _Facts, failure: Failure) -> Answer:
-    question = "What did the agent print?"
+    question = Question("What did the agent print?", "what the agent printed")
     if failure.task == DECLARED:
         return Answer(question, NO, "No agent ran: the failure was declared from outside.", failure.events[:1])
     task = "monitor" if failure.task == "probe" else failure.task
@@ -159,7 +161,7 @@ def _answer_output(facts: _Facts, failure: Failure) -> Answer:
     return _answer_missing_output(facts, failure, question, task)
 
 
-def _answer_missing_output(facts: _Facts, failure: Failure, question: str, task: str) -> Answer:
+def _answer_missing_output(facts: _Facts, failure: Failure, question: Question, task: str) -> Answer:
     """Say where the output would be, on this stack."""
     if _has_detail_log(facts.store, failure):
         return Answer(question, NO, f"pacemaker.log of {failure.node} has no output of this operation.")
@@ -184,7 +186,7 @@ def _has_detail_log(store: Store, failure: Failure) -> bool:
 
 
 def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:
-    question = "What did the cluster do, and was the resource recovered?"
+    question = Question("What did the cluster do, and was the resource recovered?", "what the cluster did")
     if failure.ts is None:
         return Answer(question, UNKNOWN, "Not in this log: the failure has no timestamp.")
     proofs: list[int] = []

@@ -25,6 +25,7 @@ from pcmklog.state.questions.answers import (
     Answer,
     Case,
     CommandRequest,
+    Question,
     answer_log_ends,
     answer_missing,
     request_logs,
@@ -142,7 +143,7 @@ def _measure_log_after(store: Store, lost: _Loss) -> float | None:
 
 
 def _answer_last_line(store: Store, lost: _Loss) -> Answer:
-    question = "When did the node last log anything?"
+    question = Question("When did the node last log anything?", "when the node last logged anything")
     until = min([lost.ts, *(row.ts for row in lost.seen)]) + SLACK_S
     boot = store.one(BOOT, lost.node, until, until)
     last = boot or store.one(LAST, lost.node, until)
@@ -157,7 +158,7 @@ def _answer_last_line(store: Store, lost: _Loss) -> Answer:
 
 
 def _answer_noticed(store: Store, lost: _Loss) -> Answer:
-    question = "Did the other nodes notice the loss?"
+    question = Question("Did the other nodes notice the loss?", "whether the other nodes noticed the loss")
     if lost.seen:
         seen = [row for row in lost.seen if not row.is_reported] or lost.seen
         did = "reported it as lost" if seen[0].is_reported else "formed a membership without it"
@@ -195,7 +196,7 @@ def _find_transition(lost: _Loss, plans: list[Transition]) -> Transition | None:
 
 
 def _answer_calculated(store: Store, lost: _Loss, plans: list[Transition], plan: Transition | None) -> Answer:
-    question = "Was recovery calculated?"
+    question = Question("Was recovery calculated?", "whether recovery was calculated")
     if plan is not None:
         did = listing(f"{move.action} {move.resource}" for move in plan.moves[:4])
         proofs = tuple(event for event in (plan.event, *plan.events[:3]) if event is not None)
@@ -213,7 +214,7 @@ def _answer_calculated(store: Store, lost: _Loss, plans: list[Transition], plan:
 
 
 def _answer_scheduled(store: Store, lost: _Loss, plans: list[Transition], plan: Transition | None) -> Answer:
-    question = "Was fencing scheduled?"
+    question = Question("Was fencing scheduled?", "whether fencing was scheduled")
     reason = next((row.reason for row in lost.fencing if row.reason), None)
     if any(row.is_startup for row in lost.fencing):
         reason = "it had not joined since the DC started (startup fencing)"
@@ -244,7 +245,7 @@ def _trim_reason(reason: str) -> str:
 
 
 def _answer_attempted(store: Store, lost: _Loss, plan: Transition | None) -> Answer:
-    question = "Was fencing attempted?"
+    question = Question("Was fencing attempted?", "whether fencing was attempted")
     tried = [row for row in lost.fencing if row.tried is not None or row.outcome != "not tried"]
     if tried:
         first = tried[0]
@@ -266,7 +267,7 @@ def _answer_attempted(store: Store, lost: _Loss, plan: Transition | None) -> Ans
 
 
 def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
-    question = "Did fencing succeed?"
+    question = Question("Did fencing succeed?", "whether fencing succeeded")
     done = next((row for row in lost.fencing if row.is_done), None)
     if done is not None:
         took = f" {duration(done.ended - done.tried)} after the request" if done.ended and done.tried else ""
