@@ -199,7 +199,8 @@ class Link(NamedTuple):
 class AdviceStep(NamedTuple):
     """A step of an advice: sentences, and commands in backticks on lines of their own.
 
-    `commands` are the names of these in the table of commands, with "" for one that the table does not have.
+    `commands` are the names of these in the table of commands, with "" for one that the table does not have, and
+    `command_lines` the commands as they are typed.
     A step is not safe if it forces an operation, resets a node or discards data.
     """
 
@@ -207,6 +208,7 @@ class AdviceStep(NamedTuple):
     commands: tuple[str, ...] = ()
     is_safe: bool = True
     is_numbered: bool = True
+    command_lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -21,7 +21,7 @@ from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.next_step import find_first_safe_step, list_command_lines, list_safe_steps
+from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine import causes
@@ -133,14 +133,14 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
 
 def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], chosen: Sequence[Action]) -> list[Action]:
     """Return a step for each harm whose commands are not among those of the chosen actions."""
-    given = {line for one in chosen for line in list_command_lines(one.step)}
+    given = {line for one in chosen for line in one.step.command_lines}
     actions = []
     for harm in islice(harms, MAX_HARMS):
         templates = (harm.step, *(f"Or:\n{reference}" for reference in harm.equivalents))
         step, *others = (_render(store, report.root, text, harm.values) for text in templates)
-        if step and not any(one and one.commands and list_command_lines(one) <= given for one in (step, *others)):
+        if step and not any(one and one.commands and given.issuperset(one.command_lines) for one in (step, *others)):
             actions.append(Action(step, restores=not _is_over(report)))
-            given |= list_command_lines(step)
+            given.update(step.command_lines)
     return actions
 
 

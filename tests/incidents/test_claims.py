@@ -1,6 +1,7 @@
 """An incident is made of claims: no view reads a title, an advice or an edit, and none changes a quotation."""
 
 import html
+import json
 import re
 from dataclasses import replace
 
@@ -10,6 +11,7 @@ from pcmklog import report as reports
 from pcmklog.analyze import build_report, examine
 from pcmklog.incidents.claims.base import LogSpan
 from pcmklog.incidents.claims.observed import CleanedUp
+from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import Line
 from pcmklog.query import timeline
 from pcmklog.report.postmortem.types import LABELS
@@ -151,6 +153,18 @@ def test_every_view_has_the_whole_quotations(log):
     views["sql"] = " ".join(row.text for row in done.store.rows("select text from diagnosis"))
     assert [name for name, text in views.items() if COMMAND not in text or REASON not in text] == []
     assert REASON in report["verdict"]["summary"]
+
+
+def test_saved_steps_have_their_command_lines_and_load_without_them(log):
+    done = examine([log])
+    done.write_tables()
+    steps = done.findings[0].steps
+    assert any(step.command_lines for step in steps)
+    for step in steps:
+        assert re.findall(r"(?m)^ *`(.*)`$", step.text) == list(step.command_lines)
+    assert load_saved_findings(done.store)[0].steps == steps
+    done.store.execute("update finding set steps = ?", json.dumps([step[:4] for step in steps]))
+    assert load_saved_findings(done.store)[0].steps == tuple(step._replace(command_lines=()) for step in steps)
 
 
 def test_a_watch_has_the_whole_quotation(run, log):

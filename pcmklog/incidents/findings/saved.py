@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from typing import Any
 
 from pcmklog.model import AdviceStep, Finding, Line, Link
 from pcmklog.store import Row, Store
@@ -19,6 +20,12 @@ def load_saved_findings(store: Store) -> list[Finding] | None:
     if not store.rows(OURS):
         return None
     return [_of(row) for row in store.rows("from finding order by n")]
+
+
+def _load_step(values: list[Any]) -> AdviceStep:
+    """Convert a step of the column `steps`; in an older database it lacks the last fields."""
+    step = AdviceStep(*values)
+    return step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines))
 
 
 def _of(row: Row) -> Finding:
@@ -49,9 +56,6 @@ def _of(row: Row) -> Finding:
         lead=getattr(row, "lead", ""),
         omits_node=getattr(row, "omits_node", False),
         names_end=getattr(row, "names_end", False),
-        steps=tuple(
-            AdviceStep(text, tuple(commands), *flags)
-            for text, commands, *flags in json.loads(getattr(row, "steps", "[]"))
-        ),
+        steps=tuple(map(_load_step, json.loads(getattr(row, "steps", "[]")))),
         link=Link(row.link_basis, row.link_by) if getattr(row, "link_basis", None) else None,
     )

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable
 
 from pcmklog.model import AdviceStep
-from pcmklog.words import COMMAND
 
 SENTENCE_END = re.compile(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
 MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
@@ -22,11 +21,6 @@ def find_first_safe_step(steps: Iterable[AdviceStep]) -> AdviceStep | None:
     return next(iter(list_safe_steps(steps)), None)
 
 
-def list_command_lines(step: AdviceStep) -> set[str]:
-    """Return the commands of a step as they are typed."""
-    return {line for line in map(str.strip, step.text.splitlines()) if COMMAND.fullmatch(line)}
-
-
 def _make_standalone(step: AdviceStep) -> AdviceStep:
     """Remove the indentation of a step; of unnumbered advice, keep the first sentences."""
     if step.is_numbered:
@@ -36,4 +30,4 @@ def _make_standalone(step: AdviceStep) -> AdviceStep:
         if len(text) >= MIN_STEP_CHARS:
             break
         text = f"{text.rstrip('.:')}. {sentence}"
-    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True)
+    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=())

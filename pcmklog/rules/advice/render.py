@@ -61,6 +61,7 @@ class _Step:
     references: int = 0
     available: int = 0
     commands: list[str] = field(default_factory=list)
+    command_lines: list[str] = field(default_factory=list)
     is_safe: bool = True
 
 
@@ -186,7 +187,8 @@ class _Renderer:
                 step.lines.append(self._fill_text(line, self.lookup))
         if not step.lines or (step.references and not step.available):
             return None
-        return AdviceStep("\n".join((*step.lines, *step.notes)), tuple(step.commands), step.is_safe)
+        text = "\n".join((*step.lines, *step.notes))
+        return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=tuple(step.command_lines))
 
     def _add_reference(self, step: _Step, reference: Reference) -> None:
         step.references += 1
@@ -204,6 +206,7 @@ class _Renderer:
         _introduce(step, warning, place, self.environment.describe_undecided(spelling.when))
         step.lines += commands
         step.commands.append(reference.name)
+        step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)
         step.is_safe &= not spelling.is_drastic
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
         if spelling.note and spelling.note not in self.notes and reference.arguments.get("note") != "no":
@@ -221,13 +224,15 @@ class _Renderer:
         choice = command.choose(self.environment) if command else None
         step.commands.append(command.name if command else "")
         if command is None or choice is None:
-            step.lines.append(f"{indent}`{fill_command(code, self.lookup)}`")
+            step.command_lines.append(fill_command(code, self.lookup))
+            step.lines.append(f"{indent}`{step.command_lines[-1]}`")
             return
         step.is_safe &= not choice.spelling.is_drastic
         run = (code,) if choice.spelling is command.default else choice.spelling.run
         warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []
-        commands = (f"`{fill_command(one, self._bind({}))}`" for one in run)
-        step.lines += (f"{indent}{line}" for line in (*warning, *commands))
+        commands = [fill_command(one, self._bind({})) for one in run]
+        step.command_lines += commands
+        step.lines += (f"{indent}{line}" for line in (*warning, *(f"`{one}`" for one in commands)))
 
     def _bind(self, arguments: Mapping[str, str]) -> Lookup:
         """Return a lookup in which the arguments of a reference come first; `key=<name>` passes another one on."""
