@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
+from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.state.config.values import HIDDEN
@@ -80,6 +81,14 @@ PARTS = {
     "package": "has software of {user}",
     "account": "is the account of {user}",
     "interface": "is the interface of {user}",
+}
+MONITOR_GAPS = {
+    "missing": "{resource} has no recurring monitor, so the cluster cannot see that it has ended.",
+    "disabled": "The monitor of {resource} is disabled (enabled=false), so the cluster cannot see that it has ended.",
+    "slow": "The monitor of {resource} runs only every {seconds} s, so the cluster sees late that it has ended.",
+    "wrapper": "{resource} monitors a unit that only starts {unit} and stays active without it, so the monitor passes.",
+    "ignored": "The monitor of {resource} has on-fail=ignore, so the cluster does not restart it when it fails.",
+    None: "the monitor of {resource} logged no failure: it may pass although the service is down, or not run.",
 }
 MOMENT_S = 1.0
 HALF_DAY_S = 43200.0
@@ -205,6 +214,21 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             return _describe_old_release(claim, on)
         case concluded.NotRuledOut():
             return SUSPECTS[claim.suspect]
+        case concluded.DeathUnnoticed():
+            seconds = claim.interval_ms // 1000
+            return MONITOR_GAPS[claim.gap].format(resource=claim.resource, seconds=seconds, unit=claim.wrapped_unit)
+        case concluded.NoDeviceCouldFence():
+            lead = "" if claim.cause == "unlisted" else f"{claim.target} could not be fenced: "
+            return f"{lead}{claim.reason}."
+        case concluded.StartedOutside():
+            if claim.is_by_command:
+                return f"{claim.resource} was started on {claim.host} outside the cluster."
+            return f"a person, a job or another unit started {claim.resource} on {claim.host}."
+        case concluded.StartedAtBoot():
+            return _describe_start_at_boot(claim)
+        case concluded.TookOverUnfenced():
+            disabled = "Fencing is disabled (stonith-enabled=false) although a device is configured"
+            return f"{disabled}, so the cluster took over from a node that still ran."
         case _:
             assert_never(claim)
 
@@ -213,6 +237,14 @@ def _format_time(at: float | None, began: float | None) -> str:
     if at is None:
         return ""
     return f"{day(at)} {clock(at)}" if began is not None and abs(at - began) > HALF_DAY_S else clock(at)
+
+
+def _describe_start_at_boot(claim: concluded.StartedAtBoot) -> str:
+    starter = packaged.table("pcmklog.incidents.diagnosis", "starters.toml")[claim.kind]
+    text: str = starter["cause" if claim.is_proven else "candidate"]
+    return text.format(
+        resource=claim.resource, node=claim.host, thing=claim.thing, file=claim.path or starter.get("file")
+    )
 
 
 def _describe_lost_change(claim: concluded.ChangeLost, at: str, on: str, began: float | None) -> str:

@@ -8,11 +8,12 @@ from dataclasses import dataclass, field, replace
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Claim, LogSpan, cite
 from pcmklog.incidents.claims.concluded import (
-    Conclusion,
     FailedInShutdown,
     NodeUnavailable,
     ParameterChanged,
     RecoveryWaited,
+    TookOverUnfenced,
+    goes_deeper,
 )
 from pcmklog.incidents.claims.observed import (
     EndState,
@@ -145,7 +146,7 @@ class _Parts:
         )
         self.is_linked = self.root is self.headline or self.root in self.ancestors
         # A conclusion about the same line, change or standing condition says more than the finding.
-        conclusions = [claim for claim in self.causes if isinstance(claim, Conclusion)]
+        conclusions = [claim for claim in self.causes if goes_deeper(claim)]
         restating = (*conclusions, *(one for one in diagnosis.claims if isinstance(one, FailedInShutdown)))
         is_shared = any(set(claim.evidence) & set(self.root.evidence) for claim in restating)
         is_change = any(isinstance(claim, ParameterChanged) for claim in conclusions) and causes.is_setting(self.root)
@@ -253,7 +254,7 @@ class _Parts:
         """Yield what made it worse; a claim and a finding that share a line are the same."""
         others = [one for one in self.findings if one is not self.root and one is not self.headline]
         codes = {self.root.code, self.headline.code}
-        codes |= {claim.finding.code for claim in self.causes if isinstance(claim, RuleStates) and claim.finding}
+        codes |= {claim.finding.code for claim in self.causes if isinstance(claim, TookOverUnfenced) and claim.finding}
         for claim in self.diagnosis.select("worse"):
             same = next((one for one in others if self._shares_line(claim, one)), None)
             codes |= {same.code} if same else set()

@@ -48,6 +48,14 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return _describe_finding(claim)
         case observed.RuleStates() | observed.HostRecorded():
             return claim.text
+        case observed.NodeBooted():
+            return "the node booted"
+        case observed.ConsumerStarted():
+            return f"{claim.name} was started, {claim.seconds:.0f} s before the first failure; it may use the limit up"
+        case observed.UnreadJobBegan():
+            return f"the job {claim.job} began, just before the file was missed; its text is not in the bundle"
+        case observed.FilterDrops():
+            return f"{claim.path} has the rule: {claim.rule}"
         case observed.ProgramLogged():
             return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
         case observed.CommandRun():
@@ -200,7 +208,7 @@ def introduce_causes(
     Of several lines that one program logged in the same second, only the first has an introduction.
     """
     entries = [*entries]
-    goes_deeper = any(isinstance(claim, concluded.Conclusion) and claim.role == "cause" for claim, _ in entries)
+    goes_deeper = any(concluded.goes_deeper(claim) and claim.role == "cause" for claim, _ in entries)
     opening, previous, has_clue = "" if goes_deeper else find_reason_lesson(reason, "cause"), None, False
     candidates = [claim for claim, _ in entries if claim.role == "candidate"]
     for claim, line in entries:

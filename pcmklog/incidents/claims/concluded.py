@@ -440,6 +440,53 @@ class NotRuledOut(Claim):
     suspect: Suspect
 
 
+@dataclass(frozen=True, kw_only=True)
+class DeathUnnoticed(Claim):
+    """The monitor of a resource did not bring it back; `gap` is the kind of a `MonitorGap`, if the CIB shows one."""
+
+    resource: str
+    gap: str | None = None
+    interval_ms: int = 0  # of a monitor that is too slow
+    wrapped_unit: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class NoDeviceCouldFence(Claim):
+    """The CIB left `target` without a fence device; `cause` and `reason` are those of the check of fencing."""
+
+    target: str
+    cause: str
+    reason: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class StartedOutside(Claim):
+    """A second copy of a resource was started on `host` since its boot; a command may show that it was by hand."""
+
+    resource: str
+    host: str
+    is_by_command: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class StartedAtBoot(Claim):
+    """The boot of `host` brings up the `thing` of a resource of a `kind` of `starters.toml`, perhaps through `path`."""
+
+    kind: str
+    resource: str
+    host: str
+    thing: str
+    path: str
+    is_proven: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class TookOverUnfenced(Claim):
+    """With fencing disabled, the cluster started what still ran on a lost node."""
+
+
+Circumstance = DeathUnnoticed | NoDeviceCouldFence | StartedOutside | StartedAtBoot | TookOverUnfenced
+"""Conclusions that are told beside the findings and quotations of an incident; others may take their place."""
 Conclusion = (
     WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
@@ -450,5 +497,10 @@ Conclusion = (
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused
     | ReleasesDiffer | ReleaseTooOld | NotRuledOut
-    | LinkWasDown | WrongNodeFenced
+    | LinkWasDown | WrongNodeFenced | Circumstance
 )  # fmt: skip
+
+
+def goes_deeper(claim: Claim) -> bool:
+    """Return whether a claim is a conclusion that says more than the finding or quotation that it rests on."""
+    return isinstance(claim, Conclusion) and not isinstance(claim, Circumstance)

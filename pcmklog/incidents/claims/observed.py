@@ -64,6 +64,34 @@ class HostRecorded(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class NodeBooted(Claim):
+    """The claim's node booted, and no logged command asked for it."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConsumerStarted(Claim):
+    """A unit that may use up a limit was started so many seconds before the first failure."""
+
+    name: str
+    seconds: float
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnreadJobBegan(Claim):
+    """A job whose text is not in the bundle began just before a monitor missed a file."""
+
+    job: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class FilterDrops(Claim):
+    """A file that the firewall loaded has a rule that drops the packets of a failed connection."""
+
+    path: str
+    rule: str
+
+
+@dataclass(frozen=True, kw_only=True)
 class ConfigurationChanged(Claim):
     """A change of the CIB whose command is not known; without `edits`, nothing but its time is."""
 
@@ -235,5 +263,5 @@ Observation = (
     Found | RuleStates | ProgramLogged | CommandRun | HostRecorded | ConfigurationChanged | AttributeChanged
     | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
     | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
-    | NothingStandsOut | KernelFaultsAbsent
+    | NothingStandsOut | KernelFaultsAbsent | NodeBooted | ConsumerStarted | UnreadJobBegan | FilterDrops
 )  # fmt: skip

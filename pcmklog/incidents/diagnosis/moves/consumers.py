@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.claims.observed import ConsumerStarted
 from pcmklog.incidents.diagnosis.moves.owners.units import is_of_cluster
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.reasons import LIMITS, classify_reason
@@ -39,9 +39,10 @@ def find_consumers(case: Case, question: WhyFailed) -> Link | None:
     if not 0 < len(units) <= MAX_UNITS:
         return None
     claims = (
-        HostRecorded(
+        ConsumerStarted(
             role="clue",
-            text=f"{one.name} was started, {first - one.ts:.0f} s before the first failure; it may use the limit up",
+            name=one.name,
+            seconds=first - one.ts,
             **cite("same time", one.proof, one.ts, one.node),
         )
         for one in units

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import JobCoincided
-from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.claims.observed import UnreadJobBegan
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import make_remedy
@@ -148,9 +148,9 @@ def find_unread_job(case: Case, question: WhyFailed) -> Link | None:
     if not 0 < len(runs) <= MAX_CANDIDATES:
         return None
     claims = (
-        HostRecorded(
+        UnreadJobBegan(
             role="candidate",
-            text=f"the job {run.name} began, just before the file was missed; its text is not in the bundle",
+            job=run.name,
             **cite("same time", run.proof, run.began, run.node),
         )
         for run in runs

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
+from pcmklog.incidents.claims.concluded import DeathUnnoticed
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question, WhoRanUnit, WhoSet, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding, Line
@@ -17,15 +18,6 @@ from pcmklog.state.resources.outside.unnoticed_deaths import (
     find_unnoticed_deaths,
     list_monitors,
 )
-
-TEXTS = {
-    "missing": "{resource} has no recurring monitor, so the cluster cannot see that it has ended.",
-    "disabled": "The monitor of {resource} is disabled (enabled=false), so the cluster cannot see that it has ended.",
-    "slow": "The monitor of {resource} runs only every {interval}, so the cluster sees late that it has ended.",
-    "wrapper": "{resource} monitors a unit that only starts {unit} and stays active without it, so the monitor passes.",
-    "ignored": "The monitor of {resource} has on-fail=ignore, so the cluster does not restart it when it fails.",
-}
-UNEXPLAINED = "the monitor of {resource} logged no failure: it may pass although the service is down, or not run."
 
 
 def find_gap(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -53,8 +45,7 @@ def _explain_death(case: Case, finding: Finding, death: UnnoticedDeath) -> Link:
     )
     who = WhoRanUnit(finding.extra["unit"], death.failed.node, death.failed.ts)
     if death.gap is None:
-        text = UNEXPLAINED.format(resource=death.resource)
-        claim = RuleStates(role="candidate", text=text, **cite("inferred", death.definition))
+        claim = DeathUnnoticed(role="candidate", resource=death.resource, **cite("inferred", death.definition))
         return Link((ending, claim), (who,))
     link = _blame_gap(case, finding, death.gap, death.definition)
     return Link((ending, *link.claims), (who, *link.questions), link.remedies)
@@ -62,13 +53,19 @@ def _explain_death(case: Case, finding: Finding, death: UnnoticedDeath) -> Link:
 
 def _blame_gap(case: Case, finding: Finding, gap: MonitorGap, definition: Line | None) -> Link:
     name, monitor = strip_instance(finding.resources[0]), gap.monitor
-    interval, unit = f"{monitor.interval_ms // 1000} s" if monitor else "", finding.extra.get("unit", "")
-    text = TEXTS[gap.kind].format(resource=name, interval=interval, unit=unit)
+    unit = finding.extra.get("unit", "") if gap.kind == "wrapper" else ""
     questions: tuple[Question, ...] = ()
     if monitor and definition and (cib := case.load_cib(finding.at)):
         definition = Line(definition.source, cib.line_of(monitor.id) or definition.line)
         questions = (WhoSet((monitor.id,), finding.at, None),)
-    claim = RuleStates(role="cause", text=text, **cite("inferred", definition))
+    claim = DeathUnnoticed(
+        role="cause",
+        resource=name,
+        gap=gap.kind,
+        interval_ms=monitor.interval_ms if monitor and gap.kind == "slow" else 0,
+        wrapped_unit=unit,
+        **cite("inferred", definition),
+    )
     if gap.kind == "wrapper":
         values = {"resource": name, "unit": unit}
         remedies = (

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Role, cite
-from pcmklog.incidents.claims.observed import HostRecorded, RuleStates
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import StartedAtBoot, StartedOutside, TookOverUnfenced
+from pcmklog.incidents.claims.observed import NodeBooted
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet, WhyFound, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy
@@ -51,41 +53,50 @@ def find_starter(case: Case, question: WhyFound) -> Link | None:
     copy, cib = find_second_copy(store, finding.resources, finding.at), case.load_cib(finding.at)
     if copy is None:
         return None
-    starter, thing = _choose_starter(case, copy, cib.resources.get(copy.resource) if cib else None)
+    kind, thing = _choose_starter(case, copy, cib.resources.get(copy.resource) if cib else None)
+    starter = _load_starters()[kind]
     values = {"resource": copy.resource, "node": copy.node, "thing": thing, "unit": thing}
-
-    def state(role: Role, text: str, proof: int | Line) -> AnyClaim:
-        return RuleStates(role=role, text=text.format_map(values), **cite("inferred", proof))
-
+    outside = partial(StartedOutside, resource=copy.resource, host=copy.node, **cite("inferred", copy.event))
     for command in read_typed_commands(store, copy.since, copy.ts, {copy.node}):
         text = FOLDER.sub("", command.subject)
         if compile_lazily(starter["command"]).match(text) and names_any(command.subject, [thing, f"{thing}.service"]):
-            claim = state("cause", "{resource} was started on {node} outside the cluster.", copy.event)
+            claim = outside(role="cause", is_by_command=True)
             remedy = make_remedy("start-through-cluster", copy.resource, values)
             return Link((cite_activity(command, "trigger", "inferred"), claim), remedies=(remedy,))
     if copy.boot is None:
-        claim = state("candidate", "a person, a job or another unit started {resource} on {node}.", copy.event)
+        claim = outside(role="candidate", is_by_command=False)
         return Link((claim,), remedies=(make_remedy("find-starter", copy.resource, values),))
     proofs = [*_list_boot_settings(case, copy, starter, thing)]
-    values["file"] = next((path for path, _ in proofs if path), starter.get("file", ""))
-    role: Role = "cause" if proofs else "candidate"
-    claim = state(role, starter[role], proofs[0][1] if proofs else copy.event)
+    path = next((path for path, _ in proofs if path), "")
+    values["file"] = path or starter.get("file", "")
+    at_boot = StartedAtBoot(
+        role="cause" if proofs else "candidate",
+        kind=kind,
+        resource=copy.resource,
+        host=copy.node,
+        thing=thing,
+        path=path,
+        is_proven=bool(proofs),
+        **cite("inferred", proofs[0][1] if proofs else copy.event),
+    )
     remedy = Remedy(copy.resource, starter["step"], values, starter["prevent"], restores=False, is_proven=bool(proofs))
-    return Link((_cite_boot(case, copy), claim), remedies=(remedy,))
+    return Link((_cite_boot(case, copy), at_boot), remedies=(remedy,))
 
 
-def _choose_starter(case: Case, copy: SecondCopy, resource: Resource | None) -> tuple[Starter, str]:
-    """Return the entry for a resource's kind, and the folder, address or unit by which the host knows it."""
-    table = packaged.table("pcmklog.incidents.diagnosis", "starters.toml")
-    for entry in table.values():
+def _load_starters() -> dict[str, Starter]:
+    return packaged.table("pcmklog.incidents.diagnosis", "starters.toml")
+
+
+def _choose_starter(case: Case, copy: SecondCopy, resource: Resource | None) -> tuple[str, str]:
+    """Return the kind of a resource, and the folder, address or unit by which the host knows it."""
+    for kind, entry in _load_starters().items():
         if resource and resource.agent.rpartition(":")[2] in entry.get("agents", ()):
-            return entry, next(filter(None, map(resource.parameters.text, entry["parameters"])), resource.id).rstrip(
-                "/"
-            )
+            thing = next(filter(None, map(resource.parameters.text, entry["parameters"])), resource.id)
+            return kind, thing.rstrip("/")
     units, known = map_units(case.store).get(copy.resource, ()), map_unit_states(case.store).get(copy.node, {})
     if unit := next((one for one in units if one in known or len(units) == 1), None):
-        return table["unit"], unit.removesuffix(".service")
-    return table["other"], copy.resource
+        return "unit", unit.removesuffix(".service")
+    return "other", copy.resource
 
 
 def _list_boot_settings(case: Case, copy: SecondCopy, starter: Starter, thing: str) -> Iterator[tuple[str, int | Line]]:
@@ -112,7 +123,7 @@ def _cite_boot(case: Case, copy: SecondCopy) -> AnyClaim:
     if reboot := next((one for one in commands if is_command_of_kind(one.subject, "reboots")), None):
         return cite_activity(reboot, "trigger", "inferred")
     support = cite("inferred", copy.boot.event if copy.boot else None, copy.since, copy.node)
-    return HostRecorded(role="trigger", text="the node booted", **support)
+    return NodeBooted(role="trigger", **support)
 
 
 def find_disabled_fencing(case: Case, _question: WhyRedundancyFailed) -> Link | None:
@@ -120,12 +131,8 @@ def find_disabled_fencing(case: Case, _question: WhyRedundancyFailed) -> Link | 
     finding = next((one for one in case.findings if one.variant == SWITCHED_OFF), None)
     if finding is None or not any(case.incident.covers(one.ts) for one in list_breaches(case.store, "once-active")):
         return None
-    text = (
-        "Fencing is disabled (stonith-enabled=false) although a device is configured, so the cluster took over "
-        "from a node that still ran."
-    )
     proof = next((one for one in finding.evidence if isinstance(one, Line)), finding.evidence[-1])
-    claim = RuleStates(role="cause", text=text, finding=finding, **cite("inferred", proof))
+    claim = TookOverUnfenced(role="cause", finding=finding, **cite("inferred", proof))
     cib = case.load_cib(finding.at)
     ids = cib.properties.ids("stonith-enabled") if cib else ()
     questions = (WhoSet(ids, finding.at, None),) if ids else ()

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import RuleStates
+from pcmklog.incidents.claims.concluded import NoDeviceCouldFence
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy
@@ -35,9 +35,11 @@ def explain_missing_device(case: Case, target: str, at: float, tried: str) -> Li
     is_dated = setup.input is not None and setup.input.is_exact and (setup.input.ts or 0.0) <= at
     if not is_dated and find_origin(store, ids) != find_origin(store, ids, at):  # it was set so only afterwards
         return None
-    text = f"{answer.text}." if answer.cause == "unlisted" else f"{target} could not be fenced: {answer.text}."
     proof = next(iter(setup.locate(*ids, *answer.ids)), None)
-    claims = (RuleStates(role="cause", text=text, **cite("inferred", proof)), *_cite_removal(setup, answer, at))
+    claim = NoDeviceCouldFence(
+        role="cause", target=target, cause=answer.cause, reason=answer.text, **cite("inferred", proof)
+    )
+    claims = (claim, *_cite_removal(setup, answer, at))
     newest = Setup(store)
     if standing := _judge(newest, target, at):
         remedy = _choose_remedy(newest, standing, target)

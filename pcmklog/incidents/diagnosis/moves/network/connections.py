@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import ConnectionCut
-from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.claims.observed import FilterDrops
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.network import changes as network
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyFound
@@ -107,9 +107,7 @@ def _cite_dropping_rule(store: Store, connection: Connection, change: Activity) 
     lines = read_etc_files(store, change.node, path.__eq__).get(path, ()) if path and connection.port else ()
     named = (one for one in lines if DROPS.search(one.text) and connection.port in re.findall(r"\w+", one.text))
     if line := next(named, None):
-        yield HostRecorded(
-            role="cause", text=f"{path} has the rule: {line.text}", **cite("inferred", line.proof, None, line.node)
-        )
+        yield FilterDrops(role="cause", path=path, rule=line.text, **cite("inferred", line.proof, None, line.node))
 
 
 def _advise(changes: Sequence[Activity], about: str | Finding, values: dict[str, str]) -> Remedy:
