@@ -21,6 +21,7 @@ NOBODY = "localhost"
 """What a node is called whose logs bear no name."""
 UNNAMED = re.compile(r"(,? according to | on |(?<![\w.-]))localhost(?![\w-]|\.\w)")
 QUOTE_CONTEXT_CHARS = 10
+MINUTES_FROM_S = 120  # a shorter duration is given in seconds
 UNDATED = re.compile(r",? (?:starting )?(?:at|since) an unknown time| \(an unknown time\)")
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)
@@ -151,7 +152,7 @@ def duration(seconds: float) -> str:
     if seconds < 10:
         return f"{seconds:.1f} s"
     whole = round(seconds)
-    if whole < 120:
+    if whole < MINUTES_FROM_S:
         return f"{whole} s"
     if whole < 7200:
         return f"{whole // 60} min {whole % 60:02d} s"

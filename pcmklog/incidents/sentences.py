@@ -19,7 +19,7 @@ from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
 from pcmklog.state.resources.places import Place
 from pcmklog.store import Row
-from pcmklog.words import NOBODY, clock, day, duration, full_stop, list_first, listing, times
+from pcmklog.words import MINUTES_FROM_S, NOBODY, clock, day, duration, full_stop, list_first, listing, times
 
 MAX_EDITS = 2
 MAX_NODES = 3  # that are named in a headline
@@ -442,7 +442,8 @@ def _format_bounds(outage: Row) -> str:
     shortest, longest = (_format_whole(outage.ended - begin) for begin in (outage.latest, outage.earliest))
     if outage.ended - outage.latest < 1:
         return f"up to {longest}"
-    return f"{shortest if 'min' in longest else shortest.removesuffix(' s')} to {longest}"
+    is_in_seconds = round(outage.ended - outage.earliest) < MINUTES_FROM_S
+    return f"{round(outage.ended - outage.latest) if is_in_seconds else shortest} to {longest}"
 
 
 def _was_cut_off(outage: Row) -> bool:

@@ -41,6 +41,7 @@ class StartStopSummary(NamedTuple):
     stops: str
     last: str
     well: bool
+    is_complete: bool
 
 
 def get_rows(report: Row, key: str) -> list[Row]:
@@ -165,7 +166,11 @@ def count_starts_and_stops(report: Report, node: object) -> StartStopSummary:
     )
     ending = f"{ended.get('kind')} {ended.get('outcome') or 'unknown'}" if ended else wording.UNKNOWN
     return StartStopSummary(
-        _told(mine, "startup"), _told(mine, "shutdown"), ending, bool(ended) and not _bad(ended or {})
+        _told(mine, "startup"),
+        _told(mine, "shutdown"),
+        ending,
+        bool(ended) and not _bad(ended or {}),
+        (ended or {}).get("outcome") == "complete",
     )
 
 
@@ -174,13 +179,13 @@ def find_last_sequence(report: Report, node: object) -> Row | None:
     return max((row for row in get_rows(report, "sequences") if row.get("node") == node), key=_ended, default=None)
 
 
-def get_versions(node: Row) -> dict[str, str]:
-    """Return the software versions of a node by product, exact or estimated."""
+def get_versions(node: Row, estimated: str = ESTIMATED) -> dict[str, str]:
+    """Return the software versions of a node by product; `estimated` follows those that are not exact."""
     told = get_section(node, "versions")
     releases = get_section(node, "releases")
     ranges = {name: (releases.get(name) or {}).get("range") for name in releases if not told.get(name)}
     return {name: str(value) for name, value in told.items() if value} | {
-        name: f"{range_}{ESTIMATED}" for name, range_ in ranges.items() if range_
+        name: f"{range_}{estimated}" for name, range_ in ranges.items() if range_
     }
 
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.reasons import Reason, drop_made_up
 from pcmklog.state.placement.remedies import lift_step, write_last_resort
-from pcmklog.state.placement.roots import describe_failure
+from pcmklog.state.placement.roots import describe_failure, identify_failure
 from pcmklog.words import IN_UTC, Zone, local, version_key
 
 if TYPE_CHECKING:
@@ -35,7 +35,15 @@ def list_failures(placement: Placement, resource: str) -> list[Reason]:
     state = placement.resources[resource]
     last = {each.node: each for each in state.failures if each.node in state.failed_on or each.resource != resource}
     return [
-        Reason("failure", resource, node, (each.entry.element.id,), describe_failure(each), at=each.entry.at or None)
+        Reason(
+            "failure",
+            resource,
+            node,
+            (each.entry.element.id,),
+            describe_failure(each),
+            at=each.entry.at or None,
+            failure=identify_failure(each),
+        )
         for node, each in last.items()
         if state.failed
     ]

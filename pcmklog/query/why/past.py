@@ -193,7 +193,7 @@ class _Causes:
     def _find_own(self, unit: str, move: Move) -> list[Reason]:
         placement, role = self.placement, PROMOTED if move.action == "demote" else STARTED
         barred = placement.chain(unit, role, move.source) if move.source in placement.nodes else ()
-        failures = [each for each in list_failures(placement, unit) if not any(each.text in b.text for b in barred)]
+        failures = [each for each in list_failures(placement, unit) if all(each.failure != b.failure for b in barred)]
         if barred or failures:
             return [*failures, *barred]
         return [

@@ -156,7 +156,7 @@ def _judge(placement: Placement, name: str, units: Sequence[str]) -> tuple[str, 
             f"{who} cannot run on any node" + (f", and is still active on {active}." if active else "."),
         ]
         reasons = _join_chains(placement, blocked, STARTED)
-        unnamed = [each for each in failures if not any(each.text in reason.text for reason in reasons)]
+        unnamed = [each for each in failures if all(each.failure != reason.failure for reason in reasons)]
         return "blocked", sentences, [*unnamed, *reasons]
     if failed:
         return "failed", [*failed, f"Nothing found forbids {_list_open_nodes(placement, units, STARTED)}."], failures

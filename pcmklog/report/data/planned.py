@@ -15,7 +15,7 @@ from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.planned import Interruption, Order, find_planned
 from pcmklog.store import Store
-from pcmklog.words import clock, dated, duration, format_iso, join_first
+from pcmklog.words import clock, duration, format_iso, join_first
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
@@ -32,7 +32,7 @@ def list_planned(store: Store, incidents: Sequence[IncidentReport] = (), window:
     proofs = store.evidences([one.order.proof for one in found], most=1)
     return [
         make_entry(
-            dated(" ".join((*_describe_effects(one), _describe_order(one.order)))),
+            " ".join((*_describe_effects(one), _describe_order(one.order))),
             map(build_evidence_row, lines),
             at=format_iso(one.order.ts),
             basis="inferred",

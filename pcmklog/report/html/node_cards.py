@@ -35,9 +35,9 @@ def list_node_cards(report: Report) -> list[NodeCard]:
 
 
 def _card(report: Report, node: Row) -> NodeCard:
-    told = tuple(_happened(report, node))
-    state, mood = _state(report, node, told)
-    return NodeCard(node, state, mood, told)
+    losses = dict(_happened(report, node))
+    state, mood = _state(report, node, next(iter(losses), ""))
+    return NodeCard(node, state, mood, tuple(losses.values()))
 
 
 def format_local_time(finding: Row) -> str:
@@ -53,13 +53,13 @@ def format_local_time(finding: Row) -> str:
     return f"{date}{iso[11:23]} {zone}"
 
 
-def _state(report: Report, node: Row, told: tuple[str, ...]) -> tuple[str, str]:
+def _state(report: Report, node: Row, loss: str) -> tuple[str, str]:
     state, mood = _ending(report, node)
-    if not told:
+    if not loss:
         return state, mood
     if mood == "ok" and _unseen_since(report, node):
-        return told[0].split()[0], "bad"
-    return f"{told[0].split()[0]}{', running at the end' if mood == 'ok' else ''}", "bad"
+        return loss, "bad"
+    return f"{loss}{', running at the end' if mood == 'ok' else ''}", "bad"
 
 
 def _unseen_since(report: Report, node: Row) -> bool:
@@ -94,8 +94,8 @@ def _ending(report: Report, node: Row) -> tuple[str, str]:
     return ("stopped", "quiet") if set(ends.values()) <= {"stopped", "exited"} else ("not running", "bad")
 
 
-def _happened(report: Report, node: Row) -> Iterator[str]:
-    """Tell when it was fenced, else when it was lost; many times in one sentence."""
+def _happened(report: Report, node: Row) -> Iterator[tuple[str, str]]:
+    """Yield `fenced`, else `lost`, with a sentence that says when."""
     name = node.get("name")
     done = (row for row in facts.get_rows(report, "fencing") if row.get("outcome") in DONE_OUTCOMES)
     fenced = [row for row in done if row.get("target") == name]
@@ -107,7 +107,7 @@ def _happened(report: Report, node: Row) -> Iterator[str]:
     ]
     word = "fenced" if fenced else "lost"
     if len(times) > EACH:
-        yield f"{word} {len(times)} times from {times[0]} to {times[-1]}"
+        yield word, f"{word} {len(times)} times from {times[0]} to {times[-1]}"
     elif times:
         last = fenced[-1] if fenced else {}
         back = (
@@ -115,7 +115,7 @@ def _happened(report: Report, node: Row) -> Iterator[str]:
             if last.get("returned")
             else ""
         )
-        yield f"{word} at {' and '.join(times)}{back}"
+        yield word, f"{word} at {' and '.join(times)}{back}"
 
 
 def _clock(iso: object) -> str:

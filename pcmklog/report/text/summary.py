@@ -374,9 +374,8 @@ def _list_releases(report: Report) -> set[str]:
 
 
 def _name_releases(node: Row) -> str:
-    known = facts.get_versions(node)
-    runs = ", ".join(f"{facts.format_product_name(name)} {known[name]}" for name in PRODUCTS if known.get(name))
-    return runs.replace(facts.ESTIMATED, " (estimated)")
+    known = facts.get_versions(node, " (estimated)")
+    return ", ".join(f"{facts.format_product_name(name)} {known[name]}" for name in PRODUCTS if known.get(name))
 
 
 def _remark_on(report: Report, node: Row) -> str:
@@ -388,7 +387,7 @@ def _remark_on(report: Report, node: Row) -> str:
     offset = clock.get("offset_s")
     parts = [_name_releases(node)] if len(_list_releases(report)) > 1 else []
     if lives.last != wording.UNKNOWN and not lives.well:
-        parts.append(f"last {lives.last}{', but not without problems' * lives.last.endswith(' complete')}")
+        parts.append(f"last {lives.last}{', but not without problems' * lives.is_complete}")
     parts += [f"clock {offset:+.1f} s"] if offset and abs(offset) >= APART else []
     parts += ["clock offset not known"] if offset is None and len(nodes) > 1 and clock.get("reference") else []
     is_mixed = len({one["stack"] for one in nodes if one.get("stack")}) > 1

@@ -89,7 +89,7 @@ def _report_fail_count(cib: Cib, reason: Reason, last: int) -> Trap:
     """A fence device is used in spite of its fail count; without the time of the CIB a count may have expired."""
     resource = cib.resources[reason.resource]
     timeout = resource.meta.seconds("failure-timeout") if last else 0
-    lead = "" if reason.text.startswith(resource.id) else f"{resource.id} is barred from {reason.node}: "
+    lead = f"{resource.id} is barred from {reason.node}: " if reason.failure else ""
     since = f" It last failed there on {day(last)} at {clock(last)}" if last else ""
     until = f"; failure-timeout ends that at {day(last + timeout)} {clock(last + timeout)}" if timeout else ""
     return Trap(

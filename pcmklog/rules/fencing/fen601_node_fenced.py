@@ -102,7 +102,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
             evidence=(*episode.events[:MAX_COURSE_LINES], *note.events),
             explanation=note.explanation or _why(episode, began),
             advice=note.advice,
-            variant="requested" if note.advice == BY_HAND else note.variant,
+            variant=note.variant,
         )
 
 
@@ -130,12 +130,12 @@ def _describe_power(power: PowerFailure) -> str:
 
 def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
     if episode.manual_command:
-        return FencingRemark(advice=BY_HAND)
+        return FencingRemark(advice=BY_HAND, variant="requested")
     nodes = dict.fromkeys(row.node or "" for row in episode.rows)
     for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
         return FencingRemark(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
     if any(words in row.text for row in episode.rows for words in TERMINATED):
-        return FencingRemark(", on request: its node attribute terminate was set", BY_HAND)
+        return FencingRemark(", on request: its node attribute terminate was set", BY_HAND, variant="requested")
     return _explain_startup(store, episode)
 
 

@@ -32,6 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.invariants import Breach, list_breaches
+from pcmklog.state.resources.occupancy import find_double_starts
 from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -80,7 +81,7 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
     # Without a probe, "might be active" proves nothing; the results of operations may.
     certain = {n: one for n, one in enumerate(groups) if n in probes or any(row.rsc and not row.maybe for row in one)}
     told = [(one[0].ts, one[-1].ts) for one in certain.values() if one[0].ts is not None and one[-1].ts is not None]
-    yield from _proved(list(list_breaches(store, "once-active")), told)
+    yield from _proved(store, told)
     yield from _owned_twice(store)
     for n, group in certain.items():
         first, last = group[0].ts, group[-1].ts
@@ -126,33 +127,30 @@ def _probes(store: Store, groups: list[list[Row]]) -> dict[int, list[Row]]:
     return found
 
 
-def _proved(found: list[Breach], told: list[tuple[float, float]]) -> Iterator[Finding]:
+def _proved(store: Store, told: list[tuple[float, float]]) -> Iterator[Finding]:
     """What results of operations prove and no scheduler said; one finding for the resources of one pair of nodes."""
     pairs: dict[tuple[str, ...], list[Breach]] = {}
-    for breach in found:
+    for breach in list_breaches(store, "once-active"):
         at = breach.ts or 0.0
         if not any(first - EPISODE <= at <= last + EPISODE for first, last in told):
             pairs.setdefault(tuple(breach.nodes), []).append(breach)
+    started = {(*one.events,): one.resource for one in find_double_starts(store)[0]} if pairs else {}
     for nodes, group in pairs.items():
+        resources = tuple(dict.fromkeys(started[(*breach.events,)] for breach in group))
         ends = [breach.until for breach in group]
         brief = all(until is not None and until - (b.ts or 0.0) <= BRIEF for until, b in zip(ends, group, strict=True))
         yield Finding(
             None,
-            f"{_resources(group)} ran on {listing(nodes)} at the same time since {clock(group[0].ts)}.",
+            f"{listing(resources)} ran on {listing(nodes)} at the same time since {clock(group[0].ts)}.",
             at=group[0].ts,
             until=max((until for until in ends if until is not None), default=None),
             evidence=tuple(event for breach in group for event in breach.events)[:MAX_REPEATS],
             nodes=nodes,
             severity="info" if brief else None,
             explanation=f"{group[0].text.rstrip('.')}.",
-            extra=_named(breach.text.partition(" ")[0] for breach in group),
-            resources=tuple(dict.fromkeys(breach.text.partition(" ")[0] for breach in group)),
+            extra=_named(resources),
+            resources=resources,
         )
-
-
-def _resources(group: list[Breach]) -> str:
-    """A breach begins with the name of its resource."""
-    return listing(breach.text.partition(" ")[0] for breach in group)
 
 
 def _named(resources: Iterable[str]) -> dict[str, str]:

@@ -18,7 +18,8 @@ class Reason(NamedTuple):
     `ids` are the CIB elements that say so.  A reason that follows from other resources names them in `after`, and the
     role that they lack in `after_role`; one without `after` is a root.  `subject` is what a remedy has to name: the
     owner of a meta attribute, a property, a ticket, a constraint.  `attributes` are the node attributes that a rule
-    tests, and `at` is when the failure behind it happened, by the clock of its node.
+    tests, and `at` is when the failure behind it happened, by the clock of its node.  `failure` identifies the failed
+    operation that the text describes, if any.
     """
 
     kind: str
@@ -32,6 +33,7 @@ class Reason(NamedTuple):
     subject: str = ""
     attributes: tuple[str, ...] = ()
     at: float | None = None
+    failure: tuple[str, ...] = ()
 
     @property
     def identity(self) -> tuple[object, ...]:

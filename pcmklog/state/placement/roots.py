@@ -77,6 +77,12 @@ def describe_failure(failure: Failure) -> str:
     return f"the {entry.name} of {failure.resource} failed on {failure.node} ({result})"
 
 
+def identify_failure(failure: Failure) -> tuple[str, ...]:
+    """Return what is equal in all records of an operation that failed in the same way."""
+    entry = failure.entry
+    return failure.resource, failure.node, entry.name, entry.result, entry.element.get("exit-reason") or ""
+
+
 def _describe_setting(value: Value) -> str:
     if value.owner == "crm_config":
         return f"the cluster property {value.name} is {value.value}"
@@ -215,7 +221,8 @@ class _Finder:
             return
         if blocking := [each for each in state.failures if each.on_fail == "block" or each.entry.action == "stop"]:
             text = f"{describe_failure(blocking[-1])}, and the cluster may not recover it"
-            yield Reason("on-fail", resource.id, None, (blocking[-1].entry.element.id,), text, subject=resource.id)
+            entry_id, failure = blocking[-1].entry.element.id, identify_failure(blocking[-1])
+            yield Reason("on-fail", resource.id, None, (entry_id,), text, subject=resource.id, failure=failure)
         elif len(state.running_on) > 1 and resource.meta.text("multiple-active") == "block":
             yield self._blame_multiple_active(resource, state)
         else:
@@ -344,8 +351,9 @@ class _Finder:
                     else f"{resource.id} is barred from {node}: {text}"
                 )
                 yield Reason(
-                    "fail-count", resource.id, node, count.ids, text, subject=resource.id, at=count.last or None
-                )
+                    "fail-count", resource.id, node, count.ids, text, subject=resource.id, at=count.last or None,
+                    failure=identify_failure(last[0]) if last else (),
+                )  # fmt: skip
 
     def _check_active_nodes(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:
         """Yield what follows from where a resource is active: on several nodes, or on one that cannot be fenced."""
@@ -372,6 +380,7 @@ class _Finder:
                 text,
                 subject=resource.id,
                 at=failure.entry.at or None,
+                failure=identify_failure(failure),
             )
 
         if failure.bars == "all":

@@ -27,7 +27,7 @@ from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, dated, listing, times
+from pcmklog.words import clock, listing, times
 
 EPISODE_GAP_S = 300.0  # seconds without a further failure that end an episode
 REACTION_S = 120.0  # seconds in which the scheduler reacts
@@ -118,8 +118,9 @@ def _build_case(facts: _Facts, group: list[Failure]) -> Case:
         _answer_output(facts, first),
         _answer_recovery(facts, first),
     )
-    title = f"{operation} failed on {first.node} {first.when}{count}"
-    return Case("resource", first.rsc, first.node, first.ts, dated(title), answers)
+    when = "" if first.ts is None else f" {first.when}"
+    title = f"{operation} failed on {first.node}{when}{count}"
+    return Case("resource", first.rsc, first.node, first.ts, title, answers)
 
 
 def _answer_result(failure: Failure, told: list[Row]) -> Answer:
