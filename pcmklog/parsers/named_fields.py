@@ -12,7 +12,7 @@ from pcmklog.lazy_regex import compile_lazily
 TIME_KEY = r"(?i:@?timestamp|time|ts|t|\$?date|datetime|asctime|time_local|time_iso8601|@t)"
 JSON_TIME = compile_lazily(rf'"{TIME_KEY}" ?: ?"?')
 PAIR_TIME = compile_lazily(rf'(?:^| ){TIME_KEY}="?')
-PAIR = compile_lazily(r'(?:^| )([\w.@]{1,40})=(?:"((?:[^"\\]|\\.)*+)"|(\S*))')
+PAIR = compile_lazily(r'(?:^| )([\w.@]{1,40})=(?:"((?>(?:[^"\\]|\\.)*))"|(\S*))')
 PAIRS = compile_lazily(r"\w+=")
 LEVEL_KEYS = ("level", "severity", "error_severity", "levelname", "log.level", "@level", "loglevel", "lvl", "s")
 MESSAGE_KEYS = ("msg", "message", "@message", "log", "event", "text")

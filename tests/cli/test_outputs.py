@@ -9,7 +9,7 @@ import pytest
 from pcmklog.cli.outputs import is_input
 from pcmklog.model import PcmklogError
 from pcmklog.query import export
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, unpack_sample
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
@@ -19,7 +19,7 @@ def case(tmp_path):
     """A folder with a bundle `logs`, a database, links to both, and a fleet archive."""
     shutil.copytree(BUNDLE, tmp_path / "logs")
     shutil.copy(BUNDLE / "node1/pacemaker.log", tmp_path / "logs/merged.jsonl")
-    shutil.unpack_archive(ROOT / "sample_logs/stored/fleet.tar.gz", tmp_path, filter="data")
+    unpack_sample(ROOT / "sample_logs/stored/fleet.tar.gz", tmp_path)
     (tmp_path / "case.db").write_bytes(
         gzip.decompress((ROOT / "sample_logs/databases/format1/findings.gz").read_bytes())
     )

@@ -20,7 +20,7 @@ from pcmklog.privacy import standins
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from tests.support.databases import unpack_database
-from tests.support.paths import ROOT, SAMPLES
+from tests.support.paths import ROOT, SAMPLES, unpack_sample
 
 pytestmark = pytest.mark.slow
 BUNDLE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
@@ -147,7 +147,7 @@ def test_a_script_reads_its_own_tables_beside_the_findings(tmp_path, release):
 
 @pytest.mark.parametrize("release", WITH_FILES)
 def test_a_fleet_archive_answers_with_all_its_rows(run, tmp_path, release):
-    shutil.unpack_archive(RELEASES[release].files / "fleet.tar.gz", tmp_path, filter="data")
+    unpack_sample(RELEASES[release].files / "fleet.tar.gz", tmp_path)
     tables = list_documented_tables("fleet.md", "The archive")
     assert "findings" in tables
     for table in tables:

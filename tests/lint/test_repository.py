@@ -60,6 +60,14 @@ def test_nothing_is_unfinished():
     assert holding("|".join(rf"\b{re.escape(word)}\b" for word in UNFINISHED), code) == []
 
 
+def test_no_group_of_an_expression_is_repeated_possessively():
+    """Before 3.11.5, as on Debian 12, Python matches these wrongly (cpython issue 106052): use an atomic group."""
+    source = {
+        name: text for name, text in TEXTS.items() if name.startswith("pcmklog/") and name.endswith(("py", "toml"))
+    }
+    assert holding(r"(?:(?<!\\)\)|\{[A-Z_]+\})(?:[*+?]|\{+[\d,]+\}+)\+", source) == []
+
+
 def test_the_list_of_slow_tests_names_tests_that_exist():
     entries = [entry.partition("::") for entry in slow_tests()]
     assert [file + sign + name for file, sign, name in entries if f"def {name}" not in TEXTS.get(file, "")] == []

@@ -2,7 +2,6 @@
 
 import bz2
 import json
-import shutil
 
 import duckdb
 import pytest
@@ -13,7 +12,7 @@ from pcmklog.query.transitions import differences
 from pcmklog.query.transitions import text as transitions_text
 from pcmklog.query.transitions.scores import Score, parse_scores
 from pcmklog.report import render
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, unpack_sample
 
 SIMULATED = """Using the original execution date of: 2026-11-22 07:05:37Z
 
@@ -143,7 +142,7 @@ def test_the_command_takes_a_number_or_a_time(run):
 
 
 def test_any_of_many_inputs_is_kept_and_one_that_an_older_database_lacks_is_named(tmp_path):
-    shutil.unpack_archive(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2", tmp_path / "case", filter="data")
+    unpack_sample(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2", tmp_path / "case")
     folder = tmp_path / "case/web-report/pcmk-2/pengine"
     begin = bz2.decompress((folder / "pe-input-5.bz2").read_bytes()).partition(b">")[0]
     for number in range(200):  # of the same epoch, and read before it

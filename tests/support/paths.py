@@ -1,6 +1,8 @@
 """Where the repository, its samples and the labelled corpus are."""
 
 import os
+import shutil
+import tarfile
 from pathlib import Path
 
 from pcmklog.rules import NO_FAMILIES
@@ -30,3 +32,8 @@ def slow_tests() -> list[str]:
 def list_rule_files(pattern):
     """The files in the families of rules."""
     return sorted(path for path in (ROOT / "pcmklog/rules").glob(f"*/{pattern}") if path.parent.name not in NO_FAMILIES)
+
+
+def unpack_sample(archive: Path, folder: Path) -> None:
+    """Unpack an archive of this repository; Python has filters for that since 3.11.4."""
+    shutil.unpack_archive(archive, folder, **({"filter": "data"} if hasattr(tarfile, "data_filter") else {}))

@@ -48,11 +48,11 @@ VERSIONS = re.compile(rf"(?:{VERSION}(?:-{VERSION})?(?:, (?!$)|$))*(?:{VERSION}-
 LEVELS = frozenset({"", "emerg", "alert", "crit", "error", "warning", "notice", "info", "debug"})
 BLANKS = re.compile(r"[ \t]{2,}|\t")
 ESCAPED_BLANKS = re.compile(r"(?:\\[ \t])+")
-BLANK = r"(?:[ \t]|#011)++"
+BLANK = r"(?>(?:[ \t]|#011)+)"
 # Text may hold anything; the shortest run that lets the rest of the template match is taken.
 TYPES = {None: r".*?", "int": r"-?\d+", "word": r"[^ \t]+?"}
 # What may stand behind a message: blanks, full stops, a carriage return, the detail that 1.1.15 and later add.
-TAIL = r"(?:[ \t.\r]|#01[15])*+"
+TAIL = r"(?>(?:[ \t.\r]|#01[15])*)"
 # `LOGSYS_PERROR`, `crm_perror` and `cl_perror` add the reason to any message: `: No space left on device (28)`.
 REASON = r"(?:: [A-Za-z][^|:]*?\([0-9]+\)[ .\r]*+)?"
 REASONED = re.compile(rb": [A-Za-z][^|:]*\([0-9]+\)[ .]*(?:\||$)")

@@ -72,7 +72,7 @@ class EditedMessageMatcher:
 
     @cached_property
     def _by_word(self) -> dict[str, list[Template]]:
-        first = re.compile(r"(?:<[^>]*>|[^A-Za-z])*+([A-Za-z]*)")
+        first = re.compile(r"(?>(?:<[^>]*>|[^A-Za-z])*)([A-Za-z]*)")
         found = defaultdict(list)
         for template in self._templates:
             if not template.anywhere and (word := first.match(template.text)):

@@ -23,7 +23,7 @@ from pcmklog.parsers.journal.fields import (
 from pcmklog.parsers.transform import Context
 
 FIELD = re.compile(rb"_{0,2}[A-Z][A-Z0-9_]{0,63}[=\n]")
-TEXT_RECORD = re.compile(rb"(?:[^\n=]*+=.*+\n)++\n")
+TEXT_RECORD = re.compile(rb"(?>(?:[^\n=]*+=.*+\n)+)\n")
 WANTED_FIELD = re.compile(rb"\n(%s)=(.*)" % "|".join(FIELDS).encode())
 NEXT = re.compile(rb"\n\n+(?=__CURSOR=)")
 Record = tuple[dict[bytes, bytes], dict[bytes, int], int]

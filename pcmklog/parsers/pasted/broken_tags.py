@@ -16,7 +16,7 @@ from typing import NamedTuple
 from pcmklog.parsers.pasted.carriers import CARRIER, compile_prefix
 from pcmklog.parsers.sorting import STAMPED
 
-INSIDE = rb"""(?:[^"'<>]++|"[^"]*+"|'[^']*+')*+"""
+INSIDE = rb"""(?>(?:[^"'<>]++|"[^"]*+"|'[^']*+')*)"""
 TAG = re.compile(rb"</?[A-Za-z_]" + INSIDE + rb">")
 UNFINISHED = rb"(?P<unfinished></?(?:[A-Za-z_].*)?$)"
 PIECE = re.compile(TAG.pattern + rb"|" + UNFINISHED)

@@ -23,7 +23,7 @@ MARKS = compile_lazily(
               |[\w.-]++\s++(?:\\|(?:params|meta|op\ ++\w++)\ ++[\w-]++=))
       | (?:property|rsc_defaults|op_defaults)\ ++(?:\$id=|[\w.-]++:\s++(?:\\|[\w-]++=))
       | (?:colocation|order)\ ++[\w.-]++\ ++{_SCORE}\ ++\S++\ ++\S
-      | location\ ++[\w.-]++\ ++\S++\s++(?:[\w-]++=\S++\ ++)*+(?:{_SCORE}\ ++\S|(?:\\[\s>]++)?rule\ )
+      | location\ ++[\w.-]++\ ++\S++\s++(?>(?:[\w-]++=\S++\ ++)*)(?:{_SCORE}\ ++\S|(?:\\[\s>]++)?rule\ )
     )|(?P<pcs>
         Resource:\ ++\S++[\s>]++\((?:class|template)=
       | (?:Location|Ordering|Order|Colocation|Ticket)\ (?:Set\ )?Constraints:[ \t]*+$

@@ -10,7 +10,7 @@ from pcmklog.lazy_regex import compile_lazily
 MAX_JOINED_LINES = 40  # of a value or a bracket that was wrapped
 STYLING = compile_lazily(r"\x1b(?:\[[0-9;?]*+[A-Za-z]|\(B|\][^\x07\x1b\n]*+\x07)|[\x0f\ufeff\u200b]|(?<!\r)\r++(?=\n)")
 CURLY_QUOTES = compile_lazily(r"=[\u201c\u201d\u2033]([^\u201c\u201d\u2033\n]*+)[\u201c\u201d\u2033]")
-QUOTING = compile_lazily(r"(?:[ \t]*+>)++ ?")
+QUOTING = compile_lazily(r"(?>(?:[ \t]*+>)+) ?")
 FENCE = compile_lazily(r"(?:```|~~~)[`~]*+\w*+|\{(?:code|noformat)[:\w]*+\}|[\[<]/?(?:code|pre|CODE)[\]>]")
 PROMPT = compile_lazily(
     r"""(?x)(?:\[[^\]@]*+@[^\]]*+\]\ ?[\#$] | [\w.@-]++:[~/][^\s\#$]*+\ ?[\#$] | crm\([^)]*+\)\w*+\#
@@ -21,7 +21,7 @@ PROMPT = compile_lazily(
 OMISSION = compile_lazily(
     r"(?i)[-\s.…\[(<*]*+(?:(?:snip|cut|trunc|omit|skip)[\w ]*+[-\s.…\])>*]*+|(?<=\.\.|.…)[\])>]?)|…"
 )
-WORD = compile_lazily(r"""(?:"(?:\\"|[^"])*+"?|='[^']*+'|=<[^<>=]{1,60}>|\S)++""")
+WORD = compile_lazily(r"""(?>(?:"(?>(?:\\"|[^"])*)"?|='[^']*+'|=<[^<>=]{1,60}>|\S)+)""")
 PAIR = compile_lazily(r"""(?s)("[^"]++"|[^\s="]++)=(.*)""")
 
 

@@ -15,7 +15,7 @@ from pcmklog.parsers.shells.paste import MAX_JOINED_LINES, Line, join_open_quote
 WRAP_INDENT = 4  # what is nested in a line is indented by 1 or 2, further operations by 12
 MIN_WIDTH = 40
 MIN_MAIL_WIDTH = 68
-LABEL = compile_lazily(r"[A-Z][A-Za-z]*+(?: [A-Za-z]++){0,3}+(?: \([a-z ]++\))?:(?: |$)")
+LABEL = compile_lazily(r"[A-Z][A-Za-z]*+(?>(?: [A-Za-z]++){0,3})(?: \([a-z ]++\))?:(?: |$)")
 ID = compile_lazily(r"\(id: ?([^\s()]*+)\)$")
 
 

@@ -10,7 +10,7 @@ from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError
 from pcmklog.parsers.shells.pcs_rules import RULE_LABELS, RuleReader, add_nvpairs, open_nvpair_set, refuse_prose
 
-NAMES = compile_lazily(r"[\w.-]++(?: ++[\w.-]++)*+")
+NAMES = compile_lazily(r"[\w.-]++(?>(?: ++[\w.-]++)*)")
 SETTING = compile_lazily(r"([\w#][\w.#-]*+):(?: (.*))?")
 LEVEL = compile_lazily(r"Level (\d+)(?: -|:) ([\w.:, -]+)")
 TARGET = compile_lazily(r"(?:Node|Target)(?: \((node|regexp|attribute)\))?: (\S.*)")

@@ -24,7 +24,7 @@ DAY_FIRST, MONTH_FIRST, YEAR_FIRST = "day/month", "month/day", "year/month/day"
 
 # What stands before minute and second, these, their fraction, and as much as may still belong to a time.
 AROUND_MINUTES = re.compile(
-    rb"(.{0,48}?\d:)([0-5]\d:[0-5]\d)(?![\d:])(?:([.,])(\d{1,9}+))?+([^\[:]{0,24}+(?:\[|: |\Z)|.{0,24})", re.DOTALL
+    rb"(.{0,48}?\d:)([0-5]\d:[0-5]\d)(?![\d:])(?>(?:([.,])(\d{1,9}+))?)([^\[:]{0,24}+(?:\[|: |\Z)|.{0,24})", re.DOTALL
 )
 ANY_MINUTES = b"59:58"
 

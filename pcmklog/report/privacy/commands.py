@@ -11,7 +11,7 @@ from pcmklog.report.privacy.patterns import (
     make_secret_pattern,
 )
 
-SWITCHES = r"(?:-{1,2}(?:\d|salt[ =]\S+|\w[ =]\S+|\w[\w-]*)\s+)*+"
+SWITCHES = r"(?>(?:-{1,2}(?:\d|salt[ =]\S+|\w[ =]\S+|\w[\w-]*)\s+)*)"
 
 
 def _letters(needs: str, letters: str) -> SecretPattern:
@@ -54,7 +54,7 @@ PROGRAMS = (
     ),
     (
         _program(r"isql"),
-        make_secret_pattern("isql", r"isql\s+(?:-\w+\s+)*+(?:[^\s-]\S*\s+){2}(?!-)", exempt=is_unlike_password),
+        make_secret_pattern("isql", r"isql\s+(?>(?:-\w+\s+)*)(?:[^\s-]\S*\s+){2}(?!-)", exempt=is_unlike_password),
     ),
     (_program(r"wpa_passphrase"), make_secret_pattern("wpa_passphrase", r"wpa_passphrase\s+\S+\s+")),
     (_program(r"check_http"), make_secret_pattern("check_http", r"""\s-a\s*["']?[\w.-]+:""")),
@@ -66,7 +66,7 @@ PROGRAMS = (
         _program(r"net\s+(?:ads|rpc)|smb\w+|rpcclient|wbinfo"),
         make_secret_pattern("net smb rpcclient wbinfo", r"""\s-[aU]\s*["']?[\w.@\\-]+%"""),
     ),
-    (_program(r"net\s+use"), make_secret_pattern("net", r"\buse\s+(?:\w:\s+)?+\S+\s+(?!/)")),
+    (_program(r"net\s+use"), make_secret_pattern("net", r"\buse\s+(?>(?:\w:\s+)?)\S+\s+(?!/)")),
     (_program(r"lftp"), make_secret_pattern("lftp", r"""\s-u\s*["']?[^\s,"']+,""")),
     (r"[\"']tokens[\"']\s*:\s*\{[^{}]{0,9999}\}", make_secret_pattern("tokens", r"""["']\s*:\s*(?!\{)""")),
     (_program(r"vault"), make_secret_pattern("vault", r"\s(?:login|unseal)\s+(?!-|\w+=)")),

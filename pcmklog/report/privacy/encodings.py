@@ -30,10 +30,10 @@ ESCAPE = compile_lazily(
 )
 ENCODED_BLANK = compile_lazily(r"%20|(?<=\S)\+(?=\S)")
 CONTROLS = {"n": "\n", "r": "\r", "t": "\t", "/": "/", "\\": "\\"}
-WORD = r"""(?P<quote>["'])(?P<word>(?:\\.|(?!(?P=quote))[^\\\n]){0,2000}+)(?P=quote)"""
+WORD = r"""(?P<quote>["'])(?P<word>(?>(?:\\.|(?!(?P=quote))[^\\\n]){0,2000}))(?P=quote)"""
 LISTED_WORD = compile_lazily(WORD)
 WORD_LIST = compile_lazily(
-    rf"""(?=["'][\w/.][^\s:"']{{0,200}}["'])(?<![^\s\[(=])(?:{WORD}(?:, ?| +|(?=[\])])|$)){{2,}}+"""
+    rf"""(?=["'][\w/.][^\s:"']{{0,200}}["'])(?<![^\s\[(=])(?>(?:{WORD}(?:, ?| +|(?=[\])])|$)){{2,}})"""
 )
 """Two or more words in quotes, of which the first may be a program."""
 # The kernel and libaudit write a text in capital hexadecimal digits if it has a blank, a quote or a control character.

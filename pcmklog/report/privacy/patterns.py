@@ -36,7 +36,7 @@ IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "
 IN_QUOTES = r"""(?:(?P=quote){2}|'\\''|'"'"'|(?!(?P=quote))(?>\\.|.))"""
 QUOTED = (
     r"""(?:(?-i:[ENbu])(?=')|\$(?='))?(?P<quote>(?:"{2,3}|'{2,3})(?![\s"',;)\]}])|\\*["'`]|&quot;|&\#3[49];|\$\w{0,9}\$)"""
-    rf"""(?P<quoted>{IN_QUOTES}+(?=(?P=quote))|(?<!\$)(?![\s,;)\]}}"'/>]){IN_QUOTES}++$)(?P=quote)?"""
+    rf"""(?P<quoted>{IN_QUOTES}+(?=(?P=quote))|(?<!\$)(?![\s,;)\]}}"'/>])(?>{IN_QUOTES}+)$)(?P=quote)?"""
 )
 BARE = (
     r"""(?![,;&"'`<>])(?P<bare>(?:[^\s,;"'`<>&\\]|\\ |\\(?!["']|n[\w.-]+\s*[=:])"""
@@ -187,7 +187,7 @@ ANY_NAME, ANY_WORD = "<name>", "<word>"
 """What a place needs that stands behind one of NAMES, or of WORDS."""
 REST = r"[\w.-]{0,60}(?<!_file)(?<!-file)(?<!_path)(?<!_location)"
 CLOSED = r"""(?:\[(?!\d+\])[\w.-]{1,60}\])?(?:\\*["'`]{1,2}|&quot;)?\]?[ \t\xa0]*(?:\(\w+\)[ \t]*)?"""
-UNLESS_EMPTY = r"(?:[ \t]+(?!\w[\w.-]*=))?+"  # else the next parameter follows, which stays
+UNLESS_EMPTY = r"(?>(?:[ \t]+(?!\w[\w.-]*=))?)"  # else the next parameter follows, which stays
 GOES_ON = r"\s(?:is|was|has|had|did|does|from|for|to|in|on|at|and|could|can|will|received|left|joined|failed)\s"
 """Behind the first word of a sentence."""
 SENTENCE = r"(?-i:[A-Z][a-z]+ [a-z]+(?![\w=:]))"
@@ -274,7 +274,7 @@ WAYS = (
     ),
     make_secret_pattern(
         "echo yes printf",
-        r"""\b(?:echo|yes|printf)\s+(?:-\w+\s+|["']?%s\S*\s+)*+""",
+        r"""\b(?:echo|yes|printf)\s+(?>(?:-\w+\s+|["']?%s\S*\s+)*)""",
         VALUE + r"(?=[^|\n]{0,80}(?:\|[^|]{0,40}(?:passwd|sudo\s+-S|cryptsetup|kinit)"
         r"|>>?\s*\S*(?:authkey|passw|secret|pwdfile|cookie|credential)))",
     ),
@@ -292,7 +292,7 @@ WAYS = (
     make_secret_pattern("setuser", r"""\bsetuser\b[^\n>]{1,300}[\s"']>(?![\s>])"""),
     # What is told in sentences, and in files without a sign between.
     make_secret_pattern(
-        "<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?:\d{{1,2}}\s+)?+(?!-)", exempt=is_prose_word
+        "<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?>(?:\d{{1,2}}\s+)?)(?!-)", exempt=is_prose_word
     ),
     make_secret_pattern("<name>", rf"^[ \t]*[\w.-]*{NAMES}[\w-]*[ \t]+", VALUE + r"(?=[ \t]*$)", exempt=_directive),
     make_secret_pattern("<name>", rf"""{NAMES}[\w-]{{0,20}}\s+(?!\\*["'`]\s)""", QUOTED + "(?P<bare>)"),
@@ -305,14 +305,14 @@ WAYS = (
     make_secret_pattern("<name>", r"\bpassword\s+for\s+\S{1,200}\s*=\s*(?!password\()", exempt=is_prose_word),
     make_secret_pattern(
         "<name>",
-        r"\b(?:password|passphrase|token|secret)\s+(?:is|was|has\s+been)(?:\s+(?:now|generated|created|set|reset))*+"
+        r"\b(?:password|passphrase|token|secret)\s+(?:is|was|has\s+been)(?>(?:\s+(?:now|generated|created|set|reset))*)"
         rf"(?:\s+(?:for|to|as)(?:\s+user)?(?:\s+\S{{1,100}}?)?)?:[ \t]+(?!{SENTENCE})",
         NO_QUOTES + r"(?P<bare>\S+)(?=\s*$)",
         exempt=_word,
     ),
     make_secret_pattern(
         "<name>",
-        rf"\b(?:password|passwd|passphrase)\s+(?:for|of)\s+(?:user\s+)?+\S{{1,100}}?:[ \t]+(?!{SENTENCE})",
+        rf"\b(?:password|passwd|passphrase)\s+(?:for|of)\s+(?>(?:user\s+)?)\S{{1,100}}?:[ \t]+(?!{SENTENCE})",
         exempt=is_prose_word,
     ),
     make_secret_pattern(
@@ -322,10 +322,10 @@ WAYS = (
         exempt=_is_not_random,
     )._replace(is_certain=False),
     make_secret_pattern(
-        "<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+\S+\s+to\s+", exempt=is_prose_word
+        "<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?>(?:was\s+)?)changed\s+from\s+\S+\s+to\s+", exempt=is_prose_word
     ),
-    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:was\s+)?+changed\s+from\s+", exempt=is_prose_word),
-    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?:\d\s+)?+", exempt=is_unlike_password),
+    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?>(?:was\s+)?)changed\s+from\s+", exempt=is_prose_word),
+    make_secret_pattern("<name>", rf"{NAMES}[\w-]{{0,20}}\s+(?>(?:\d\s+)?)", exempt=is_unlike_password),
     make_secret_pattern(
         "login logon credential",
         r"\b(?:login|logon|credentials?)\s+(?:with|as|using)\s+[\w.-]+[/:]",
@@ -334,7 +334,7 @@ WAYS = (
     make_secret_pattern(
         "auth_pass auth-pass <name> requirepass masterauth pw",
         r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|masterauth|bindpw|bindpassword|insecure-password"
-        r"|rootpw(?:\s+--\w+)*+|pre-shared-key|(?:login|user)\s+\S+\s+password(?:\s+\d{1,2}(?=\s))?+)\s+",
+        r"|rootpw(?>(?:\s+--\w+)*)|pre-shared-key|(?:login|user)\s+\S+\s+password(?>(?:\s+\d{1,2}(?=\s))?))\s+",
     ),
     make_secret_pattern(
         "community com2sec sink identified inguser radius tacacs pre-shared",
@@ -356,14 +356,14 @@ WAYS = (
     make_secret_pattern("stonith_host", r"\bstonith_host\s+(?:\S+\s+){4}", REST_OF_LINE),
     make_secret_pattern(
         "authentication-key digest-key isakmp",
-        r"\b(?:authentication-key|message-digest-key\s+\d+\s+md5|isakmp\s+key)\s+(?:\d\s+)?+",
+        r"\b(?:authentication-key|message-digest-key\s+\d+\s+md5|isakmp\s+key)\s+(?>(?:\d\s+)?)",
     ),
     make_secret_pattern("text", r"^[ \t]*(?:vrrp\s+\d+\s+)?authentication\s+text\s+"),
     make_secret_pattern("=s:", r"\bkey\d?=s:"),
     make_secret_pattern("~* allkeys", r"\buser\s+\S+\s+on\s+>"),
     make_secret_pattern("iscsi:", r"\biscsi:[^\s:@]+:", NO_QUOTES + r"(?P<bare>[^\s@]+)(?=@)"),
     make_secret_pattern("secret,", r"\bsecret,\S{0,200}\bdata="),
-    make_secret_pattern("securestring", r"\bconvertto-securestring\s+(?:-string\s+)?+"),
+    make_secret_pattern("securestring", r"\bconvertto-securestring\s+(?>(?:-string\s+)?)"),
     # Names and values as arguments: define('DB_PASSWORD', 'x'), db.auth("admin", "x").
     make_secret_pattern(
         "<name>", rf"""\(\s*["'][\w.-]{{0,60}}{NAMES}[\w.-]{{0,60}}["']\s*,\s*""", QUOTED + r"(?P<bare>)(?=\s*\))"

@@ -76,7 +76,7 @@ WEB = (
     make_secret_pattern(
         "authorization cookie x-",
         r"\b(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]{0,40}(?:token|key|auth|secret|signature)[\w-]{0,20})"
-        rf"{HEADER_VALUE}(?:{SCHEMES}\s+)?+",
+        rf"{HEADER_VALUE}(?>(?:{SCHEMES}\s+)?)",
     ),
     make_secret_pattern("bearer", r"""\bbearer\s+(?=[^\s"']*\d)"""),
 )

@@ -13,7 +13,7 @@ from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.sources import list_bundles
 from pcmklog.cli.fleet.work import AddOptions, add_bundles
 from pcmklog.model import PcmklogError
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, unpack_sample
 
 STORED = ROOT / "sample_logs/stored"
 FAILURES = "select name from bundles where failure is not null order by all"
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def released(tmp_path):
     """The archive that the first release wrote."""
-    shutil.unpack_archive(STORED / "fleet.tar.gz", tmp_path, filter="data")
+    unpack_sample(STORED / "fleet.tar.gz", tmp_path)
     return tmp_path / "fleet"
 
 

@@ -15,7 +15,7 @@ UNIT = PROGRAM.replace(rb"+?)(?:", rb"+?)(?:\.service)?(?:")
 # The zone is not given back (`?+`), else it would be the host where none stands.
 HEADER = re.compile(
     rb"[^\s\d<\[{-][^\s\d:=]{0,20} "
-    rb"(?P<ts>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d{1,6})?(?: (?:[A-Z]{1,5}|[+-]\d\d(?::?\d\d)?)(?= ))?+) "
+    rb"(?P<ts>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d{1,6})?(?>(?: (?:[A-Z]{1,5}|[+-]\d\d(?::?\d\d)?)(?= ))?)) "
     rb"" + HOST + UNIT + PID_BEHIND + COUNTED_BY_DLM + rb"(?=[ \t]|\r?$)"
 )
 STAMP = "iso"
