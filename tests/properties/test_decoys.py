@@ -14,7 +14,8 @@ from tests.support.paths import SAMPLES, thin_out
 pytestmark = pytest.mark.slow
 
 FOLDERS = (one for one in SAMPLES.glob("rules/*/bad*") if any(SYSLOG.search(str(path)) for path in one.rglob("*")))
-BUNDLES = sorted((*thin_out(sorted(FOLDERS), 5), *SAMPLES.glob("bundles/*.tar.*"), *SAMPLES.glob("stopped/*.tar.*")))
+LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 10)  # these have decoys of their own
+BUNDLES = sorted((*FOLDERS, *LAB, *SAMPLES.glob("bundles/*.tar.*"), *SAMPLES.glob("stopped/*.tar.*")))
 
 
 def summarize(report):
