@@ -1,0 +1,83 @@
+"""A service has moved to a node whose firewall does not accept its port.
+
+## What it finds
+A service that runs on another node than before, where the saved rules of nftables, iptables or firewalld drop what they
+do not list and lack its TCP port, while the same file of the former node accepts it. The port is a parameter of the
+resource, or the usual one of that service. It is a warning if the logs do not show that the rules were loaded.
+
+## Why it matters
+Clients on other hosts do not reach the service, although the cluster shows it as started. Its monitor runs on the node
+itself, and passes the firewall.
+
+## What to do
+1. Accept TCP port <port> in <path> on <node>: add the rule of <peer>, "<rule>", at the same place. Then load it:
+   @load-nftables
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from pcmklog.database.rows import group_rows
+from pcmklog.model import Finding
+from pcmklog.rule import rule
+from pcmklog.state.host.firewalls import find_closed_port, find_load, is_in_force
+from pcmklog.state.host.logs.programs import list_other_names
+from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.store import Store
+from pcmklog.words import clock
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
+
+FIREWALL_FILE = re.compile(r"etc/(?:sysconfig/)?(?:nftables|iptables|firewalld)")
+PORT_PARAMETER = re.compile(r"(?:pg|listen_?|tcp_?)?port")
+WEB: dict[int, tuple[str, ...]] = {80: ("http",), 443: ("https",)}
+USUAL_PORTS: dict[str, dict[int, tuple[str, ...]]] = {  # with their names in /etc/services and in firewalld
+    "apache": WEB, "nginx": WEB, "haproxy": WEB, "postgresql": {5432: ("postgresql",)}, "mysql": {3306: ("mysql",)},
+    "redis": {6379: ("redis",)}, "postfix": {25: ("smtp",)}, "squid": {3128: ("squid",)}, "pgbouncer": {6432: ()},
+    "mosquitto": {1883: ("mqtt",)}, "nfsserver": {2049: ("nfs", "nfs3")}, "memcached": {11211: ("memcache",)},
+}  # fmt: skip
+
+
+@rule("SYS962", "service-port-closed", "error")
+def service_port_closed(store: Store) -> Iterator[Finding]:
+    """Report the services that run behind a closed port when the logs end."""
+    has_rules = any(FIREWALL_FILE.search(row.path) for row in store.table("source"))
+    newest = find_input(store) if has_rules else None
+    if newest is None or (cib := load_cib(store, newest.source)) is None:
+        return
+    cloned = {one.id for one in cib.resources.values() if one.is_cloned}  # of these, clients use the promoted instance
+    serving = (run for run in list_runs(store) if run.role == ("promoted" if run.resource in cloned else "started"))
+    for name, runs in group_rows(serving, "resource").items():
+        resource, run = cib.resources.get(name), runs[-1]
+        peer = next((one.node for one in reversed(runs) if one.node != run.node), None)
+        if resource is None or resource.is_fence_device or peer is None or not run.covers():
+            continue
+        closed = find_closed_port(store, run.node, peer, _list_ports(resource))
+        if closed is None or (is_loaded := is_in_force(store, run.node, closed)) is False:
+            continue
+        load = find_load(store, run.node, closed)
+        yield Finding(
+            run.node,
+            f"Clients {'cannot' if is_loaded else 'may not'} reach {name} since it moved to {run.node} at "
+            f"{clock(run.first_seen)}: the firewall's rules there lack port {closed.port}.",
+            at=run.first_seen,
+            evidence=(closed.drop.proof, closed.peer_rule.proof, *filter(None, (load and load.proof, run.since_event))),
+            severity=None if is_loaded else "warning",
+            variant="" if closed.kind == "nft-rule" else closed.kind,
+            extra={"port": str(closed.port), "path": closed.path, "peer": peer, "rule": closed.peer_rule.text},
+            resources=(name,),
+        )
+
+
+def _list_ports(resource: Resource) -> dict[int, tuple[str, ...]]:
+    """Return the ports on which a service listens, with their names."""
+    own = resource.agent.rpartition(":")[2].lower().removesuffix(".service").partition("@")[0]
+    names = {own, own.removesuffix("-server")} | list_other_names({own})
+    usual = next((ports for name, ports in USUAL_PORTS.items() if name in names), {})
+    values = (resource.parameters.text(name) for name in resource.parameters if PORT_PARAMETER.fullmatch(name))
+    return {int(value): usual.get(int(value), ()) for value in values if value.isdecimal()} or usual
