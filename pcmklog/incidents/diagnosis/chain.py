@@ -44,6 +44,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         connections.find_cut_quorum_device,
         owners.find_device_owner,
         commands.find_kill,
+        commands.find_file_edit,
         statements.quote_program,
         effects.find_effect_on_daemon,
         changes.find_change_of_daemon,

@@ -10,6 +10,7 @@ from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.logs.log001_node_missing import MISSING
+from pcmklog.state.host.bound_addresses import list_own_names
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.store import Query, Store, once
@@ -71,7 +72,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     told = [finding for finding in findings if finding.severity in GRAVE]
     named = {one.node: False for one in told if known and one.node and " " not in one.node}  # but no `node 3`
     mute = sorted((name for name, logs in (named | known).items() if not logs and name != "localhost"), key=natural)
-    mute = [name for name in mute if name not in map_remote_hosts(store)]
+    mute = [name for name in mute if name not in map_remote_hosts(store) and name not in list_own_names(store)]
     logs = [row for row in store.table("source") if row.role == "log"]
     quiet = [name for name in mute if any(row.node == name for row in logs)]
     times = [finding.at for finding in told if finding.at is not None]

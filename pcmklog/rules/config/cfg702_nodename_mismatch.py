@@ -38,6 +38,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
 from pcmklog.state.config import config_files
+from pcmklog.state.host.bound_addresses import find_own_entry
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -191,6 +192,9 @@ def _ran_otherwise(store: Store) -> Iterator[Finding]:
         ]
         if not expected:
             continue
+        entry = find_own_entry(store, life.node)
+        if entry and entry.name and all(entry.name != other.name for _, other in expected):
+            continue  # it runs as its own file says, and that differs from its peers'
         wrong = _wrong_id(life, expected) or _wrong_address(life, expected)
         if wrong is None:
             continue

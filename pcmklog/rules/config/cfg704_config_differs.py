@@ -4,7 +4,8 @@
 Settings of corosync.conf or cluster.conf that must be equal on all nodes and are not: cluster name, transport,
 encryption, timeouts, addresses, ids, quorum settings and service blocks. Settings of a single node, logging, comments
 and order are ignored. If the files do not differ, messages about another configuration are used: `config_version`,
-cluster name, addresses, `compatibility`, or packets without encryption.
+cluster name, addresses, `compatibility`, or packets without encryption. A node that has been alone since a start,
+beside a peer that ran on, is named as the one with the wrong file.
 
 ## Why it matters
 Nodes may not see each other (encryption, addresses), drop out of the cluster (timeouts), or form two groups that both
@@ -29,10 +30,13 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from math import inf
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
+from pcmklog.state.host.bound_addresses import find_own_entry
+from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
@@ -47,6 +51,7 @@ MATTERS = re.compile(
     r"|cluster\.(?:name|config_version|cman\.(?!nodename)\w+|totem\.\w+|multicast\.addr|quorumd\.\w+)"
     r"|cluster\.clusternodes\.clusternode\[\d+\]\.(?:name|nodeid|votes)"
 )
+PARTS_NODES = re.compile(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
 # What Corosync takes where the key is missing: 3.x has no encryption, `secauth` is on in 1.x and 2.x.
 DEFAULTS = {
     "crypto_cipher": "none",
@@ -110,7 +115,10 @@ def config_differs(store: Store) -> Iterator[Finding]:
         different = [key for key in keys if len({_value(facts, key) for facts in own.values()}) > 1]
         if len(own) > 1 and different:
             finding = _finding(store, kind, own, different)
-            yield _tie_to_exit(store, finding, own, different) if kind == "corosync.conf" else finding
+            if kind == "corosync.conf":
+                finding = _tie_to_exit(store, finding, own, different)
+                finding = finding if finding.at else _tie_to_isolation(store, finding, own, different)
+            yield finding
             return
     yield from _said(store)
 
@@ -187,6 +195,39 @@ def _tie_to_exit(store: Store, finding: Finding, own: dict[str, Facts], differen
         if sources:
             variant = "" if run.stack == "proxmox" else "left-behind"
             return replace(finding, node=node, at=words.ts, variant=variant, extra={"working node": sources[0]})
+    return finding
+
+
+def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], different: list[str]) -> Finding:
+    """Return the finding for a node that has been alone since a start; a peer that ran on has the right file."""
+    runs = [run for run in read_runs(store) if run.role == MESSAGING and run.node in own and run.stack != "proxmox"]
+    last_runs = {run.node: run for run in runs}
+    joined = {node: find_last_membership(store, node, inf) for node in last_runs}
+    working = [node for node, run in last_runs.items() if run.how == "running" and joined[node] > (run.began or -inf)]
+    for run in runs:
+        isolation = find_isolation(store, run.node, run.began) if run.began and run.began > joined[run.node] else None
+        for peer in (peer for peer in working if isolation and peer in isolation.peers):
+            pair = {node: own[node] for node in (run.node, peer)}
+            keys = [key for key in different if _value(own[run.node], key) != _value(own[peer], key)]
+            if not any(map(PARTS_NODES.fullmatch, keys)):
+                continue
+            keys.sort(key=lambda key: (not PARTS_NODES.fullmatch(key), run.node not in key))
+            keys.sort(key=lambda key: key != "totem.cluster_name")
+            more = f" and {len(keys) - 2} more" if len(keys) > 2 else ""
+            entry = find_own_entry(store, run.node)
+            is_renamed = (
+                entry and entry.name and f"node {config_files.shorten_name(entry.name)} nodeid" not in own[peer]
+            )
+            return replace(
+                finding,
+                node=run.node,
+                title=f"corosync.conf differs on {run.node}, which has been alone since its start at "
+                f"{clock(run.began)}: {'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
+                at=run.began,
+                until=last_runs[run.node].began if last_runs[run.node] is not run else None,
+                variant="alone-renamed" if is_renamed else "alone",
+                extra={"working node": peer, "name": entry.name if entry else ""},
+            )
     return finding
 
 

@@ -20,6 +20,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.host.bound_addresses import list_own_names
 from pcmklog.store import Query, Store
 
 MISSING = Query(
@@ -61,7 +62,7 @@ order by ts, id limit 12
 @rule("LOG001", "node-missing", "warning")
 def node_missing(store: Store) -> Iterator[Finding]:
     """Report cluster members without logs in the bundle, with the lines that name them."""
-    for row in store.rows(MISSING):
+    for row in (row for row in store.rows(MISSING) if row.name not in list_own_names(store)):
         named = [Line(found.source, found.line) for found in store.rows(SETTINGS, row.name)]
         seen = [found.id for found in store.rows(SEEN, row.name, row.name)]
         if not named and not seen:

@@ -15,7 +15,8 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
-from pcmklog.store import Query, Row, Store
+from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files
+from pcmklog.store import Query, Row, Store, once
 
 START_SLACK_S = 0.5
 LINES = Query(
@@ -69,6 +70,19 @@ def list_bound_addresses(store: Store, node: str) -> list[BoundAddress]:
         place = bisect_right(begins, row.ts + START_SLACK_S)
         by_run.setdefault(begins[place - 1] if place else None, []).append(row)
     return [bound for began, rows in by_run.items() for bound in _list_of_run(node, began, rows)]
+
+
+def find_own_entry(store: Store, node: str) -> NodeEntry | None:
+    """Return the entry of a node's own corosync.conf that has the address which its Corosync took last."""
+    entries = [one for file in read_files(store, "corosync.conf") if file.node == node for one in list_nodes(file)]
+    taken = list_bound_addresses(store, node)[-1:] if entries else []
+    return next((entry for entry in entries for one in taken if one.address in entry.addresses), None)
+
+
+@once
+def list_own_names(store: Store) -> set[str]:
+    """Return what the nodes with logs are called in their own corosync.conf."""
+    return {entry.name for row in store.table("node") if row.has_logs and (entry := find_own_entry(store, row.name))}
 
 
 def _list_of_run(node: str, began: float | None, rows: list[Row]) -> list[BoundAddress]:

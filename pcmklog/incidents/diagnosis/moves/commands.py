@@ -24,9 +24,11 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject, find_stems
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Line
+from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin, narrow_change
 from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.commands.effects import read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
@@ -124,6 +126,18 @@ def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:
 
 
 # ---------------------------------------------------------------------- what touched the cause
+
+
+def find_file_edit(case: Case, question: WhyFound) -> Link | None:
+    """Return the last command that wrote the file of its node in which a finding shows a wrong setting."""
+    finding = question.finding
+    if not causes.is_setting(finding) or finding.at is None:
+        return None
+    cited = {proof.source for proof in finding.evidence if isinstance(proof, Line)}
+    paths = tuple(f"/{row.path}" for row in case.store.table("source") if row.id in cited and row.node == finding.node)
+    written = (one for one in read_effects(case.store) if (one.kind, one.node) == ("written", finding.node))
+    edits = [one for one in written if one.ts < finding.at and any(path.endswith(one.target) for path in paths)]
+    return Link((cite_activity(edits[-1].activity, "before", "inferred"),)) if edits else None
 
 
 def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:

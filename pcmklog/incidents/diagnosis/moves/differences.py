@@ -19,7 +19,7 @@ from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.incidents.diagnosis.ties import names_any, unwrap
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.values import HIDDEN, SECRET
-from pcmklog.state.host.bound_addresses import BoundAddress, list_bound_addresses
+from pcmklog.state.host.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
 from pcmklog.state.host.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import list_other_names
@@ -85,6 +85,8 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Link | None:
         **cite("inferred", new.proof, new.ts, node),
     )
     values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
+    if (own := find_own_entry(store, node)) and new.address in own.addresses:  # no name was resolved
+        return Link((claim,))
     if entry is None:
         return Link((claim,), remedies=(make_remedy("check-address", node, values),))
     difference = next((one for one in compare_peer_files(store, node) if one.path == HOSTS), None)
