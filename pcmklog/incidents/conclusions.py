@@ -350,9 +350,10 @@ def _describe_breakdown(name: str, seconds: float, where: str = "") -> str:
 def _describe_host_change(claim: concluded.WorkedUntilChange, at: str, on: str) -> str:
     what = f"the password of {claim.target}" if claim.kind == "password" else f"the {claim.kind} {claim.target}"
     text = f' ("{claim.old}" became "{claim.new}")' if claim.old and claim.new else ""
+    text = f' (the error names "{claim.new}")' if claim.kind == "setting" else text
     proof = f"with no good start of {claim.user} between that and the failure"
     if claim.role == "cause":
-        where = "" if claim.kind == "password" else " there"
+        where = "" if claim.kind in ("password", "setting") else " there"
         proof = _describe_breakdown(claim.user, claim.failed - (claim.at or 0.0), where)
     return f"{what} was changed{on} at {at}{text}, {proof}"
 

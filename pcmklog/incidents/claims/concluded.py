@@ -285,7 +285,7 @@ class WorkedUntilChange(Claim):
     """Something that `user` needs was changed between its last good start and its first failure, at `failed`."""
 
     user: str
-    kind: Literal["file", "package", "password"]
+    kind: Literal["file", "setting", "package", "password"]
     target: str
     old: str
     new: str

@@ -13,8 +13,10 @@ from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding
 from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.runtime_changes import names_value
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
+from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -67,6 +69,17 @@ def select_search_word(message: str) -> str:
         return ""
     name = posixpath.basename(best.value)
     return name if len(name) >= MIN_NAME_CHARS else best.value
+
+
+def locate_setting(store: Store, resource: Resource, node: str | None, message: str) -> dict[str, str]:
+    """Return `word`, `file` and line `number`, if just one line of the bundled files has what an error names."""
+    places = locate_configuration(resource).files.split()
+    files = read_etc_files(store, node, lambda path: any(is_within(path, one) for one in places if one != ANYWHERE))
+    for word in (one.value for one in list_named_things(message) if one.kind in SOUGHT and one.value not in LOCAL):
+        hits = [(path, line) for path, lines in files.items() for line in lines if names_value(line.text, word)]
+        if len(hits) == 1 and word not in files:
+            return {"word": word, "file": hits[0][0], "number": str(hits[0][1].proof.line)}
+    return {}
 
 
 def advise_revert(store: Store, finding: Finding, edit: Effect, *, has_reason: bool) -> Iterator[Remedy]:

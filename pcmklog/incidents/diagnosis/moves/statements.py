@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from math import inf
+from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
@@ -13,6 +14,7 @@ from pcmklog.incidents.diagnosis.configuration import (
     ANYWHERE,
     has_configuration,
     locate_configuration,
+    locate_setting,
     select_search_word,
 )
 from pcmklog.incidents.diagnosis.moves.differences import find_good_peer
@@ -42,8 +44,12 @@ from pcmklog.rules.engine import causes
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.blocked import find_blockage
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.daemon_run import MCP
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
 
 TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b|^Stopping ")  # 143 is 128 + SIGTERM
 EMPTIED_AT_BOOT = ("/run/", "/var/run/")
@@ -52,6 +58,8 @@ OF_WRONG_VALUES = ("missing file", "missing or unreadable", "missing device", "n
 """The classes of errors that a mistyped parameter leads to."""
 OF_SETTINGS = ("address missing", "name lookup", "timeout", "syntax", None)
 """Those for which the step has to say where the service is configured."""
+OF_NAMES = ("missing file", "missing or unreadable", "missing module")
+"""Those that are about something which the configuration names."""
 OF_ACCESS = ("permission", "owner or mode")
 PACEMAKER_FILES = "/var/lib/pacemaker/"
 DEMANDED_OWNER = re.compile(
@@ -89,7 +97,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     is_fenced = not (subject.is_operation or finding.daemon)
     claims = tuple(_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines)
     further = WhyFailed(subject, tuple(lines))
-    remedies = (_make_remedy(case, subject, lines[0].line),) if further.has_cause else ()
+    remedies = (_make_remedy(case, subject, lines),) if further.has_cause else ()
     return Link(claims, (further,), remedies)
 
 
@@ -128,8 +136,9 @@ def _quote(telling: Telling, about: Finding | None, *, is_fenced: bool) -> AnyCl
     )
 
 
-def _make_remedy(case: Case, subject: Subject, cause: LogLine) -> Remedy:
-    """Return how to correct what a line reports: by its class, with the path, port or host that it names."""
+def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Remedy:
+    """Return how to correct what the first line reports: by its class, with the path, port or host that it names."""
+    cause = lines[0].line
     finding, reason, found = subject.finding, classify_reason(cause.message), extract_arguments(cause.message)
     fixes, name = (reason.fixes, reason.name) if reason else ({}, None)
     known = next((fixes[key] for key in (*found, "") if key in fixes), "")
@@ -151,13 +160,30 @@ def _make_remedy(case: Case, subject: Subject, cause: LogLine) -> Remedy:
     if name in OF_WRONG_VALUES and (parameter := _find_untried_parameter(case, subject, cause)):
         steps.append(get_step("or-set-parameter"))
         values["name"] = parameter
-    if name in OF_SETTINGS and "name" not in values and "line" not in found and not TERMINATED.search(cause.message):
+    others = (classify_reason(one.line.message) for one in lines[1:] if one.is_cause)
+    if name == "syntax" and any(one and one.name == "missing module" for one in others):
+        steps.insert(0, get_step("enable-module"))
+    is_unplaced = name in OF_SETTINGS or (name in OF_NAMES and "path" not in found)
+    is_open = "name" not in values and "line" not in found and not TERMINATED.search(cause.message)
+    if is_open and name in (*OF_SETTINGS, *OF_NAMES) and (place := _locate_setting(case, subject, cause)):
+        steps, values = [*steps, get_step("correct-where-set")], values | place
+    elif is_open and is_unplaced:
         further, arguments = _advise_search(case, subject, cause)
         steps, values = [*steps, *further], values | arguments
+    steps += [get_step("end-leftover")] * _is_timed_out_start(case, finding)
     is_given_up = _is_given_up(case, finding)
     steps += [get_step("restart-pacemaker")] * is_given_up
     prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_given_up
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
+
+
+def _is_timed_out_start(case: Case, finding: Finding) -> bool:
+    """Return whether a start timed out; systemd ends what is left of a unit, but an agent may not."""
+    failures = find_failures(case.store) if finding.operation == "start" else ()
+    is_timeout = any(one.timed_out and not set(finding.evidence).isdisjoint(one.events) for one in failures)
+    cib = case.load_cib() if is_timeout else None
+    resource = cib.resources.get(strip_instance(finding.resources[0])) if cib else None
+    return bool(resource and has_configuration(resource) and not resource.agent.startswith("systemd:"))
 
 
 def _is_given_up(case: Case, finding: Finding) -> bool:
@@ -170,11 +196,21 @@ def _is_given_up(case: Case, finding: Finding) -> bool:
     return is_running and child is not None and child.ended is not None
 
 
-def _advise_search(case: Case, subject: Subject, cause: LogLine) -> tuple[list[str], dict[str, str]]:
-    """Return the steps that search the configuration for what a line names, test and compare it, and their values."""
+def _find_service(case: Case, subject: Subject) -> Resource | None:
+    """Return the resource of a failed operation, if it has a configuration of its own."""
     cib = case.load_cib() if subject.is_operation else None
     resource = cib.resources.get(strip_instance(subject.finding.resources[0])) if cib else None
-    if resource is None or not has_configuration(resource):
+    return resource if resource and has_configuration(resource) else None
+
+
+def _locate_setting(case: Case, subject: Subject, cause: LogLine) -> dict[str, str]:
+    resource = _find_service(case, subject)
+    return locate_setting(case.store, resource, subject.finding.node, cause.message) if resource else {}
+
+
+def _advise_search(case: Case, subject: Subject, cause: LogLine) -> tuple[list[str], dict[str, str]]:
+    """Return the steps that search the configuration for what a line names, test and compare it, and their values."""
+    if (resource := _find_service(case, subject)) is None:
         return [], {}
     (files, test), word = locate_configuration(resource), select_search_word(cause.message)
     peer = find_good_peer(case.store, subject) if files != ANYWHERE else None

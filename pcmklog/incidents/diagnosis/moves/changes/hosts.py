@@ -1,7 +1,8 @@
-"""Find the files, packages and passwords that were changed between a good start and a failure."""
+"""Find the files, settings, packages and passwords that were changed between a good start and a failure."""
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
@@ -10,10 +11,11 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WorkedUntilChange
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.configuration import advise_revert
-from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
+from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.moves.changes.history import Breakdown, is_in_any
 from pcmklog.incidents.diagnosis.moves.effects import is_on
 from pcmklog.incidents.diagnosis.questions import Link
+from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects import OLD_FILE, PACKAGE_SUFFIX
 from pcmklog.state.host.activities import Activity
@@ -25,18 +27,24 @@ from pcmklog.store import Store
 ACCOUNT = re.compile(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")
 TOKEN = re.compile(r"[\w./-]+")
 MIN_TOKEN_CHARS = 4
+CONFIGURATION_FILE = re.compile(r"\.(?:conf|cnf|cfg|ini|ya?ml|toml|properties)$")
 
 
 class HostChange(NamedTuple):
-    """A change on a node; `reload` is the command that made a running service read it."""
+    """A change on a node; `reload` is the command that made a running service read it.
 
-    kind: Literal["file", "package", "password"]
+    `word` is what it wrote and the error repeats, and `file` where a setting is stored.
+    """
+
+    kind: Literal["file", "setting", "package", "password"]
     target: str
     activity: Activity
     is_named: bool
     has_worked_there: bool
     reload: Activity | None = None
     effect: Effect | None = None
+    word: str = ""
+    file: str = ""
 
 
 def list_host_changes(store: Store, breakdown: Breakdown, needs: Sequence[Need]) -> list[HostChange]:
@@ -47,6 +55,7 @@ def list_host_changes(store: Store, breakdown: Breakdown, needs: Sequence[Need])
     found = {
         one.target: one for one in (*_list_edits(store, breakdown, needs, effects), *_list_passwords(store, breakdown))
     }
+    found |= {one.target: one for one in _list_settings(store, breakdown, needs)}
     packages = {one.name for one in needs if one.part == "package"}
     upgrades = (one for one in effects if one.kind == "installed" and one.activity.kind == "package")
     own = [one for one in upgrades if PACKAGE_SUFFIX.sub("", one.target) in packages]
@@ -64,15 +73,17 @@ def _list_edits(
     finding = breakdown.finding
     places = [one.name for one in needs if one.part in ("parameter", "file") or one.name.startswith("/etc/")]
     for one in (one for one in effects if one.kind == "written" and not OLD_FILE.search(one.target)):
+        word = select_repeated_word(_extract_written_text(one), breakdown.errors[0]) if breakdown.has_spoken else ""
         is_needed = one.target in places or one.target.startswith("/etc/")
+        is_needed |= bool(word and CONFIGURATION_FILE.search(one.target))
         if not (is_needed and any(is_within(one.target, place) for place in places)):
             continue
         reload = _find_reload(store, breakdown, needs, one.ts)
-        is_named = _is_edit_named(one, breakdown.errors)
+        is_named = bool(word) or _is_edit_named(one, breakdown.errors)
         is_other_file = breakdown.reason == "syntax" and bool(list_absolute_paths(breakdown.errors[:1]))
         if is_named or (not is_other_file and (reload or finding.operation != "monitor")):
             yield HostChange(
-                "file", one.target, one.activity, is_named, finding.node in breakdown.good_nodes, reload, one
+                "file", one.target, one.activity, is_named, finding.node in breakdown.good_nodes, reload, one, word
             )
 
 
@@ -81,6 +92,38 @@ def _is_edit_named(edit: Effect, errors: Sequence[str]) -> bool:
     old, new, _ = parse_substitution(edit.activity.subject)
     words = {word for word in TOKEN.findall(new) if len(word) >= MIN_TOKEN_CHARS and not word.isalpha()}
     return any(is_in_any(word, errors[:1]) for word in (edit.target, *words - {*TOKEN.findall(old)}))
+
+
+def _extract_written_text(edit: Effect) -> str:
+    """Return the words that a `sed` put in anew, or that an `echo` wrote."""
+    old, new, _ = parse_substitution(edit.activity.subject)
+    if echoed := re.search(r"\b(?:echo|printf) ([^>|]+)[>|]", edit.activity.subject):
+        return echoed[1]
+    return " ".join(word for word in TOKEN.findall(new) if word not in TOKEN.findall(old))
+
+
+def select_repeated_word(text: str, error: str) -> str:
+    """Return a word of a text that an error repeats, and hardly by chance: it quotes it, or it is no plain word.
+
+    >>> [select_repeated_word(text, 'cannot open file "audit"') for text in ("load = 'stats,audit'", "log = file")]
+    ['audit', '']
+    """
+    named = {one.value for one in list_named_things(error)}
+    words = (word for word in TOKEN.findall(text) if len(word) >= MIN_TOKEN_CHARS)
+    return next((word for word in words if (word in named or not word.isalpha()) and is_in_any(word, [error])), "")
+
+
+def _list_settings(store: Store, breakdown: Breakdown, needs: Sequence[Need]) -> Iterator[HostChange]:
+    """Yield the commands, on any node, with which the service itself stored a setting that its error repeats."""
+    packages = {one.name for one in needs if one.part == "package"}
+    forms = [one for one in load_footprints()["setter"] if breakdown.has_spoken and one["service"] in packages]
+    folders = {one.source: one.name for one in needs if one.part == "parameter"}
+    commands = read_typed_commands(store, breakdown.worked, breakdown.failed, None) if forms else []
+    for one, form in ((one, form) for one in reversed(commands) for form in forms):
+        found = re.search(form["command"], one.subject, re.IGNORECASE)
+        if found and (word := select_repeated_word(f"{found['value']} {found['name']}", breakdown.errors[0])):
+            file = posixpath.join(folders.get(form.get("folder"), ""), form["file"])
+            yield HostChange("setting", found["name"], one, is_named=True, has_worked_there=True, word=word, file=file)
 
 
 def _find_reload(store: Store, breakdown: Breakdown, needs: Sequence[Need], since: float) -> Activity | None:
@@ -112,7 +155,7 @@ def blame_host_change(store: Store, breakdown: Breakdown, found: HostChange, *, 
         kind=found.kind,
         target=found.target,
         old=text.old,
-        new=text.new,
+        new=found.word if found.kind == "setting" else text.new,
         failed=breakdown.failed,
         **cite("inferred", activity.proof, activity.ts, activity.node),
     )
@@ -125,8 +168,14 @@ def _advise(store: Store, breakdown: Breakdown, found: HostChange, *, is_cause: 
     finding, values = breakdown.finding, {"target": found.target, "user": breakdown.name}
     if not is_cause:
         yield make_remedy("check-effect", finding, values)
+    elif found.kind == "setting":
+        yield make_remedy("remove-setting", finding, values | {"word": found.word, "file": found.file})
+    elif found.word and not parse_substitution(found.activity.subject).new:
+        yield make_remedy("remove-written", finding, values | {"word": found.word, "files": found.target})
     elif found.effect:
-        yield from advise_revert(store, finding, found.effect, has_reason=breakdown.reason is not None)
+        yield from advise_revert(
+            store, finding, found.effect, has_reason=breakdown.reason is not None and not found.word
+        )
     elif found.kind == "password":
         yield make_remedy("follow-password", finding, values)
     elif breakdown.reason is None:
