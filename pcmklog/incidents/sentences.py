@@ -52,6 +52,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return "the node booted"
         case observed.ConsumerStarted():
             return f"{claim.name} was started, {claim.seconds:.0f} s before the first failure; it may use the limit up"
+        case observed.MountUserRan():
+            return f"{claim.name} was started and ran on; its description names {claim.path}"
         case observed.UnreadJobBegan():
             return f"the job {claim.job} began, just before the file was missed; its text is not in the bundle"
         case observed.FilterDrops():

@@ -69,6 +69,14 @@ class NodeBooted(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class MountUserRan(Claim):
+    """A unit whose description names a busy mount point was started, and had not ended."""
+
+    name: str
+    path: str
+
+
+@dataclass(frozen=True, kw_only=True)
 class ConsumerStarted(Claim):
     """A unit that may use up a limit was started so many seconds before the first failure."""
 
@@ -264,4 +272,5 @@ Observation = (
     | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
     | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
     | NothingStandsOut | KernelFaultsAbsent | NodeBooted | ConsumerStarted | UnreadJobBegan | FilterDrops
+    | MountUserRan
 )  # fmt: skip

@@ -66,6 +66,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         jobs.find_job,
         jobs.find_unread_job,
         consumers.find_consumers,
+        consumers.find_mount_users,
         network.find_address_removal,
         connections.find_cut_resource,
         ordering.find_missing_unit,

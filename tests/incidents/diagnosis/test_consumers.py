@@ -1,7 +1,9 @@
-"""A limit that was reached is told once, with the unit that may use it up."""
+"""A limit that was reached is told once, with the unit that may use it up; so is a busy mount."""
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
+from tests.incidents.diagnosis.moves.scenes import VOLUME, operate, tell
+from tests.support.diagnosis import line
 from tests.support.paths import ROOT
 
 
@@ -11,3 +13,20 @@ def test_two_failures_at_one_limit_are_explained_once():
     assert screen.count("too many clients") == screen.count("Raise max_connections") == 1
     assert "The same as in incident 1." in screen
     assert "invoice-workers.service was started" in screen
+
+
+def test_a_unit_that_runs_and_names_a_busy_mount_is_a_clue(tmp_path):
+    told = tell(
+        tmp_path,
+        line(100, "systemd[1]: Starting index.service - Index /srv/shop/goods..."),
+        line(101, "systemd[1]: Started audit.service - Audit of /srv/shopping."),
+        line(102, "systemd[1]: Started remote.service - Copy of /srv/shop.", "n1"),
+        line(103, "systemd[1]: Starting count.service - Count /srv/shop..."),
+        line(104, "systemd[1]: Finished count.service - Count /srv/shop."),
+        *operate(
+            2000, "stop", "error", "Filesystem(volume)[9]: ERROR: umount: /srv/shop: target is busy.", resource="volume"
+        ),
+        resources=VOLUME,
+    )
+    assert told.said("clue") == ["index.service was started and ran on; its description names /srv/shop"]
+    assert "If it is index.service that keeps /srv/shop busy" in told.steps
