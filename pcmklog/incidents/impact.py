@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, listing
@@ -28,7 +29,9 @@ def describe_effect(group: Sequence[Finding], names: str = "") -> str:
     own = list(dict.fromkeys(finding.node for finding in group if finding.node))
     nodes = own or list(first.nodes)
     names = names or listing(nodes) or "the cluster"
-    template = impact.text if own else impact.without_node or impact.text
+    phrases = {find_lesson(finding, "phrase") for finding in group}
+    text = (phrases.pop() if len(phrases) == 1 else "") or impact.text
+    template = text if own else impact.without_node or text
     if not template:
         return f"{first.name.replace('-', ' ') or first.code} on {names}"
     return dated(

@@ -94,6 +94,7 @@ class Lesson(NamedTuple):
     silent: bool
     in_cause: bool
     blind: bool = False
+    phrase: str = ""
 
 
 class Impact(NamedTuple):
@@ -256,7 +257,7 @@ def _read_statement(entry: Section) -> StatementEntry:
 
 
 def _read_lesson(entry: Section) -> Lesson:
-    texts = {key: entry.get(key, "") for key in ("variant", "prevent", "repair", "impact", "risk")}
+    texts = {key: entry.get(key, "") for key in ("variant", "prevent", "repair", "impact", "risk", "phrase")}
     return Lesson(**texts, silent=entry.flag("silent"), in_cause=entry.flag("in_cause"), blind=entry.flag("blind"))
 
 

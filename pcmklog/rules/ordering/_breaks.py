@@ -11,6 +11,7 @@ from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_
 from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers import daemons
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -24,6 +25,7 @@ LONGEST_STOP = 1800.0  # seconds
 NEAR = 3.0  # seconds within which bounds are one time
 SAME_MOMENT_S = 2.0  # ... of a fencing
 UNASKED, IN_SHUTDOWN = "went down uncleanly", "terminated during its shutdown"
+EITHER = f"either it {UNASKED}, or the node or only its Corosync hung"
 
 
 class UncleanStop(NamedTuple):
@@ -38,6 +40,7 @@ class UncleanStop(NamedTuple):
     when: str = ""  # `at` in words, which show whether it was seen or is assumed
     ended: str = UNASKED
     last: float | None = None  # the last line before it, where `at` is later
+    may_have_hung: bool = False  # it fell silent, and nothing shows that it was down before its fencing
 
     @property
     def since(self) -> float:
@@ -84,13 +87,22 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
         at = max(last, min(onset.ts, back))
         return found._replace(at=at, when=f"at {clock(at)}")
     if onset.sign == "no response":
-        how = f"it stopped responding at about {clock(onset.ts)} (last log line: {clock(earliest)})"
-        return found._replace(at=onset.ts, when="", how=how)
+        return _mark_silence(store, found._replace(at=onset.ts), earliest, onset.latest)
     if onset.earliest is not None and onset.earliest > earliest + NEAR:
         return found._replace(at=onset.earliest, when=f"between {clock(onset.earliest)} and {clock(onset.latest)}")
     if onset.latest - earliest <= NEAR and onset.sign != "fencing":
         return found._replace(at=earliest, when=f"at {clock(earliest)}")
     return found._replace(at=earliest, when=f"between {clock(earliest)} (its last log line) and {clock(onset.latest)}")
+
+
+def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: float) -> UncleanStop:
+    """Return the break of a node that stopped responding; if it was fenced before it booted, it may only have hung."""
+    when = f"at about {clock(found.at)} (last log line: {clock(last_line)})"
+    absence = find_absence(store, found.node, missed + NEAR)
+    if found.ended == UNASKED and absence and coalesce(absence.fenced, inf) < coalesce(absence.booted, inf):
+        when = f"{when} and was then fenced"
+        return found._replace(ended="stopped responding", when=when, how=EITHER, may_have_hung=True)
+    return found._replace(when="", how=f"it stopped responding {when}")
 
 
 def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:

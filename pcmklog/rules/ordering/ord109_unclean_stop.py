@@ -5,6 +5,7 @@ A node whose log breaks off without a shutdown while the cluster was running, an
 Corosync, or not at all although the other nodes lost or fenced it; and a pacemakerd that was killed or crashed. A log
 that only ends because the logs were collected then is not reported. A crash of Corosync alone is ORD101. The end of a
 quiet log is not the time of death: that is taken from the token timeout of the other nodes, or given as a range.
+A node that fell silent and was fenced before it booted may also have hung, or only its Corosync; the title says so.
 
 ## Why it matters
 All services of the node were cut off: file systems and databases have to recover. The other nodes could take over
@@ -19,6 +20,8 @@ only after fencing.
 3. Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in the
    hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
+   If that has nothing before a fencing, the node or its Corosync hung: look in your monitoring for load, swapping or
+   stalled storage at that time.
 4. Check file systems and DRBD before the node runs resources again.
 5. Start the cluster:
    @start-cluster
@@ -85,6 +88,7 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
             advice="" if found.what.startswith("Node") else ORPHANED,
+            variant="crashed-or-hung" if found.may_have_hung else "",
         )
 
 
