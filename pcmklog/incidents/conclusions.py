@@ -175,6 +175,9 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             return f"the parameter {change}, but the configuration of {claim.resource} still has the old value"
         case concluded.WorkedUntilChange():
             return _describe_host_change(claim, at, on)
+        case concluded.EditNamed():
+            before = "just" if claim.seconds < MOMENT_S else duration(claim.seconds)
+            return f"the file {claim.target} was changed{on} at {at}, {before} before the error that names it"
         case concluded.EffectStands():
             return _describe_effect(claim, at, on)
         case concluded.NotInstalled():

@@ -293,6 +293,14 @@ class WorkedUntilChange(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class EditNamed(Claim):
+    """The file `target` was edited so many `seconds` before an error that names it."""
+
+    target: str
+    seconds: float
+
+
+@dataclass(frozen=True, kw_only=True)
 class EffectStands(Claim):
     """What a command did to a `target` was still in force when `user`, a resource or a daemon, failed.
 
@@ -492,7 +500,7 @@ Conclusion = (
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
     | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
     | EffectStands | AgentNotRun | ConnectionCut | NotInstalled
-    | OldValueUsed | WorkedUntilChange
+    | OldValueUsed | WorkedUntilChange | EditNamed
     | UnitStartedLate | FailedInShutdown
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused

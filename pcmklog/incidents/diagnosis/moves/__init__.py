@@ -10,7 +10,8 @@ effects.py        What did an earlier command leave behind, in what the failed r
 installation.py   What does the node lack?
 reboots.py        What did the boot change?
 jobs.py           What else ran each time?
-consumers.py      What may use the limit up?
+consumers.py      What may use the limit up, or keep the mount busy?
+named_edits.py    Was the file that an error names edited just before, also on a peer?
 progress.py       Was it slow, or stuck?
 fencing/          What do both sides of a fencing show?  Why did it fail, or hit the wrong node?
 network/          What cut a link or a connection, and why did no second link carry on?

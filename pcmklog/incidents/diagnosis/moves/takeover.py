@@ -15,6 +15,7 @@ from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
+from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes
 from pcmklog.incidents.diagnosis.questions import (
@@ -121,8 +122,9 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
         support = cite("inferred", locate_reason(store, blockage, reason))
         claims.append(NoPlace(role="worse", reason=reason, effect="blocked later", **support))
-    for reason in [reason for reason in causes if reason.kind == "no-promotion-score"][:1]:
-        claims += _quote_agent(store, blockage, reason)
+    unscored = next((reason for reason in causes if reason.kind == "no-promotion-score"), None)
+    said = _quote_agent(store, blockage, unscored) if unscored else Link()
+    claims += said.claims
     cib = load_cib(store, blockage.input.source)
     pings = find_silent_targets(store, cib, blockage.input.source, causes, blockage.at) if cib else Link()
     if pings.claims:  # the rule worked as it was meant to
@@ -139,7 +141,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     )
     failed = _follow_failures(case, blockage, causes)
     lifts = _lift_reasons(case, blockage, causes, triggers, older)
-    return Link(tuple(claims), (*origins, *failed.questions), (*failed.remedies, *lifts, *loosen))
+    return Link(tuple(claims), (*origins, *failed.questions), (*failed.remedies, *lifts, *loosen, *said.remedies))
 
 
 def _follow_failures(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
@@ -239,13 +241,16 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
         yield AttributeChanged(role=role, name=row.name, owner=row.node, old=row.old, new=row.new, **support)
 
 
-def _quote_agent(store: Store, blockage: Blockage, reason: Reason) -> Iterator[AnyClaim]:
-    """Yield what the service said when its agent took a node's promotion score, and what the agent said there."""
-    lines = []
+def _quote_agent(store: Store, blockage: Blockage, reason: Reason) -> Link:
+    """Return what the service said when its agent took a node's promotion score, and what the agent said there.
+
+    The service's line is a cause if it names a file that had just been edited.
+    """
+    lines, nodes = [], []
     if change := find_attribute_change(store, blockage):
-        for node in {
-            run.node: None for run in list_runs(store) if run.resource == reason.resource and run.covers(change.ts)
-        }:
+        runs = (run for run in list_runs(store) if run.resource == reason.resource and run.covers(change.ts))
+        nodes = [*dict.fromkeys(run.node for run in runs)]
+        for node in nodes:
             monitor = Finding(node, "", at=change.ts, resources=(reason.resource,), operation="monitor")
             subject = describe_subject(store, monitor)
             lines += [one for one in find_telling_lines(store, subject, (), ()) if one.is_cause][:1] if subject else []
@@ -254,9 +259,13 @@ def _quote_agent(store: Store, blockage: Blockage, reason: Reason) -> Iterator[A
     complaint = seen and find_agent_complaint(
         store, reason.resource, reason.node, seen - LOOK_BACK_S, seen + LOOK_BACK_S
     )
+    edit = blame_named_edit(store, best[0], nodes) if best else Link()
+    claims = []
     for line in (*best, *([complaint] if complaint else [])):
+        role: Role = "cause" if edit.claims and line in best else "clue"
         support = cite("inferred", line.proof, line.ts, line.node)
-        yield ProgramLogged(role="clue", program=line.program, quote=line.message, **support)
+        claims.append(ProgramLogged(role=role, program=line.program, quote=line.message, **support))
+    return replace(edit, claims=(*claims, *edit.claims))
 
 
 def _explain_closed_nodes(case: Case) -> Iterator[Link]:
