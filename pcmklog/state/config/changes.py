@@ -66,11 +66,16 @@ class Change(NamedTuple):
     values: tuple[ValueChange, ...] = ()
     owners: tuple[str, ...] = ()
     typed: Command | None = None  # `command` with its time, session and proof
+    proofs_by_id: tuple[tuple[str, Line], ...] = ()
 
     @property
     def edits(self) -> tuple[str, ...]:
         """The differences in words, for printing."""
         return tuple(dict.fromkeys(one.text for one in self.differences))
+
+    def get_proof(self, element_id: str) -> Line:
+        """Return the line with the edit of an element, or else the first that differs."""
+        return dict(self.proofs_by_id).get(element_id, self.proof)
 
     def list_terms(self, limit: int | None = None) -> list[str]:
         """Return the names and values that the differences are about, or the first so many differences."""
@@ -98,6 +103,8 @@ def read_changes(store: Store) -> tuple[Change, ...]:
 
 def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes: Mapping[str, str]) -> Change:
     tool = update.client or (by.client if by else "")
+    described = [(edit, one) for edit in edits for one in describe_edit(edit, nodes)]
+    proofs = tuple((edit.id, Line(update.source, edit.line)) for edit, _ in described if edit.line is not None)
     return Change(
         update.ts,
         update.version,
@@ -106,8 +113,9 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
         user=update.user or ((by.user if by and by.client == tool else "") or ""),
         command="",
         by_hand=bool(tool) and tool not in DAEMONS,
-        differences=tuple(one for edit in edits for one in describe_edit(edit, nodes)),
-        proof=Line(update.source, update.line),
+        differences=tuple(one for _, one in described),
+        proof=proofs[0][1] if proofs else Line(update.source, update.line),
+        proofs_by_id=proofs,
         ids=tuple(name for edit in edits for name in list_ids(edit)),
         values=tuple(list_value_changes(edits, nodes)),
         owners=tuple(list_owners(edits, nodes)),

@@ -99,3 +99,12 @@ def test_values_of_added_elements_have_their_own_owners_and_are_remembered(tmp_p
 def test_a_change_belongs_to_the_command_that_was_running(sessions, expected):
     found = match_command([Command(ts, "n1", "", "pcs", Line(1, 1), "sudo", until) for ts, until in sessions], 100)
     assert (found and found.ts) == expected
+
+
+def test_the_proof_of_a_change_is_the_line_that_differs(tmp_path):
+    (tmp_path / "cib-5.raw").write_text(CIB)
+    edits = [f"+  {DB}:  @id=db", f"+  {PAIR.format('a')}:  @value=2", f"+  {PAIR.format('b')}:  @value=other"]
+    logs = log_updates({7: edits})
+    logs["node2/pacemaker.log"] = (START + logs["pacemaker.log"]).replace(" node1 ", " node2 ")
+    (change,) = read_changes(loaded(tmp_path, logs))
+    assert (change.proof.line, change.get_proof("b").line) in ((4, 5), (5, 6))

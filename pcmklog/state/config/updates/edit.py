@@ -26,6 +26,7 @@ class Edit:
     values: Mapping[str, str] = field(default_factory=dict)
     inside: list[Edit] = field(default_factory=list)
     old: Mapping[str, str] | None = None
+    line: int | None = field(default=None, compare=False, repr=False)  # in the log, which differs from node to node
 
     @cached_property
     def steps(self) -> list[tuple[str, str]]:

@@ -145,7 +145,7 @@ class _Reader:
             elif old := OLD.match(text):
                 self.old(old[1], old[2], lines, index)
             elif self.now and (path := PATH.match(text)):
-                self.path(*path.groups())
+                self.path(path[1], path[2], path[3], lines.chunk.first_line + index)
             elif self.now and not self.is_status and (child := CHILD.match(text)) and self.now.edits:
                 self.add_children(self.now.edits[-1], child[1])
             if self.now and not known and self.now.edits:
@@ -170,7 +170,7 @@ class _Reader:
     def finished(self) -> Iterator[CibUpdate]:
         yield from (change for change in self.waiting if change.edits)
 
-    def path(self, how: str, path: str, rest: str) -> None:
+    def path(self, how: str, path: str, rest: str, line: int) -> None:
         """Return a line of the newer form that names a place."""
         assert self.now is not None
         self.is_status = not path.startswith("/cib/configuration")
@@ -179,13 +179,14 @@ class _Reader:
         if how == "++":
             for tag, values in _parse_elements(rest)[:1]:
                 place = f"{path}/{tag}[@id='{values.get('id', '')}']"
-                self.now.edits.append(Edit("added", place, values))
+                self.now.edits.append(Edit("added", place, values, line=line))
                 self.open = []
         elif how == "--":
             names = dict.fromkeys(UNSET.findall(rest), "")
-            self.now.edits.append(Edit("unset", path, names) if rest.startswith("@") else Edit("removed", path))
+            edit = Edit("unset", path, names, line=line) if rest.startswith("@") else Edit("removed", path, line=line)
+            self.now.edits.append(edit)
         elif rest:
-            self.now.edits.append(Edit("set", path, dict(SET.findall(rest))))
+            self.now.edits.append(Edit("set", path, dict(SET.findall(rest)), line=line))
 
     def add_children(self, edit: Edit, text: str) -> None:
         """Take a line of the newer form with elements inside the one that was added."""

@@ -96,7 +96,7 @@ def blame_value(case: Case, breakdown: Breakdown, found: ChangedValue, *, is_cau
         kind=value.kind,
         operation=value.operation,
         failed=None if found.is_named else breakdown.failed,
-        **cite("inferred", change.proof, change.ts),
+        **cite("inferred", change.get_proof(value.element_id), change.ts),
     )
     is_trigger = breakdown.failed - change.ts <= REACTION_S
     command = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
@@ -145,7 +145,7 @@ def find_outdated_value(case: Case, breakdown: Breakdown) -> Link | None:
         own = next((name for owner, name in users if owner == breakdown.name), "")
         if users and not own:  # another resource has taken it over
             continue
-        support = cite("inferred", change.proof, change.ts)
+        support = cite("inferred", change.get_proof(value.element_id), change.ts)
         claim = OldValueUsed(
             role="cause", resource=breakdown.name, owner=value.owner, name=value.name, old=old, new=value.new, **support
         )
