@@ -148,7 +148,9 @@ def _introduce(step: _Step, warning: str, place: str, releases: str) -> None:
         return
     if follows_sentence and step.lines[-1].endswith(":"):
         step.lines[-1] = f"{step.lines[-1][:-1]}."
-    if warning:
+    if warning and follows_sentence and not releases and step.lines[-1].startswith(f"On {place},"):
+        step.lines.append(f"{INDENT}{warning.removesuffix('.')}:")
+    elif warning:
         step.lines.append(f"{INDENT}{warning} {where}")
     elif follows_sentence:
         step.lines[-1] += f" {where}"

@@ -65,7 +65,9 @@ MISSING = """1. Install on <node> what is missing: the agent, or the program tha
 2. If the service is never to run there, add a location constraint with `resource-discovery=never`.
 3. Clean up the failure:
    @clean-up"""
-WRONG = """1. Correct the parameters of <resource> that its agent refused. The metadata of the agent describe them:
+WRONG = """1. Correct the parameters of <resource> that its agent refused. See them, and which agent it has:
+   @show-resource
+   The metadata of the agent describe them:
    @show-agent
 2. Clean up the failure:
    @clean-up"""

@@ -146,3 +146,8 @@ def test_of_unnumbered_advice_the_next_step_is_as_many_sentences_as_say_enough()
     assert first_safe_step(f"{short} Then restart.") == short
     long = "Stop Pacemaker first, then Corosync, in this order on all nodes of the cluster."
     assert first_safe_step(f"{long} Then start it.") == long
+
+
+def test_a_step_that_begins_with_its_node_does_not_repeat_it_after_a_caution():
+    advice = on("corosync", "1. On <node>, restart the cluster:\n   @restart-cluster")
+    assert (advice.count("node1"), "Caution:" in advice) == (1, True)
