@@ -86,6 +86,12 @@ def _list_parameter_needs(resource: Resource) -> Iterator[Need]:
             yield Need("program" if RUNNING.fullmatch(name) else "parameter", posixpath.normpath(value), name)
 
 
+def find_account(resource: Resource) -> str:
+    """Return the account as which an agent runs its service; empty if that is not known."""
+    entry = load_footprints()["account"].get(resource.agent.removeprefix("ocf:heartbeat:"))
+    return str(resource.parameters.text(entry["parameter"]) or entry["default"]) if entry else ""
+
+
 def list_runtime_needs(resource: Resource) -> Iterator[Need]:
     """Yield the pid files and sockets by which a monitor finds the running service."""
     values = ((name, resource.parameters.text(name)) for name in resource.parameters if RUNTIME.fullmatch(name))

@@ -17,7 +17,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentNotRun, EffectStands
 from pcmklog.incidents.diagnosis import footprints
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.configuration import advise_revert
+from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, advise_revert
 from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.moves.jobs import find_last_good_monitor
@@ -30,12 +30,14 @@ from pcmklog.incidents.diagnosis.suspects import Strength, Suspect, list_suspect
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
 from pcmklog.state.host.job_effects import JobEffect, list_job_effects, list_last_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
+from pcmklog.words import listing
 
 OLDEST_S = 90 * DAY_S
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
@@ -63,6 +65,7 @@ class Failure(NamedTuple):
 
     It `has_reason` if it has said why it failed.  An effect from `silent_since` on may be the cause without an error
     that fits it.  It `worked` until that time, if that is known; `jobs` has those of the effects that jobs had.
+    It runs as `account`, if that is known, and `mounts` are the file systems of the cluster.
     """
 
     finding: Finding
@@ -73,6 +76,8 @@ class Failure(NamedTuple):
     silent_since: float
     worked: float | None = None
     jobs: Mapping[Effect, JobEffect] = {}
+    account: str = ""
+    mounts: Sequence[Mount] = ()
 
 
 def find_unexecuted_agent(case: Case, question: WhyFailed) -> Link | None:
@@ -134,7 +139,9 @@ def find_effect_on_resource(case: Case, question: WhyFailed) -> Link | None:
     has_reason = question.has_cause and classify_reason(errors[0]) is not None
     # A monitor has succeeded until shortly before, and what has never run may have any other fault.
     silent_since = subject.since if finding.operation == "monitor" else finding.at - OLDEST_S if starts else inf
-    failure = Failure(finding, name, errors, effects, has_reason or bool(unexecuted), silent_since, worked, jobs)
+    has_reason |= bool(unexecuted)
+    account = footprints.find_account(cib.resources[name]) if cib and name in cib.resources else ""
+    failure = Failure(finding, name, errors, effects, has_reason, silent_since, worked, jobs, account, mounts)
     runtime = [*footprints.list_runtime_needs(cib.resources[name])] if worked and cib and name in cib.resources else []
     scheduled = list_suspects((one for one in standing if one in jobs), [*needs, *runtime], errors)
     suspects = list_suspects((one for one in standing if one not in jobs), needs, errors)
@@ -240,12 +247,19 @@ def _conclude(store: Store, failure: Failure, suspects: Sequence[Suspect], *, ma
         **cite("inferred", effect.activity.proof, effect.ts, effect.node),
     )
     command = cite_activity(effect.activity, "cause" if is_cause else "before", "inferred")
-    remedies = _advise(store, failure, best, is_cause=is_cause) if best.strength > Strength.TOUCHES else ()
+    alike = (one.effect for one in suspects if (one.effect.activity, one.effect.kind) == (effect.activity, effect.kind))
+    targets = sorted({one.target for one in alike})
+    remedies = _advise(store, failure, best, targets, is_cause=is_cause) if best.strength > Strength.TOUCHES else ()
     return Link((command, claim), remedies=(*remedies,))
 
 
-def _advise(store: Store, failure: Failure, suspect: Suspect, *, is_cause: bool) -> Iterator[Remedy]:
-    """Yield the inverse of an effect, unless that has been done, or the program itself says what to correct."""
+def _advise(
+    store: Store, failure: Failure, suspect: Suspect, targets: Sequence[str], *, is_cause: bool
+) -> Iterator[Remedy]:
+    """Yield the inverse of an effect, unless that has been done, or the program itself says what to correct.
+
+    `targets` are all paths in the footprint to which its command did the same.
+    """
     effect, need = suspect.effect, suspect.need
     if effect in failure.jobs or effect.kind == "swept":
         yield from _advise_sparing(store, failure, suspect) if is_cause else ()
@@ -264,11 +278,28 @@ def _advise(store: Store, failure: Failure, suspect: Suspect, *, is_cause: bool)
     denied = next(filter(None, map(DENIED_USER.search, failure.errors)), None)
     if denied and entry == "undo-owner" and effect.is_recursive and need.part == "parameter":
         entry, values = "give-folder-back", {"name": denied[1], "path": max(need.name, effect.target, key=len)}
-    remedy = make_remedy(entry, failure.finding, values)
-    step = remedy.step.replace("<below>", " and all below it" * effect.is_recursive)
+    elif entry == "undo-owner" and (remedy := _advise_chown(failure, suspect, targets)):
+        yield remedy
+        return
+    is_plural = len(targets) > 1 and values["path"] == effect.target
+    remedy = make_remedy(entry, failure.finding, values | {"paths": listing(targets) if is_plural else values["path"]})
+    step = remedy.step.replace("<below>", f" and all below {'them' if is_plural else 'it'}" * effect.is_recursive)
     if is_cause and effect.kind == "read-only" and need.part == "storage":  # a bind mount keeps the flag of its source
         step += f"\n{get_step('undo-inherited-read-only')}"
     yield replace(remedy, step=step)
+
+
+def _advise_chown(failure: Failure, suspect: Suspect, targets: Sequence[str]) -> Remedy | None:
+    """Return the command that gives a service its data back, if its account is known."""
+    effect, need, files = suspect.effect, suspect.need, " ".join(targets)
+    is_data = need.part == "parameter" and not CONFIGURATION_FILE.fullmatch(need.source)
+    is_inside = all(is_within(one, need.name) and " " not in one for one in targets)
+    if not (failure.account and is_data and is_inside and is_valid("files", files)):
+        return None
+    mount = next((one.resource for one in failure.mounts if is_within(need.name, one.directory)), "")
+    values = {"name": failure.account, "user": failure.user, "files": files, "paths": listing(targets), "first": mount}
+    remedy = make_remedy("give-shared-files-back" if mount else "give-files-back", failure.finding, values)
+    return replace(remedy, step=remedy.step.replace("@give-files", "@give-trees")) if effect.is_recursive else remedy
 
 
 def _advise_sparing(store: Store, failure: Failure, suspect: Suspect) -> Iterator[Remedy]:
@@ -278,7 +309,7 @@ def _advise_sparing(store: Store, failure: Failure, suspect: Suspect) -> Iterato
     what = f'the command "{effect.activity.subject}"'
     if job:
         what = f"the job in {job.file}" if job.file else f'the job "{job.job}"'
-    values = dict.fromkeys(("target", "path", "unit", "package", "name", "interface"), path)
+    values = dict.fromkeys(("target", "path", "paths", "unit", "package", "name", "interface"), path)
     values |= {"job": what, "user": failure.user, "new path": effect.detail, "source": suspect.need.source}
     remedy = make_remedy("spare-in-job" if job else "spare-in-command", finding, values)
     steps = [remedy.step]
