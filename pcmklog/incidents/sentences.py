@@ -33,7 +33,7 @@ NO_PLACE_EFFECTS = {
     "no recovery": "the cluster left it alone: ",
     "no failover": "no other node could take over: ",
 }
-OLDER_THAN_LOGS = "; that failure is older than these logs, and no new start was tried"
+OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
 NO_OUTAGE = "These logs record no downtime of a service."
 NO_SERVICES = "These logs do not show whether a service was down."
@@ -95,6 +95,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return next(describe_returns([claim]))
         case observed.ServiceEndState() | observed.NodeEndState():
             return next(describe_end_states([claim]))
+        case observed.NothingStandsOut(has_logs=False):
+            return f"the bundle has no logs of {claim.node}"
         case observed.NothingStandsOut():
             return f"no line of {claim.node} stands out around that time"
         case observed.KernelFaultsAbsent():

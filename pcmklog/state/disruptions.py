@@ -33,10 +33,18 @@ ESSENTIAL_ROLES = ("messaging", "mcp", "controller")  # without one of these a n
 DC_STATES = Query(
     requires="controller.state",
     sql="""
-select ts, (fields->>'to') = 'S_IDLE' as is_idle from event
-where kind = 'controller.state' and ts is not null
-  and (fields->>'to') in ('S_IDLE', 'S_ELECTION', 'S_INTEGRATION', 'S_POLICY_ENGINE', 'S_TRANSITION_ENGINE')
-qualify is_idle is distinct from lag(is_idle) over (order by ts, id)
+with said as (
+  select id, ts, fields->>'to' as state from event
+  where kind = 'controller.state' and ts is not null and (fields->>'to') in (
+    'S_IDLE', 'S_ELECTION', 'S_INTEGRATION', 'S_POLICY_ENGINE', 'S_TRANSITION_ENGINE', 'S_NOT_DC')
+), told as (  -- a node has joined a DC whose log is missing, if no DC logged any work around that time
+  select id, ts, case state when 'S_IDLE' then 'idle' when 'S_NOT_DC' then 'unseen' else 'busy' end as activity
+  from said
+  qualify state <> 'S_NOT_DC' or not bool_or(state not in ('S_NOT_DC', 'S_ELECTION'))
+    over (order by ts range between 5 preceding and 60 following)
+)
+select ts, activity from told
+qualify activity is distinct from lag(activity) over (order by ts, id)
 order by ts, id
 """,
 )
@@ -70,15 +78,16 @@ class Disruption(NamedTuple):
 
 
 class DcActivity(NamedTuple):
-    """When a DC became idle, and when one began to work; both in order of time."""
+    """When a DC became idle, when one began to work, and from when its log is missing; all in order of time."""
 
     idle: Sequence[float] = ()
     busy: Sequence[float] = ()
+    unseen: Sequence[float] = ()
 
     def is_idle(self, at: float) -> bool | None:
         """Return whether the DC had nothing to do at a time; None if the logs do not show it."""
         idle, busy = _find_last(self.idle, at), _find_last(self.busy, at)
-        return None if idle == busy == -inf else idle >= busy
+        return None if max(idle, busy) <= _find_last(self.unseen, at) else idle >= busy
 
     def find_reaction_end(self, since: float) -> float:
         """Return until when an idle DC may still be about to act on a change: not once it has come to rest after it."""
@@ -91,7 +100,9 @@ class DcActivity(NamedTuple):
             return since + UNSEEN_WORK_S
         # The first rest counts: what wakes the DC after it is something new.
         first = _find_next(self.idle, since)
-        return since if is_idle and first > since + REACTION_S else first
+        if is_idle and first > since + REACTION_S:
+            return since
+        return min(first, _find_next(self.unseen, since) + UNSEEN_WORK_S)
 
 
 class Disruptions:
@@ -154,7 +165,7 @@ class Disruptions:
 def find_disruptions(store: Store) -> Disruptions:
     """Return the disruptions that the state of a cluster shows."""
     states = store.rows(DC_STATES)
-    dc = DcActivity([row.ts for row in states if row.is_idle], [row.ts for row in states if not row.is_idle])
+    dc = DcActivity(*([row.ts for row in states if row.activity == name] for name in DcActivity._fields))
     shutdowns = TimeIndex(
         make_row(id=row.id, node="", ts=row.began, target=row.node)
         for row in store.table("sequence")

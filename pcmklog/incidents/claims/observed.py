@@ -256,7 +256,9 @@ class NodeEndState(Claim):
 
 @dataclass(frozen=True, kw_only=True)
 class NothingStandsOut(Claim):
-    """No line of the claim's node tells why."""
+    """No line of the claim's node tells why; without `has_logs`, because the bundle has none."""
+
+    has_logs: bool = True
 
 
 @dataclass(frozen=True, kw_only=True)

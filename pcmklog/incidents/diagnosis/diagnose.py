@@ -30,7 +30,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, rule_out
+from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
 from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, is_operation
 from pcmklog.incidents.diagnosis.ties import LOST_WITHIN_S
 from pcmklog.incidents.downtime import is_lasting
@@ -237,7 +237,9 @@ def _list_circumstances(store: Store, subject: Subject) -> Iterator[AnyClaim]:
 
 
 def _record_search(store: Store, subject: Subject) -> NothingStandsOut | None:
-    """Return that no line stands out, if the bundle has the whole log of the node."""
-    if not has_system_log(store, subject):
+    """Return that no line stands out, if the bundle has the whole log of the node, or none at all."""
+    node = subject.finding.node
+    is_missing = lacks_logs(store, node)
+    if not (is_missing or has_system_log(store, subject)):
         return None
-    return NothingStandsOut(basis="not in the logs", searched=get_log_span(subject), node=subject.finding.node)
+    return NothingStandsOut(basis="not in the logs", searched=get_log_span(subject), node=node, has_logs=not is_missing)

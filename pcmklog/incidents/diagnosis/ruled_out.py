@@ -38,6 +38,13 @@ def has_system_log(store: Store, subject: Subject) -> bool:
     )
 
 
+def lacks_logs(store: Store, node: str | None) -> bool:
+    """Return whether a bundle that is no excerpt knows a node only from what others say."""
+    is_mute = any(row.name == node and not row.has_logs for row in store.table("node"))
+    has_files = any(row.node == node and row.role == "log" for row in store.table("source"))
+    return is_mute and not has_files and not is_excerpt(store)
+
+
 def has_kernel_log(store: Store, subject: Subject) -> bool:
     """Return whether a log of that node and time has lines of the kernel; many bundles hold only the cluster's."""
     sources = () if is_excerpt(store) else store.rows(KERNEL_SOURCES)

@@ -54,7 +54,7 @@ def _describe_diagnosis(report: IncidentReport) -> Section | None:
             for claim in diagnosis.claims
         ],
         "reason": diagnosis.reason,
-        "searched": diagnosis.nothing_found.node if diagnosis.nothing_found else None,
+        "searched": found.node if (found := diagnosis.nothing_found) and found.has_logs else None,
         "ruled_out": [*map(describe_claim, diagnosis.ruled_out)],
         "not_covered": [*diagnosis.not_covered],
         "fix": report.next_step.text if report.next_step else None,

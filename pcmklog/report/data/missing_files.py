@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
@@ -41,7 +42,8 @@ class MissingInput(NamedTuple):
 def list_missing_inputs(store: Store, findings: Sequence[Finding], questions: Sequence[Section]) -> list[Section]:
     """Return the report key `lacks`, without the requests for logs that another request includes."""
     whole = [*_nodes(store, findings)]
-    answers = [*_answers(store, questions)]
+    absent = {node for one in whole if one.kind == "logs" for node in _get_scope(one.collect)[0]}
+    answers = [*_answers(store, [one for one in questions if not _awaits_logs(store, one, absent)])]
     wider = [_get_scope(one.collect) for one in answers if one.kind == "logs"]
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
@@ -49,6 +51,11 @@ def list_missing_inputs(store: Store, findings: Sequence[Finding], questions: Se
     for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store), *needed):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
+
+
+def _awaits_logs(store: Store, case: Section, absent: Collection[str]) -> bool:
+    """Return whether a resource failed on a node whose logs are asked for anyway; they answer its questions."""
+    return case["kind"] == "resource" and case["node"] in absent and not is_excerpt(store)
 
 
 def _get_scope(request: Request) -> Scope:
