@@ -89,7 +89,9 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
 
 def _has_failed_to_return(state: NodeState, findings: Iterable[Finding]) -> bool:
     """Return whether a node that is still out has had a fault since it left, as one in its startup."""
-    if state.absence is None or state.absence.rejoined is not None or state.state in ("member", "separated"):
+    if state.absence is None or state.absence.rejoined is not None or state.state == "member":
+        return False
+    if state.state == "separated" and state.absence.booted is None:  # it never went away to come back
         return False
     faults = (one for one in findings if one.node == state.node and one.severity in ("critical", "error"))
     return any(one.at is not None and one.at > state.absence.left for one in faults)

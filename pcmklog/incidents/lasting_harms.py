@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.incident_report import IncidentReport
@@ -45,8 +46,11 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
     known = [name for name in resources if name in placement.resources]
     roots = [reason for name in known for reason in placement.reasons(name) if not reason.after]
     yield from _list_settings(placement, roots)
+    over = (
+        inf if report.incident.recovered is None else report.incident.recovered + SLACK_S
+    )  # later ones are not its own
     for name in (name for name in known if not placement.cib.resources[name].is_fence_device):
-        failures = [one for one in roots if one.resource == name and one.kind in FAILED]
+        failures = [one for one in roots if one.resource == name and one.kind in FAILED and (one.at or 0.0) <= over]
         # The failures of a node that has left are forgotten when it joins.
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any, NamedTuple
 
 from pcmklog.model import SEVERITIES, UNREAD_CIB
@@ -228,7 +228,16 @@ def format_releases(report: Report) -> str:
         for name, version in get_versions(node).items():
             if name != "feature_set":
                 found.setdefault(format_product_name(name), {})[version] = None
-    return ", ".join(f"{name} {' and '.join(known)}" for name, known in found.items()) or "not known"
+    return ", ".join(f"{name} {_join_releases(known)}" for name, known in found.items()) or "not known"
+
+
+def _join_releases(versions: Collection[str]) -> str:
+    """Name the stated releases and then the estimated ones, without an estimate that only repeats another."""
+    stated = [one for one in versions if not one.endswith(ESTIMATED)]
+    ranges = [one.removesuffix(ESTIMATED) for one in versions if one.endswith(ESTIMATED)]
+    repeats = {*stated, *(f"{one} or later" for one in (*stated, *ranges))}
+    estimated = [one for one in ranges if one not in repeats]
+    return " and ".join((*stated, *estimated)) + ESTIMATED * bool(estimated)
 
 
 def format_bundle_kind(report: Report) -> str:

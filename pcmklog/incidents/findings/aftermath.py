@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import Aftermath, load_graph
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding
@@ -17,6 +19,9 @@ def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
     for entry in load_graph().aftermaths:
         if not (faults := [finding for finding in findings if finding.code in entry.codes]):
             continue
+        if entry.resource_field:
+            yield from _find_by_resource(store, entry, faults)
+            continue
         events = TimeIndex.with_undated(
             event._replace(node=event.fields.get(entry.node_field) or event.node)
             for event in store.events(*sorted(entry.pattern.kinds))
@@ -26,3 +31,15 @@ def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
             nodes = {node for node in (fault.node, *fault.nodes) if node}
             since, until = (fault.at or 0.0) - BEFORE_S, (fault.until or fault.at or 0.0) + AFTER_S
             yield from (event.id for event in events.between(nodes, since, until))
+
+
+def _find_by_resource(store: Store, entry: Aftermath, faults: Sequence[Finding]) -> Iterator[int]:
+    """Yield the events that name a resource after its first fault: on the node that they name, or else on any."""
+    first: dict[tuple[str, str | None], float] = {}
+    for fault in faults:
+        for key in ((strip_instance(name), node) for name in fault.resources for node in (fault.node, None)):
+            first[key] = min(first.get(key, inf), fault.at or 0.0)
+    for event in store.events(*sorted(entry.pattern.kinds)):
+        key = strip_instance(event.fields.get(entry.resource_field, "")), event.fields.get(entry.node_field)
+        if key in first and (event.ts or inf) >= first[key] - BEFORE_S and entry.pattern.match(event) is not None:
+            yield event.id

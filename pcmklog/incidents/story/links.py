@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import Found, NodeReturned
+from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.entry import (
@@ -24,6 +24,7 @@ from pcmklog.store import Row, Store
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
+SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
 order by since desc limit 1
@@ -37,7 +38,7 @@ order by s.began desc, p.n limit 1
 
 def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
     """Return what the report of an incident says, as entries; each finding is in one of them."""
-    chains = [*_drop_repeated(_list_chains(report))]
+    chains = _merge_commands([*_drop_repeated(_list_chains(report))])
     told = {name for entry in chains for name in entry.findings}
     outages = sorted((claim.outage for claim in report.outages), key=lambda row: row.began)
     return [
@@ -85,21 +86,44 @@ def _drop_repeated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
             yield entry
 
 
+def _merge_commands(entries: Sequence[StoryEntry]) -> list[StoryEntry]:
+    """Keep one entry of a command and what is concluded from its line: the first, which has the greater part."""
+    commands = {entry.proof for entry in entries if isinstance(entry.subject, CommandRun)} - {None}
+    kept: dict[object, StoryEntry] = {}
+    for place, entry in enumerate(entries):
+        is_shared = entry.proof in commands and not entry.findings
+        kept.setdefault(("line", entry.proof) if is_shared else place, entry)
+    return [*kept.values()]
+
+
 def _list_findings(claims: Sequence[Found]) -> Iterator[StoryEntry]:
     codes = load_story_table()["consequences"]
-    following = []
+    following = {}
     for claim in claims:
         if claim.finding.code in codes and claim.finding.caused_by and claim.at is not None:
-            following.append(claim)
+            following[claim.finding.id] = claim
         else:
             yield _cite(claim, "fault", BY_SEVERITY.get(claim.finding.severity or "", 0))
-    following.sort(key=lambda claim: claim.at or 0.0)
-    if len(following) == 1:
-        yield _cite(following[0], "consequence", CONSEQUENCES)
-    elif following:
-        findings = tuple(claim.finding for claim in following)
-        first = _cite(following[0], "consequence", CONSEQUENCES)
-        yield first._replace(node=None, subject=Consequences(findings), findings=tuple(one.id for one in findings))
+    ordered = sorted(following.values(), key=lambda claim: claim.at or 0.0)
+    for group in group_consequences(claim.finding for claim in ordered):
+        first = _cite(following[group[0].id], "consequence", CONSEQUENCES)
+        names = tuple(one.id for one in group)
+        yield first._replace(node=None, subject=Consequences((*group,)), findings=names) if group[1:] else first
+
+
+def group_consequences(findings: Iterable[Finding]) -> list[list[Finding]]:
+    """Group findings, given in order of time, that follow from one fault or are alike, and lie near each other."""
+    groups: list[list[Finding]] = []
+    latest: dict[str, list[Finding]] = {}  # by the code, the id and the causes of each finding in it
+    for finding in findings:
+        keys = (*finding.caused_by, finding.id, finding.code)
+        known = (latest[key] for key in keys if key in latest)
+        group = next((one for one in known if (finding.at or 0.0) - (one[0].at or 0.0) <= SAME_ROW_S), [])
+        if not group:
+            groups.append(group)
+        group.append(finding)
+        latest |= dict.fromkeys(keys, group)
+    return groups
 
 
 def _cite_return(store: Store, claim: NodeReturned) -> StoryEntry:

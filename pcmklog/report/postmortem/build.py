@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -124,8 +125,7 @@ def suggest_reading(report: Report) -> str:
     """Suggest where to look next in the logs, for a report in which no finding has advice."""
     if not report["nodes"]:
         return ""
-    bundle = str(facts.get_section(report, "bundle").get("name") or "")
-    bundle = shlex.quote(bundle) if bundle.isprintable() and bundle and "`" not in bundle else "<bundle>"
+    bundle = _quote_inputs(report)
     errors = facts.get_rows(report, "open_lines")
     if errors and errors[0].get("at"):
         at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
@@ -137,6 +137,18 @@ def suggest_reading(report: Report) -> str:
         return "Add the logs of the nodes, if a service failed: most faults show only there."
     command = f"`pcmklog timeline {bundle} --around '<time>'`"
     return f"If a service failed all the same, read what was logged at that time:\n{command}"
+
+
+def _quote_inputs(report: Report) -> str:
+    """Return the inputs as arguments of a command.  Of several, the bundle's name has two, or one and a count."""
+    name = str(facts.get_section(report, "bundle").get("name") or "")
+    if not name or not name.isprintable() or "`" in name or re.search(r" and \d+ more$", name):
+        return "<bundle>"
+    inputs = name.split(" and ")
+    paths = (f"{row['path']}/" for row in facts.get_rows(report, "sources"))
+    if len(inputs) == 1 or not any(path.startswith(tuple(f"{one}/" for one in inputs)) for path in paths):
+        return shlex.quote(name)
+    return shlex.join(inputs) if len(inputs) == 2 else "<bundle>"
 
 
 def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: int) -> list[Note]:

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.observed import EndState, Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims.concluded import Conclusion
+from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,
@@ -106,8 +107,11 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     lines = ((claim, report.find_line(claim)) for claim in claims)
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, report.incident.began, reason, is_nearby=is_nearby)
+    commands = {claim.evidence for claim in claims if isinstance(claim, CommandRun)}
     for claim, sentence in zip(claims, sentences, strict=True):
-        entry = _make_entry(report, claim, sentence, has_line=shows_root or not isinstance(claim, Found))
+        is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
+        has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
+        entry = _make_entry(report, claim, sentence, has_line=has_line)
         yield entry if sentence.text else entry | {"at": None}
 
 

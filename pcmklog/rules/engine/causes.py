@@ -67,6 +67,7 @@ class Aftermath(NamedTuple):
     codes: tuple[str, ...]
     pattern: EventPattern
     node_field: str
+    resource_field: str
 
 
 class Graph(NamedTuple):
@@ -118,7 +119,12 @@ def load_graph() -> Graph:
             }
             bystanders |= dict.fromkeys(entry.strings("codes"), Bystander(entry.get("quiet", 0.0), effects))
         aftermaths = tuple(
-            Aftermath(entry.strings("codes"), EventPattern.read(entry), entry.get("node_field", ""))
+            Aftermath(
+                entry.strings("codes"),
+                EventPattern.read(entry),
+                entry.get("node_field", ""),
+                entry.get("resource_field", ""),
+            )
             for entry in table.entries("aftermath")
         )
         return Graph(dict(by_effect), bystanders, aftermaths, *map(table.strings, Graph._fields[3:]))

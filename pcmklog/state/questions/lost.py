@@ -15,6 +15,7 @@ from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import describe_return, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
+from pcmklog.state.nodes.node_losses import RACE_S, find_node_losses
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker
 from pcmklog.state.questions.answers import (
     NO,
@@ -289,12 +290,27 @@ def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
             f"No, {len(failed)} of {len(lost.fencing)} requests failed{error}.",
             tuple(failed[0].events[:3]),
         )
+    if raced := _answer_race(store, lost, question):
+        return raced
     if any(row.outcome == "no result" for row in lost.fencing):
         history = CommandRequest("show-fencing-history", {"node": lost.node})
         return Answer(question, UNKNOWN, "Not in this log: no result is logged.", (), history)
     if tried.verdict == UNKNOWN:
         return Answer(question, UNKNOWN, tried.text, (), tried.collect)
     return Answer(question, NO, "It was not attempted.")
+
+
+def _answer_race(store: Store, lost: _Loss, question: str) -> Answer | None:
+    """Return that a request worked whose result was lost with the node that had made it."""
+    absence = find_absence(store, lost.node, lost.ts)
+    for row in (row for row in lost.fencing if row.outcome == "no result" and row.tried is not None):
+        onsets = (one.onset for one in find_node_losses(store) if one.node == lost.node and one.onset)
+        has_ended = any(one.sign == "fencing" and 0 <= one.latest - (row.tried or 0.0) <= RACE_S for one in onsets)
+        if has_ended and absence and absence.booted is not None:
+            text = f"Yes, although no result is logged: {row.origin} was fenced at the same time."
+            text += f" The log of {lost.node} breaks off then; it {describe_return(absence)}."
+            return Answer(question, YES, text, tuple(row.events[-2:]))
+    return None
 
 
 def list_evidence(cases: list[Case]) -> Iterator[int | Line]:

@@ -150,6 +150,8 @@ def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:
     paths |= {name for name in subject.names if name.startswith("/")}
     quoted = {name.lower() for one in lines if one.is_cause for name in QUOTED_NAME.findall(one.line.message)}
     related = [one for one in earlier if _touches(one, subject, paths, quoted)]
+    if on_path := [one for one in related if _names_path(one, paths)]:  # a reload before that has no part in it
+        related = [one for one in related if one.ts >= on_path[0].ts or not _only_reloads(one)]
     reason = classify_reason(lines[0].line.message) if question.has_cause else None
     if not related and reason and reason.brought_about_by:
         related = [one for one in earlier if one.node == node and reason.brought_about_by.search(one.subject)]
@@ -158,9 +160,17 @@ def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:
 
 def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[str]) -> bool:
     """Return whether an activity names one of the paths or its folder, or on that node a program or a quoted name."""
-    named = list_paths(activity.subject)
-    if any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named):
+    if _names_path(activity, paths):
         return True
     programs = subject.programs - {stem for name in subject.finding.resources for stem in find_stems(name)}
     programs |= find_stems(subject.finding.daemon)
     return activity.node == subject.finding.node and any(word in activity.subject.lower() for word in programs | quoted)
+
+
+def _names_path(activity: Activity, paths: set[str]) -> bool:
+    named = list_paths(activity.subject)
+    return any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named)
+
+
+def _only_reloads(activity: Activity) -> bool:
+    return is_command_of_kind(activity.subject, "reloads_program") or "reload" in WORD.findall(activity.subject)

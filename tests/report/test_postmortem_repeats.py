@@ -1,0 +1,106 @@
+"""A post-mortem says each thing once, in the incident that it belongs to, and does not contradict itself."""
+
+import pytest
+
+from pcmklog.incidents.story.links import group_consequences
+from pcmklog.model import Finding
+from pcmklog.report.facts import format_releases
+from pcmklog.report.postmortem.build import suggest_reading
+from tests.rules.checks.cibs import cib, primitive
+from tests.support.shop import FAILED, analyze_shop, controller, corosync, result, startup
+
+MYSQL = primitive("db", "ocf:heartbeat:mysql", {"datadir": "/srv/sql"})
+SUDO = "sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/"
+FILLER = [(at, node, f"cron[{at}]: job ran") for at in range(0, 3000, 30) for node in ("n1", "n2")]
+
+
+def test_a_command_is_quoted_once_and_taken_back_for_all_its_files(tmp_path):
+    report = analyze_shop(
+        tmp_path,
+        *FILLER,
+        (20, "n1", f"{SUDO}systemctl reload mysql"),
+        (50, "n1", f"{SUDO}chown root /srv/sql/one.db /srv/sql/two.db /opt/other"),
+        controller(100, "n1", "Requesting local execution of start operation for db on n1"),
+        (101, "n1", "mysqld[7]: [ERROR] cannot open /srv/sql/two.db: Permission denied"),
+        controller(103, "n1", "Result of start operation for db on n1: Error (it did not come up)"),
+        (
+            104,
+            "n2",
+            "pacemaker-schedulerd[64]:  error: Preventing db from restarting anywhere because of fatal failure (x)",
+        ),
+        more={"n2/cib.xml": cib(MYSQL, nodes="n1 n2")},
+    )
+    (incident,) = report["postmortem"]["incidents"]
+    assert sum("chown" in one["text"] for entry in incident["cause"] for one in entry["lines"]) == 1
+    assert sum("chown" in row["text"] or "The owner" in row["text"] for row in incident["timeline"]) == 1
+    assert "reload" not in str(incident["cause"])
+    assert "`chown mysql: /srv/sql/one.db /srv/sql/two.db`" in incident["now"][0]
+    assert report["open_lines"] == []
+
+
+def test_failures_under_a_dc_without_logs_are_apart_and_its_logs_are_asked_for_once(tmp_path):
+    states = ((4, "S_ELECTION -> S_INTEGRATION"), (20, "S_PENDING -> S_NOT_DC"))
+    count = "pacemaker-attrd[63]:  notice: Setting fail-count-db#monitor_20000[n2]: (unset) -> 1"
+    lines = (controller(at, "n1", f"State transition {text}") for at, text in states)
+    report = analyze_shop(tmp_path, *FILLER, *lines, *FAILED, (900, "n1", count), nodes=("n1",))
+    later, _earlier = report["postmortem"]["incidents"]
+    assert [one["text"] for one in later["cause"]] == ["The logs do not show why: the bundle has no logs of n2."]
+    assert report["postmortem"]["needed"] == ["the logs of n2"]
+
+
+def test_a_node_that_stays_alone_after_its_reboot_is_in_the_state_at_the_end(tmp_path):
+    left = ("[TOTEM ] A new membership (2.9) was formed. Members left: 1", "[QUORUM] Members[1]: 2")
+    alone = (
+        "[TOTEM ] A new membership (1.a) was formed. Members joined: 1",
+        "[QUORUM] Members[1]: 1",
+        "[VOTEQ ] Waiting for all cluster members. Current votes: 1 expected_votes: 2",
+    )
+    report = analyze_shop(
+        tmp_path,
+        (99, "n1", "pacemakerd[50]:  notice: Shutdown complete"),
+        corosync(100, "n1", "[MAIN  ] Corosync Cluster Engine exiting normally"),
+        *(corosync(100, "n2", text) for text in left),
+        (130, "n1", "kernel: Linux version 6.1.0 (gcc) #1 SMP"),
+        *startup(133, "n1"),
+        *(corosync(134, "n1", text) for text in alone),
+        (
+            400,
+            "n1",
+            "pacemaker-schedulerd[64]:  warning: Fencing and resource management disabled due to lack of quorum",
+        ),
+    )
+    assert "n1 is running but has not rejoined the other nodes." in report["present"]["sentences"]
+
+
+def test_consequences_share_a_row_only_if_they_are_of_one_fault_and_near():
+    given = [("a", "X", 0, "lost"), ("b", "Y", 12, "a"), ("c", "Z", 16, "start"), ("d", "Z", 20, "again")]
+    given.append(("e", "Z", 60, "later"))
+    findings = [Finding("n1", "", id=name, code=code, at=at, caused_by=(cause,)) for name, code, at, cause in given]
+    assert [[one.id for one in group] for group in group_consequences(findings)] == [["a", "b"], ["c", "d"], ["e"]]
+
+
+@pytest.mark.parametrize(
+    ("ranges", "said"),
+    [(("3.0.0", "3.0.0 or later"), "3.0.0"), (("2.1.5", "3.0.0 or later"), "2.1.5 and 3.0.0 or later")],
+)
+def test_estimated_releases_are_called_so_once(ranges, said):
+    nodes = [{"releases": {"pacemaker": {"range": one}}} for one in ranges]
+    assert format_releases({"nodes": nodes}) == f"Pacemaker {said}, estimated from its messages"
+
+
+@pytest.mark.parametrize(
+    ("name", "path", "arguments"),
+    [
+        ("a.tar and b c.log", "a.tar/messages", "a.tar 'b c.log'"),
+        ("a.tar and 2 more", "a.tar/messages", "<bundle>"),
+        ("this and that.tar", "n1/messages", "'this and that.tar'"),
+    ],
+)
+def test_the_advised_command_has_each_input_as_an_argument(name, path, arguments):
+    report = {
+        "nodes": [{"name": "n1", "has_logs": True}],
+        "bundle": {"name": name},
+        "sources": [{"path": path, "role": "log"}],
+    }
+    report["open_lines"] = [{"at": "2026-11-02T10:00:00.000Z"}]
+    assert f"`pcmklog timeline {arguments} --around" in suggest_reading(report)
