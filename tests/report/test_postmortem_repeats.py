@@ -7,7 +7,7 @@ from pcmklog.model import Finding
 from pcmklog.report.facts import format_releases
 from pcmklog.report.postmortem.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
-from tests.support.shop import FAILED, analyze_shop, controller, corosync, result, startup
+from tests.support.shop import FAILED, analyze_shop, controller, corosync, startup
 
 MYSQL = primitive("db", "ocf:heartbeat:mysql", {"datadir": "/srv/sql"})
 SUDO = "sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/"

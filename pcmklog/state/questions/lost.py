@@ -300,7 +300,7 @@ def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
     return Answer(question, NO, "It was not attempted.")
 
 
-def _answer_race(store: Store, lost: _Loss, question: str) -> Answer | None:
+def _answer_race(store: Store, lost: _Loss, question: Question) -> Answer | None:
     """Return that a request worked whose result was lost with the node that had made it."""
     absence = find_absence(store, lost.node, lost.ts)
     for row in (row for row in lost.fencing if row.outcome == "no result" and row.tried is not None):
