@@ -207,6 +207,9 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             slow = f"{claim.resource} needs more than its {claim.operation} timeout of {duration(claim.seconds)}"
             silence = "it logged no error" if claim.has_logged else "the bundle has no line of the service itself"
             return f"{slow}, or else it hung; {silence} in that time"
+        case concluded.WentDownTogether():
+            shared = "that points to something that they share, such as power, a hypervisor or storage"
+            return f"the nodes {listing(claim.nodes)} went down together, with no fencing logged before; {shared}"
         case concluded.FenceRace():
             apart = "in the same second" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} apart"
             delay = "; no fencing delay lets one of them win" * claim.is_undelayed

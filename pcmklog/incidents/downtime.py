@@ -129,6 +129,8 @@ def _merge(rows: Sequence[Row]) -> Row:
     seconds = None if last.ended is None else last.ended - first.began
     firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
     stops = [row.stopped for row in firsts if row.stopped is not None and row.source == first.source]
+    if any(map(_is_stop_unfinished, firsts)):
+        stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
     whole = first._replace(
         resource=first.parent if len(resources) > 1 else first.resource,
         role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
@@ -147,8 +149,16 @@ def _merge(rows: Sequence[Row]) -> Row:
     return add_columns(whole, resources=resources)
 
 
+def _is_stop_unfinished(outage: Row) -> bool:
+    """Return whether an outage began with a stop that had no result when its node was fenced."""
+    is_stop = outage.sign == "operation" and outage.cause != "failed"
+    return bool(is_stop and outage.stopped is None and outage.fenced is not None)
+
+
 def split_into_parts(outage: Row) -> list[Part]:
     """Return the consecutive phases of an outage, as far as the logs show them."""
+    if _is_stop_unfinished(outage):
+        return []  # nothing tells where the stop ended and the fencing began
     idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
     has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
     marks = (

@@ -152,6 +152,7 @@ class _Parts:
         is_change = any(isinstance(claim, ParameterChanged) for claim in conclusions) and causes.is_setting(self.root)
         is_standing = diagnosis.is_trigger and self._is_root_older_than_outages()
         self.is_root_restated = is_shared or is_change or is_standing
+        self.is_coincidence = causes.is_coincidence(self.root) and self.root is not self.headline
         is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)
         prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "in_cause"))
         self.prolonging = next(prolonging, None) if is_stated else None
@@ -219,7 +220,7 @@ class _Parts:
         """Return what set the incident off; where a second chain has the cause, the first fault is among it."""
         claims = self.diagnosis.select("trigger")
         is_told = self.is_root_restated or self.is_root_on_absent_node or self.root in (self.headline, self.prolonging)
-        if self.diagnosis.is_trigger and not is_told:
+        if self.diagnosis.is_trigger and not (is_told or self.is_coincidence):
             claims.append(replace(self.cite_finding(self.root, self._find_basis()), role="trigger"))
         return sorted(claims, key=lambda claim: claim.at or 0.0)
 
@@ -232,6 +233,9 @@ class _Parts:
         claims += [self.diagnosis.nothing_found] if self.diagnosis.nothing_found else []
         if self.is_root_on_absent_node and self.root is not self.headline:  # it tells why that node was missing
             return [*claims, replace(self.cite_finding(self.root, "inferred"), role="cause")], []
+        if self.is_coincidence:  # whether the change led to the failure is for the diagnosis to say
+            is_open = not self.diagnosis.select("cause", "candidate")
+            return [*claims, *[replace(self.cite_finding(self.root, "same time"), role="clue")] * is_open], []
         if self.root is self.headline or self.diagnosis.is_trigger or self.is_root_restated:
             return claims, []
         root = replace(self.cite_finding(self.root, self._find_basis()), role="cause")
@@ -273,7 +277,8 @@ class _Parts:
 
     def list_related(self, worse: Sequence[AnyClaim]) -> Iterator[Found]:
         """Yield the findings that no other part has."""
-        root = None if self.is_root_restated else self.root
+        is_left = self.is_coincidence and self.diagnosis.select("cause", "candidate")
+        root = None if self.is_root_restated or is_left else self.root
         placed = {one.id for one in (root, self.headline, self.prolonging, *(c.finding for c in worse)) if one}
         placed |= {claim.finding.id for claim in self.causes if claim.finding}
         rest = (one for one in self.findings if one.id not in placed and one.severity != "info")

@@ -405,6 +405,13 @@ class SlowOrStuck(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class WentDownTogether(Claim):
+    """Several nodes went down uncleanly at once, before any fencing of them."""
+
+    nodes: tuple[str, ...]
+
+
+@dataclass(frozen=True, kw_only=True)
 class FenceRace(Claim):
     """Two nodes fenced each other, with requests so many seconds apart; the CIB may show that neither has a delay."""
 
@@ -499,6 +506,7 @@ Conclusion = (
     WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
     | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
+    | WentDownTogether
     | EffectStands | AgentNotRun | ConnectionCut | NotInstalled
     | OldValueUsed | WorkedUntilChange | EditNamed
     | UnitStartedLate | FailedInShutdown

@@ -17,6 +17,7 @@ from pcmklog.incidents.diagnosis.moves import (
     monitors,
     ordering,
     owners,
+    policies,
     progress,
     reboots,
     releases,
@@ -27,7 +28,7 @@ from pcmklog.incidents.diagnosis.moves import (
     transitions,
     votes,
 )
-from pcmklog.incidents.diagnosis.moves.fencing import sides, waits, wrong_node
+from pcmklog.incidents.diagnosis.moves.fencing import sides, together, waits, wrong_node
 from pcmklog.incidents.diagnosis.moves.network import changes as network
 from pcmklog.incidents.diagnosis.moves.network import connections, dead_links, pings
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
@@ -80,10 +81,12 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         takeover.find_blockers,
         start_states.find_start_state,
         monitors.find_gap,
+        policies.find_holds,
     ),
     questions.WhyRedundancyFailed: (
         dead_links.find_dead_link,
         wrong_node.find_wrong_victim,
+        together.find_shared_fate,
         second_copies.find_disabled_fencing,
     ),
     questions.WhoSet: (commands.find_change,),

@@ -79,7 +79,7 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     case = Case(store, incident, by_id)
     if find_request(case, WhyFound(by_id[incident.headline])):  # whatever else failed at that time did not lead to it
         case = Case(store, replace(incident, root=incident.headline), by_id)
-    root = by_id[case.incident.root]
+    root = _find_first_fault(case)
     first = _ask_why_down(case)
     second = _ask_why_not_back(case, first)
     is_trigger = _is_only_trigger(case, first, second)
@@ -109,6 +109,13 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
         is_trigger=is_trigger,
         remedies=_choose_remedies(chains),
     )
+
+
+def _find_first_fault(case: Case) -> Finding:
+    """Return the root of an incident or, if that is only a change near in time, the failure that it is about."""
+    root = case.by_id[case.incident.root]
+    following = (one for one in case.findings if root.id in one.caused_by)
+    return next(following, root) if causes.is_coincidence(root) else root
 
 
 def _ask_why_down(case: Case) -> list[Answer]:
@@ -163,7 +170,7 @@ def _blame_start(start: Finding, chain: Sequence[Answer]) -> Answer:
 
 def _is_only_trigger(case: Case, first: Sequence[Answer], second: Sequence[Answer]) -> bool:
     """Return whether the first fault only exposed another: that has a cause, or is a failed start after a symptom."""
-    root, headline = case.by_id[case.incident.root], case.by_id[case.incident.headline]
+    root, headline = _find_first_fault(case), case.by_id[case.incident.headline]
     if causes.is_setting(root) or root.operation in BLOCKING:
         return False
     if any(isinstance(one, NodeUnavailable) and one.finding is root for one in _list_claims(second)):

@@ -6,11 +6,11 @@ within a minute. The resource had been started before and had not failed in thes
 as `target-role` are not reported.
 
 ## Why it matters
-The service worked with the old value, so the new value is the most likely cause. Restoring the old one is the fastest
-way to recover it.
+The service worked before the change, so the change is a clue. Nearness in time alone does not make it the cause: the
+report of the incident names the setting and its old value where more ties it to the failure.
 
 ## What to do
-1. Check the configuration of <resource>, and restore the old value:
+1. See whether the change that this finding lists can explain the failure of <resource>:
    @show-resource
    Clean up the failure, so that the cluster tries again:
    @clean-up

@@ -92,6 +92,7 @@ class Graph(NamedTuple):
     absences: tuple[str, ...]
     stuck: tuple[str, ...]
     with_fencing: tuple[str, ...]
+    coincidences: tuple[str, ...]
 
 
 @cache
@@ -146,6 +147,11 @@ def is_setting(finding: Finding) -> bool:
     Such a fault lasts until it is corrected.
     """
     return finding.code.startswith(load_graph().remarks)
+
+
+def is_coincidence(finding: Finding) -> bool:
+    """Return whether a finding only says that a change and a failure were near in time."""
+    return finding.code in load_graph().coincidences
 
 
 def is_from_outside(finding: Finding) -> bool:

@@ -33,6 +33,7 @@ from math import inf
 
 from pcmklog.database.near import index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -48,6 +49,7 @@ from pcmklog.rules.ordering._held_stops import (
     is_fenced,
     is_given_up,
 )
+from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
@@ -95,6 +97,12 @@ where kind in ('pacemakerd.signalled', 'pacemakerd.stopping', 'plugin.stopping',
 """
 _steps = index_by_time(STEPS)
 MOST_STEPS = 15
+DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
+STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
+RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then, on each
+   node that has <path>, raise the stop timeout in it above the sum of the resources' stop timeouts, or remove that
+   line. Let systemd read it:
+   @reload-units on=each"""
 
 
 @rule(
@@ -123,7 +131,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
         if _serious(signs) or endless or (whole and stop.over is None and is_given_up(store, stop.node, stop.stopping)):
             reported.update(sign.id for sign in signs)
             found = _finding(store, stop, until, signs, endless=endless)
-            yield _name_obstacle(store, found, stop, signs) if whole else found
+            yield _name_drop_in(store, _name_obstacle(store, found, stop, signs)) if whole else found
         elif whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW:
             yield _slow(store, stop)
     for node, mine in told.items():  # where only the DC's log is there
@@ -164,6 +172,24 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     if any(sign.kind.startswith("unit.") for sign in signs):
         return replace(found, variant="killed")
     return replace(found, variant="plugin-v0" if stop.stack == "plugin-v0" else "controller") if signs else found
+
+
+def _name_drop_in(store: Store, found: Finding) -> Finding:
+    """Return the finding of a shutdown that systemd cut short with the drop-in that sets its timeout, if any."""
+    if found.variant not in ("killed", "killed-in-stop"):
+        return found
+    files = read_etc_files(store, found.node, lambda path: bool(DROP_IN.fullmatch(path)))
+    settings = [(path, line) for path in sorted(files) for line in files[path] if STOP_TIMEOUT.fullmatch(line.text)]
+    if not settings:
+        return found
+    path, line = settings[-1]
+    return replace(
+        found,
+        title=f"{found.title.removesuffix('.')} ({line.text} in {path}).",
+        evidence=(*found.evidence[:2], line.proof, *found.evidence[2:]),
+        extra={**found.extra, "path": path},
+        advice=RAISE_TIMEOUT,
+    )
 
 
 def _report_failed_stop(found: Finding, held: HeldStop, when: str, *, is_over: bool) -> Finding:

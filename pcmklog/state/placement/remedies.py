@@ -78,6 +78,7 @@ def _lift_setting(reason: Reason, cib: Cib) -> str:
     name = pair.get("name") if pair else ""
     sentence, value = "If it is no longer meant to be so, change it", LIFTING_VALUES.get(name, "")
     value = str(len(cib.nodes)) if name == "clone-max" else value
+    sentence = (_warn_of_fencing(reason, cib) if reason.kind == "unmanaged" else "") + sentence
     if not name:
         return _write_step("Raise the number of replicas of the bundle", "")
     if reason.subject == "crm_config":
@@ -85,6 +86,19 @@ def _lift_setting(reason: Reason, cib: Cib) -> str:
     if reason.subject == "rsc_defaults":
         return _write_step(sentence, "@set-resource-default", name=name, value=value)
     return _write_step(sentence, "@set-meta-attribute", resource=reason.subject, name=name, value=value)
+
+
+def _warn_of_fencing(reason: Reason, cib: Cib) -> str:
+    """Return a warning if unmanaged resources were left active on a node that is out or leaving; it is then fenced."""
+    placement = explain(cib)
+    states = (placement.resources.get(name) for name in cib.units(reason.subject) or placement.resources)
+    hosts = (placement.status.nodes[node] for state in states if state for node in state.running_on)
+    gone = [one.name for one in hosts if one.kind == "cluster" and (one.is_shutting_down or not one.is_online)]
+    if not (gone and cib.is_fencing_enabled and placement.status.has_fence_device):
+        return ""
+    node = gone[0] if SAFE_NAME.fullmatch(gone[0]) else "the node"
+    effect = "" if cib.fences_by_power_off else ", which can power it on if it is off"
+    return f"Resources count as active on {node}: while that is out, this step makes the cluster fence it{effect}. "
 
 
 def _lift_location(reason: Reason, cib: Cib) -> str:

@@ -16,6 +16,7 @@ progress.py       Was it slow, or stuck?
 fencing/          What do both sides of a fencing show?  Why did it fail, or hit the wrong node?
 network/          What cut a link or a connection, and why did no second link carry on?
 monitors.py       Why did the cluster not react to a dead service?
+policies.py       Which setting kept the cluster from recovering a failed service?
 second_copies.py  Why did a second copy run?
 releases.py       Can the releases run together?
 

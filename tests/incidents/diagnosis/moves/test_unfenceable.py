@@ -43,3 +43,11 @@ def test_the_setting_is_the_cause_and_its_undoing_the_step(tmp_path, device, con
     told = tell(tmp_path, *LOST, resources=SHOP + device, constraints=constraints)
     assert cause in " ".join(told.said("cause"))
     assert step in told.steps
+
+
+def test_the_step_names_the_mirrored_ban_of_the_other_node_too(tmp_path):
+    devices = make_device("n2") + primitive("ups", "stonith:fence_apc", {"pcmk_host_list": "n1"})
+    bans = ban("pdu", "n1", "away") + ban("ups", "n2", "mirrored")
+    steps = tell(tmp_path, *LOST, resources=SHOP + devices, constraints=bans).steps
+    assert 'id="away"' in steps
+    assert 'id="mirrored"' in steps

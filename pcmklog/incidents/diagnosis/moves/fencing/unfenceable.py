@@ -48,6 +48,25 @@ def explain_missing_device(case: Case, target: str, at: float, tried: str) -> Li
     return Link(claims, (WhoSet(ids, at, None),), (remedy,))
 
 
+def _lift_ban(setup: Setup, constraint: str, values: dict[str, str]) -> Remedy:
+    """Return the step that removes the ban of a device, with the one that keeps another node from being fenced."""
+    others = (node for node in setup.cluster_nodes if node != values["node"])
+    bans = ((node, _find_ban(setup, judge_fencing(setup, node, setup.cluster_nodes))) for node in others)
+    peer, mirror = next(((node, ban) for node, ban in bans if ban and ban != constraint), ("", ""))
+    if not mirror:
+        return make_remedy("allow-device", FENCE_DEVICE, values | {"constraint": constraint})
+    return make_remedy(
+        "allow-devices", FENCE_DEVICE, values | {"constraint": constraint, "peer": peer, "first": mirror}
+    )
+
+
+def _find_ban(setup: Setup, answer: Answer) -> str | None:
+    """Return the constraint that bans the first device, if that keeps a node from being fenced."""
+    devices = _list_devices(setup, answer) if (answer.outcome, answer.cause) == ("blocked", "barred") else []
+    elements = filter(None, map(setup.cib.elements.get, answer.ids))
+    return next((one.id for one in elements if one.get("rsc") == devices[0].id), None) if devices else None
+
+
 def list_usable_devices(case: Case, target: str, at: float) -> list[Device]:
     """Return the devices that the CIB of a time allows for a node."""
     setup = Setup(case.store, at=at)
@@ -107,10 +126,8 @@ def _choose_remedy(setup: Setup, answer: Answer, target: str) -> Remedy:
     if answer.cause == "unused" and role and role.value.lower() == "stopped" and role.owner in setup.cib.resources:
         entry = "enable-device" if role.owner == devices[0].id else "enable-device-parent"
         return make_remedy(entry, FENCE_DEVICE, values | {"resource": role.owner})
-    if answer.cause == "barred":
-        own = (name for name in answer.ids if (one := setup.cib.elements.get(name)) and one.get("rsc") == devices[0].id)
-        if constraint := next(own, None):
-            return make_remedy("allow-device", FENCE_DEVICE, values | {"constraint": constraint})
+    if constraint := _find_ban(setup, answer):
+        return _lift_ban(setup, constraint, values)
     step = packaged.table("pcmklog.rules.checks", "checks.toml")["fence-targets"]["advice_for"][answer.cause]
     return Remedy(FENCE_DEVICE, step, values, make_remedy("enable-device", FENCE_DEVICE).prevention)
 
