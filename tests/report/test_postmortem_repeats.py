@@ -7,7 +7,20 @@ from pcmklog.model import Finding
 from pcmklog.report.facts import format_releases
 from pcmklog.report.postmortem.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
-from tests.support.shop import FAILED, analyze_shop, controller, corosync, startup
+from tests.support.shop import (
+    CIB,
+    FAILED,
+    LOST,
+    analyze_shop,
+    boot,
+    controller,
+    corosync,
+    join,
+    result,
+    start_shop,
+    startup,
+    stop,
+)
 
 MYSQL = primitive("db", "ocf:heartbeat:mysql", {"datadir": "/srv/sql"})
 SUDO = "sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/"
@@ -70,6 +83,49 @@ def test_a_node_that_stays_alone_after_its_reboot_is_in_the_state_at_the_end(tmp
         ),
     )
     assert "n1 is running but has not rejoined the other nodes." in report["present"]["sentences"]
+
+
+def test_the_result_of_a_fencing_that_was_lost_in_a_race_is_not_asked_for(tmp_path):
+    report = analyze_shop(
+        tmp_path,
+        *LOST[:-2],
+        controller(330, "n2", "Requesting fencing (reboot) of node n1"),
+        controller(331, "n2", "Peer n1 was terminated (reboot) by n2 on behalf of pacemaker-controld.65@n2: OK"),
+        corosync(322, "n1", "[TOTEM ] A new membership (1.9) was formed. Members left: 2"),
+        corosync(322, "n1", "[TOTEM ] Failed to receive the leave message. failed: 2"),
+        corosync(322, "n1", "[QUORUM] Members[1]: 1"),
+        controller(330.5, "n1", "Requesting fencing (reboot) of node n2"),
+        (
+            330.6,
+            "n1",
+            "pacemaker-fenced[61]:  notice: Client pacemaker-controld.65 wants to fence (reboot) n2 using any device",
+        ),
+        *boot(350),
+        *((at, "n2", text) for at, _, text in boot(350)),
+    )
+    assert [case["answers"][-1]["verdict"] for case in report["questions"]] == ["yes", "yes"]
+
+
+def test_an_incident_does_not_clean_up_the_failure_of_a_later_one(tmp_path):
+    running = "".join(
+        f'<lrm_resource id="{name}"><lrm_rsc_op id="{name}_last_0" operation="start" call-id="9" rc-code="0" '
+        'op-status="0" interval="0" transition-key="1:1:0:x"/></lrm_resource>'
+        for name in ("db", "vip")
+    )
+    status = (
+        '<status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">'
+        '<transient_attributes id="1"><instance_attributes id="s">'
+        '<nvpair id="c" name="fail-count-db#start_0" value="INFINITY"/>'
+        '<nvpair id="l" name="last-failure-db#start_0" value="1793614000"/>'
+        "</instance_attributes></transient_attributes></node_state>"
+        f'<node_state id="2" uname="n2" in_ccm="true" crmd="online" join="member" expected="member">'
+        f"<lrm><lrm_resources>{running}</lrm_resources></lrm></node_state></status></cib>"
+    )
+    dated = CIB.replace("<cib ", '<cib execution-date="1793614100" have-quorum="1" ').replace("</cib>", status)
+    lost = (*LOST, *start_shop(326, "n2"), *boot(335), *join(340, "d"))
+    later = (*stop(395, "n2", "vip"), *stop(397, "n2", "db"), result(400, "n1", "start", "db", 1))
+    report = analyze_shop(tmp_path, *lost, *later, *start_shop(405, "n2"), more={"n2/cib.xml": dated})
+    assert ["Failures bar db" in " ".join(one["actions"]) for one in report["postmortem"]["incidents"]] == [False, True]
 
 
 def test_consequences_share_a_row_only_if_they_are_of_one_fault_and_near():
