@@ -69,6 +69,7 @@ class Bundle:
     notes: list[Note] = field(default_factory=list)
     links: dict[str, str] = field(default_factory=dict)
     members: Iterator[Member] = field(default=iter(()), repr=False)
+    inputs: int = 1  # the files and folders that the user named
 
     def __iter__(self) -> Iterator[Member]:
         return self.members

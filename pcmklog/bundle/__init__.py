@@ -65,7 +65,7 @@ def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
     total = sum(_size(path, limits) for path in paths)
     given = _given(paths)
     labels = [each.label for each in given]
-    bundle = Bundle(_together(labels) if len(labels) > 1 else labels[0], total)
+    bundle = Bundle(_together(labels) if len(labels) > 1 else labels[0], total, inputs=len(labels))
     for each in given:
         if len(each.paths) == 1 and each.path.is_file() and is_first_part(each.path.name, _head(str(each.path))):
             bundle.notes.append(Note("LOG003", each.label, f"{ALONE}."))

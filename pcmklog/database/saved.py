@@ -122,7 +122,7 @@ def save_database(
     check_target(path, [source] if source else [])
     meta = fingerprints.compute_fingerprints(messages) | ({} if judged else {"findings": ""})
     meta |= {"own": "yes" if messages else "", "pcmklog": __version__, "format": str(FORMAT)}
-    meta |= {"name": bundle.name, "kind": bundle.kind, "links": json.dumps(bundle.links)}
+    meta |= {"name": bundle.name, "kind": bundle.kind, "links": json.dumps(bundle.links), "inputs": str(bundle.inputs)}
     target = Path(os.path.realpath(path))
     try:
         replaced = target.stat() if source and target.exists() else None
@@ -296,7 +296,8 @@ def attach_database(
     meta = _checked_meta(store, path, present)
     own = layout.select_own_relations(present, meta)
     tables = {table.name: table for table in own.values() if not table.is_view}  # a view could do anything
-    bundle = Bundle(meta["name"], kind=meta["kind"], links=json.loads(meta["links"]))
+    inputs = int(meta["inputs"]) if str(meta.get("inputs")).isdecimal() else 1  # earlier releases did not count them
+    bundle = Bundle(meta["name"], kind=meta["kind"], links=json.loads(meta["links"]), inputs=inputs)
     today = fingerprints.compute_fingerprints(messages)
     before = _saved_clock_options(store, tables)
     said = _joined(before, given or Given())

@@ -145,18 +145,13 @@ def test_estimated_releases_are_called_so_once(ranges, said):
 
 
 @pytest.mark.parametrize(
-    ("name", "path", "arguments"),
-    [
-        ("a.tar and b c.log", "a.tar/messages", "a.tar 'b c.log'"),
-        ("a.tar and 2 more", "a.tar/messages", "<bundle>"),
-        ("this and that.tar", "n1/messages", "'this and that.tar'"),
-    ],
+    ("name", "inputs", "arguments"),
+    [("a.tar and b.log", 2, "<bundle>"), ("this and that.tar", 1, "'this and that.tar'")],
 )
-def test_the_advised_command_has_each_input_as_an_argument(name, path, arguments):
+def test_the_advised_command_does_not_take_several_inputs_for_one(name, inputs, arguments):
     report = {
         "nodes": [{"name": "n1", "has_logs": True}],
-        "bundle": {"name": name},
-        "sources": [{"path": path, "role": "log"}],
+        "bundle": {"name": name, "inputs": inputs},
     }
     report["open_lines"] = [{"at": "2026-11-02T10:00:00.000Z"}]
     assert f"`pcmklog timeline {arguments} --around" in suggest_reading(report)

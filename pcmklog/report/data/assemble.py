@@ -216,6 +216,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
     return {
         "name": bundle.name,
         "kind": bundle.kind,
+        "inputs": bundle.inputs,
         "files": total.files,
         "bytes": total.bytes or 0,
         "lines": total.lines or 0,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -140,15 +139,11 @@ def suggest_reading(report: Report) -> str:
 
 
 def _quote_inputs(report: Report) -> str:
-    """Return the inputs as arguments of a command.  Of several, the bundle's name has two, or one and a count."""
-    name = str(facts.get_section(report, "bundle").get("name") or "")
-    if not name or not name.isprintable() or "`" in name or re.search(r" and \d+ more$", name):
-        return "<bundle>"
-    inputs = name.split(" and ")
-    paths = (f"{row['path']}/" for row in facts.get_rows(report, "sources"))
-    if len(inputs) == 1 or not any(path.startswith(tuple(f"{one}/" for one in inputs)) for path in paths):
-        return shlex.quote(name)
-    return shlex.join(inputs) if len(inputs) == 2 else "<bundle>"
+    """Return the input as the argument of a command; a placeholder for several."""
+    bundle = facts.get_section(report, "bundle")
+    name = str(bundle.get("name") or "")
+    is_usable = name and name.isprintable() and "`" not in name and bundle.get("inputs", 1) == 1
+    return shlex.quote(name) if is_usable else "<bundle>"
 
 
 def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: int) -> list[Note]:
