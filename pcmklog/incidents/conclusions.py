@@ -33,6 +33,11 @@ SUSPECTS = {
     "firewall": "a firewall drops Corosync's packets",
     "address": "an address or route of the node is not the one that its peers expect",
 }
+MISREPORTS = {
+    "stop": "failed the stop{on} at {at} although the service was already stopped; such a stop must succeed",
+    "probe": 'answered the probe{on} at {at} with an error, not with "not running", while it ran on another node',
+    "start": 'reported a good start{on} at {at}, and "not running" at once after it: the start may return too early',
+}
 LOST_CHANGES = {
     "nft-rule": "a rule of the firewall",
     "iptables-rule": "a rule of the firewall",
@@ -175,6 +180,8 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             return f"the parameter {change}, but the configuration of {claim.resource} still has the old value"
         case concluded.WorkedUntilChange():
             return _describe_host_change(claim, at, on)
+        case concluded.AgentMisreported():
+            return f"the agent of {claim.resource}, {claim.path}, {MISREPORTS[claim.operation].format(at=at, on=on)}"
         case concluded.EditNamed():
             before = "just" if claim.seconds < MOMENT_S else duration(claim.seconds)
             return f"the file {claim.target} was changed{on} at {at}, {before} before the error that names it"

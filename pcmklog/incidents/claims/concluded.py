@@ -293,6 +293,15 @@ class WorkedUntilChange(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class AgentMisreported(Claim):
+    """The agent in the file `path` gave a result for an `operation` that the OCF standard does not allow."""
+
+    resource: str
+    path: str
+    operation: str
+
+
+@dataclass(frozen=True, kw_only=True)
 class EditNamed(Claim):
     """The file `target` was edited so many `seconds` before an error that names it."""
 
@@ -508,7 +517,7 @@ Conclusion = (
     | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
     | WentDownTogether
     | EffectStands | AgentNotRun | ConnectionCut | NotInstalled
-    | OldValueUsed | WorkedUntilChange | EditNamed
+    | OldValueUsed | WorkedUntilChange | EditNamed | AgentMisreported
     | UnitStartedLate | FailedInShutdown
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused

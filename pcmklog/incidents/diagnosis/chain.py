@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.moves import (
+    agents,
     changes,
     commands,
     consumers,
@@ -73,6 +74,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         ordering.find_missing_unit,
         owners.find_owner,
         changes.find_change_of_resource,
+        agents.find_wrong_result,
     ),
     questions.WhyPlanned: (transitions.follow_transitions,),
     questions.WhyNoTakeover: (

@@ -28,6 +28,7 @@ ANYWHERE = "/etc"
 SOUGHT = ("host", "address", "path", "word", "port")  # the most telling first
 LOCAL = ("127.0.0.1", "::1", "0.0.0.0", "::", "localhost", "emerg", "alert", "crit", "error", "warn")  # noqa: S104
 """What many lines name without being about it."""
+AGENTS = ("/usr/lib/ocf/", "/etc/init.d/")  # a shell begins its errors with the path of the script
 MIN_NAME_CHARS = 5
 
 
@@ -63,8 +64,11 @@ def select_search_word(message: str) -> str:
 
     >>> select_search_word("[client 127.0.0.1:33459] denied: /var/www/status")
     'status'
+    >>> select_search_word("/usr/lib/ocf/resource.d/site/shopd: 16: kill: No such process")
+    ''
     """
     things = (one for one in list_named_things(message) if one.kind in SOUGHT and one.value not in LOCAL)
+    things = (one for one in things if not one.value.startswith(AGENTS))
     if (best := min(things, key=lambda one: SOUGHT.index(one.kind), default=None)) is None:
         return ""
     name = posixpath.basename(best.value)

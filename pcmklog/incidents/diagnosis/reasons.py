@@ -76,7 +76,7 @@ def list_named_things(message: str) -> tuple[Thing, ...]:
 def extract_arguments(message: str) -> dict[str, str]:
     """Return the absolute path, port and host that a message is about: the first, unless its class names another.
 
-    An error of syntax may also have a line.
+    An error of syntax may also have a line, and some classes have the name of what is missing.
 
     >>> extract_arguments("cannot open '/srv/my-data/a.db'."), extract_arguments("bind() to [::]:443 failed")
     ({'path': '/srv/my-data/a.db'}, {'port': '443'})
@@ -91,6 +91,9 @@ def extract_arguments(message: str) -> dict[str, str]:
     named = reason.pattern.search(message) if reason else None
     first |= {"path": named["path"]} if named and named.groupdict().get("path") else {}
     found: dict[str, str] = {kind: first[kind] for kind in ("path", "port", "host") if kind in first}
+    groups = named.groupdict() if named else {}
+    if name := next((value for group, value in groups.items() if value and group.startswith("name")), None):
+        found["name"] = name
     if reason and reason.name == "syntax" and "path" in found:
         path = re.escape(found["path"])
         if place := re.search(rf"{path}\W{{0,3}}(?::|\bline )(\d+)|\bline (\d+) (?:of|in) \W?{path}", message):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.reasons import classify_reason, list_named_things
+from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments, list_named_things
 from tests.support.diagnosis import report_of, said, start
 
 
@@ -48,6 +48,16 @@ def test_all_that_an_error_names_is_listed(message, things):
         ("could not acquire the state lock", "locked"),
         ('could not create lock file "/run/a.lock": Permission denied', "permission"),
         ("failed to lock memory", None),
+        ("x509 certificate routines::key values mismatch", "key mismatch"),
+        ("certificate verify failed: certificate has expired", "certificate dates"),
+        ("tlsv1 alert unknown ca", "certificate not trusted"),
+        ("Generating a self-signed certificate", None),
+        ("PEM routines::no start line", "unusable key"),
+        ("Failed at step USER spawning /usr/bin/a: No such process", "unknown account"),
+        ("Invalid user admin from 192.0.2.1", None),
+        ("Volume group vg1 does not exist", None),
+        ("/opt/a: /bin/sh^M: bad interpreter: No such file or directory", "bad program"),
+        ("mount: /srv: unknown filesystem type 'xsf'.", "file system type"),
     ],
 )
 def test_a_keyword_alone_gives_no_class(message, reason):
@@ -95,3 +105,27 @@ def test_a_path_in_quotation_marks_is_quoted_for_the_shell(tmp_path, path, argum
 )
 def test_the_fix_for_a_limit_names_its_setting(message, setting):
     assert setting in classify_reason(message).fixes[""]
+
+
+@pytest.mark.parametrize(
+    ("message", "name"),
+    [
+        ('getpwnam("shop") failed', "shop"),
+        ("chown: invalid user: 'shop:shop'", "shop"),
+        ("AH00543: apache2: bad user name shop", "shop"),
+        ("runuser: user shop does not exist", "shop"),
+        ("error while loading shared libraries: libz.so.1: cannot open shared object file: No such file", "libz.so.1"),
+        ("ModuleNotFoundError: No module named 'yaml'", "yaml"),
+        ("Can't locate DBD/Pg.pm in @INC", "DBD/Pg.pm"),
+    ],
+)
+def test_the_step_has_the_name_of_what_is_missing(message, name):
+    assert extract_arguments(message)["name"] == name
+    assert "<name>" in classify_reason(message).fixes["name"]
+
+
+def test_a_setting_of_a_unit_is_shown_in_that_unit(tmp_path):
+    error = "widgetd[7]: widgetd.service: Failed at step CHDIR spawning /usr/bin/widgetd: No such file or directory"
+    step = report_of(tmp_path, *start(2000, "error", error))["verdict"]["next"]
+    assert "WorkingDirectory=" in step
+    assert "`systemctl cat widgetd`" in step

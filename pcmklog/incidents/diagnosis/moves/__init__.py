@@ -8,6 +8,7 @@ commands.py       Which command was it?
 changes/          What was changed between its last good start and its first failure?
 effects.py        What did an earlier command leave behind, in what the failed resource or daemon needs?
 installation.py   What does the node lack?
+agents.py         Does the agent keep to the OCF standard?
 reboots.py        What did the boot change?
 jobs.py           What else ran each time?
 consumers.py      What may use the limit up, or keep the mount busy?

@@ -54,7 +54,7 @@ if TYPE_CHECKING:
 TERMINATED = re.compile(r"\bSIGTERM\b|\bsignal 15\b|\b(?:code|status)[ =]143\b|^Stopping ")  # 143 is 128 + SIGTERM
 EMPTIED_AT_BOOT = ("/run/", "/var/run/")
 MADE_AT_RUNTIME = (*EMPTIED_AT_BOOT, "/var/lib/", "/proc/", "/sys/")
-OF_WRONG_VALUES = ("missing file", "missing or unreadable", "missing device", "name lookup", None)
+OF_WRONG_VALUES = ("missing file", "missing or unreadable", "missing device", "name lookup", "file system type", None)
 """The classes of errors that a mistyped parameter leads to."""
 OF_SETTINGS = ("address missing", "name lookup", "timeout", "syntax", None)
 """Those for which the step has to say where the service is configured."""
@@ -156,7 +156,7 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
         steps += (
             [get_step("force-unmount")] if resource and resource.parameters.text("force_unmount") == "false" else []
         )
-    values = {"program": _name_program(cause, finding), **found}
+    values = {"program": _name_program(cause, finding), **_name_unit(case, subject), **found}
     if name in OF_WRONG_VALUES and (parameter := _find_untried_parameter(case, subject, cause)):
         steps.append(get_step("or-set-parameter"))
         values["name"] = parameter
@@ -201,6 +201,11 @@ def _find_service(case: Case, subject: Subject) -> Resource | None:
     cib = case.load_cib() if subject.is_operation else None
     resource = cib.resources.get(strip_instance(subject.finding.resources[0])) if cib else None
     return resource if resource and has_configuration(resource) else None
+
+
+def _name_unit(case: Case, subject: Subject) -> dict[str, str]:
+    resource = _find_service(case, subject)
+    return {"unit": resource.agent.partition(":")[2]} if resource and resource.agent.startswith("systemd:") else {}
 
 
 def _locate_setting(case: Case, subject: Subject, cause: LogLine) -> dict[str, str]:

@@ -27,7 +27,10 @@ COMMON_VALUES = frozenset({"true", "false", "yes", "off", "none", "auto", "defau
 SETTLED_S = 30.0  # from a start to the monitor that shows that it was not good
 MIN_FLAPS = 2
 END = "select max(ts) as ts from event"
-OF_ANY_CHANGE = (None, "syntax", "login refused", "timeout", "missing module")
+OF_ANY_CHANGE = (
+    None, "syntax", "login refused", "timeout", "missing module", "key mismatch", "certificate dates", "unusable key",
+    "certificate not trusted", "unknown account", "bad program", "file system type",
+)  # fmt: skip
 """The classes of errors that a change may lead to without being named in them."""
 
 

@@ -27,13 +27,17 @@ from pcmklog.store import Store
 ACCOUNT = re.compile(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")
 TOKEN = re.compile(r"[\w./-]+")
 MIN_TOKEN_CHARS = 4
+COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
+OF_PAIRS = (None, "key mismatch")
+"""The classes of errors about one file that the change of another beside it may lead to."""
 CONFIGURATION_FILE = re.compile(r"\.(?:conf|cnf|cfg|ini|ya?ml|toml|properties)$")
 
 
 class HostChange(NamedTuple):
     """A change on a node; `reload` is the command that made a running service read it.
 
-    `word` is what it wrote and the error repeats, and `file` where a setting is stored.
+    `word` is what it wrote and the error repeats, and `file` where a setting is stored.  `neighbour` is the
+    unchanged file in the same folder that the error names instead.
     """
 
     kind: Literal["file", "setting", "package", "password"]
@@ -45,6 +49,7 @@ class HostChange(NamedTuple):
     effect: Effect | None = None
     word: str = ""
     file: str = ""
+    neighbour: str = ""
 
 
 def list_host_changes(store: Store, breakdown: Breakdown, needs: Sequence[Need]) -> list[HostChange]:
@@ -63,7 +68,19 @@ def list_host_changes(store: Store, breakdown: Breakdown, needs: Sequence[Need])
         one = min(own, key=lambda one: len(one.target))
         has_worked = node in breakdown.good_nodes
         found[one.target] = HostChange("package", one.target, one.activity, is_named=False, has_worked_there=has_worked)
+    if len(found) == 1:
+        found = {target: _tie_to_neighbour(breakdown, one) for target, one in found.items()}
     return sorted(found.values(), key=lambda one: -one.activity.ts)
+
+
+def _tie_to_neighbour(breakdown: Breakdown, change: HostChange) -> HostChange:
+    """Return the only change as named, if the error is about another file in the same folder."""
+    folder = posixpath.dirname(change.target)
+    if change.kind != "file" or change.is_named or folder == "/etc":
+        return change
+    errors = breakdown.errors[:1] if breakdown.has_spoken and breakdown.reason in OF_PAIRS else ()
+    path = next((one for one in list_absolute_paths(errors) if posixpath.dirname(one) == folder), "")
+    return change._replace(is_named=bool(path), neighbour=path)
 
 
 def _list_edits(
@@ -170,6 +187,10 @@ def _advise(store: Store, breakdown: Breakdown, found: HostChange, *, is_cause: 
         yield make_remedy("check-effect", finding, values)
     elif found.kind == "setting":
         yield make_remedy("remove-setting", finding, values | {"word": found.word, "file": found.file})
+    elif found.neighbour and not parse_substitution(found.activity.subject).new:
+        copied = COPIED_FROM.search(found.activity.subject)
+        values |= {"path": found.neighbour, "source": copied[1] if copied else "the place that it came from"}
+        yield make_remedy("complete-edit", finding, values)
     elif found.word and not parse_substitution(found.activity.subject).new:
         yield make_remedy("remove-written", finding, values | {"word": found.word, "files": found.target})
     elif found.effect:
