@@ -95,6 +95,11 @@ MONITOR_GAPS = {
     "ignored": "The monitor of {resource} has on-fail=ignore, so the cluster does not restart it when it fails.",
     None: "the monitor of {resource} logged no failure: it may pass although the service is down, or not run.",
 }
+VOTE_SETTINGS = {
+    "auto_tie_breaker": "has auto_tie_breaker, not two_node or a quorum device: only the half with {node} has quorum",
+    "expected_votes": "sets expected_votes higher than the votes of its nodes",
+    "quorum_votes": "gives {node} more votes than others (quorum_votes)",
+}
 MOMENT_S = 1.0
 HALF_DAY_S = 43200.0
 
@@ -116,6 +121,16 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
         case concluded.BothVotesNeeded():
             lacks = "without two_node or a quorum device"
             return f"the quorum needs both votes: corosync.conf lists only {listing(claim.nodes)}, {lacks}"
+        case concluded.VotesFellShort():
+            why = VOTE_SETTINGS[claim.setting].replace("{node}", claim.favored)
+            return f"the remaining votes were {claim.votes} of {claim.expected}, and corosync.conf {why}"
+        case concluded.TokenLowered():
+            when = f"at {at}" if at else "since its backup"
+            edit = f"the token timeout in corosync.conf was lowered from {claim.old_ms} to {claim.new_ms} ms {when}"
+            return f"{edit}, so a silence of {claim.effective_ms} ms lost a node; before, it took {claim.former_ms} ms"
+        case concluded.StartHeldUp():
+            wait = f"its Corosync starts only after {claim.unit}, which takes {duration(claim.seconds)}"
+            return f"{claim.node} was late because at boot {wait} and had been running since {at}"
         case concluded.CutOff():
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
             return f"Corosync{on} stayed alone after its start at {at}, {peers}"

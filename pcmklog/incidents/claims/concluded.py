@@ -43,6 +43,37 @@ class BothVotesNeeded(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class VotesFellShort(Claim):
+    """The nodes that stayed had `votes` of the `expected`, and no quorum because of a `setting` of corosync.conf.
+
+    `favored` is the node that left, and that the setting lets decide.
+    """
+
+    votes: int
+    expected: int
+    setting: Literal["auto_tie_breaker", "expected_votes", "quorum_votes"]
+    favored: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class TokenLowered(Claim):
+    """`token` went from `old_ms` to `new_ms`, and so the timeout in effect from `former_ms` to `effective_ms`."""
+
+    old_ms: int
+    new_ms: int
+    former_ms: int
+    effective_ms: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class StartHeldUp(Claim):
+    """In a boot of the claim's node, Corosync starts only after a `unit` that takes so many `seconds`."""
+
+    unit: str
+    seconds: float
+
+
+@dataclass(frozen=True, kw_only=True)
 class CutOff(Claim):
     """The Corosync of the claim's node stayed alone after its start, while those of `peers` ran."""
 
@@ -521,6 +552,7 @@ Conclusion = (
     | UnitStartedLate | FailedInShutdown
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused
+    | VotesFellShort | TokenLowered | StartHeldUp
     | ReleasesDiffer | ReleaseTooOld | NotRuledOut
     | LinkWasDown | WrongNodeFenced | Circumstance
 )  # fmt: skip

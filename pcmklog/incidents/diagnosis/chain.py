@@ -31,7 +31,8 @@ from pcmklog.incidents.diagnosis.moves import (
 )
 from pcmklog.incidents.diagnosis.moves.fencing import sides, together, waits, wrong_node
 from pcmklog.incidents.diagnosis.moves.network import changes as network
-from pcmklog.incidents.diagnosis.moves.network import connections, dead_links, pings
+from pcmklog.incidents.diagnosis.moves.network import connections, dead_links, pings, tokens
+from pcmklog.incidents.diagnosis.moves.ordering import late_nodes
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
 from pcmklog.model import Note, interrupted
 from pcmklog.rules.engine.detect import RULE
@@ -52,6 +53,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         changes.find_change_of_daemon,
         releases.judge_symptom,
         ordering.find_late_network,
+        late_nodes.find_slow_unit,
         second_copies.find_starter,
         pings.explain_eviction,
     ),
@@ -87,6 +89,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     ),
     questions.WhyRedundancyFailed: (
         dead_links.find_dead_link,
+        tokens.find_lowered_token,
         wrong_node.find_wrong_victim,
         together.find_shared_fate,
         second_copies.find_disabled_fencing,

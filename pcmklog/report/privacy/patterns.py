@@ -64,7 +64,9 @@ PROSE = frozenset(
      "text", "that", "the", "this", "to", "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was",
      "were", "will", "winbind", "with", "wrong", "you", "your")
 )  # fmt: skip
-PLAIN_ARGUMENT = re.compile(r"[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+", re.IGNORECASE)
+PLAIN_ARGUMENT = re.compile(
+    r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+", re.IGNORECASE
+)
 VERSION = re.compile(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
 COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+")
 KEY_FILE = re.compile(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")

@@ -17,7 +17,7 @@ from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, 
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
 from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
-from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes
+from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes, blame_vote_setting
 from pcmklog.incidents.diagnosis.questions import (
     REACTION_S,
     Case,
@@ -330,7 +330,7 @@ def _explain_absent_nodes(case: Case) -> Link:
             )
         if older and (is_quorum or _is_only_blocker(case, began)):
             return _blame_nodes(case, older[:MAX_NODES], stops[-1:], is_quorum=is_quorum)
-        if is_quorum and (pair := blame_pair(case, recent)):
+        if is_quorum and (pair := blame_pair(case, recent) or blame_vote_setting(case, recent)):
             return replace(pair, questions=tuple(stops))
     return Link()
 

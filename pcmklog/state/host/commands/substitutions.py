@@ -13,6 +13,7 @@ SED = re.compile(
     r"(?P=quote)(?: [\w/.][\w/.*@+-]*)+"
 )
 """One substitution on all lines; sudo before 1.9.13 logs it without quotes."""
+TOKEN_TIMEOUT = re.compile(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
 ESCAPED = re.compile(r"\\([/.#,@!% ])")
 PLAIN = re.compile(r"[\w ./:=,;@%#\"-]+", re.ASCII)
 
@@ -35,9 +36,11 @@ def parse_substitution(command: str) -> Substitution:
 
     >>> parse_substitution("sed -i 's/^port 80$/port 81/' /etc/a.conf")
     Substitution(old='port 80', new='port 81', is_global=False)
+    >>> parse_substitution("sed -i 's/token: 5000/token: 1000/' /etc/corosync/corosync.conf").old
+    'token: 5000'
     """
     found = SED.fullmatch(command)
-    if found is None or SECRET.search(f"{found['old']} {found['new']}"):
+    if found is None or SECRET.search(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
         return Substitution()
     texts = (ESCAPED.sub(r"\1", text) for text in (found["old"].removeprefix("^").removesuffix("$"), found["new"]))
     old, new = (text if PLAIN.fullmatch(text) else "" for text in texts)

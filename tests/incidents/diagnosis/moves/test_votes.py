@@ -4,7 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.votes import blame_pair
+from pcmklog.incidents.diagnosis.moves.votes import blame_pair, explain_votes
+from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.nodes.away import Away
 from tests.incidents.diagnosis.moves.scenes import write_corosync_conf
 from tests.support.logs import loaded
@@ -33,3 +34,24 @@ def test_a_lost_node_needs_no_known_outage(tmp_path, how, policy, is_blamed):
         load_cib=lambda _: SimpleNamespace(no_quorum_policy=policy),
     )
     assert bool(blame_pair(case, [Away("n2", how, 1.0)])) is is_blamed
+
+
+@pytest.mark.parametrize(
+    ("count", "settings", "gone", "blamed"),
+    [
+        (2, {"quorum.auto_tie_breaker": "1"}, {"n1"}, "auto_tie_breaker"),
+        (2, {"quorum.auto_tie_breaker": "1"}, {"n2"}, None),
+        (2, {"quorum.auto_tie_breaker": "1", "quorum.auto_tie_breaker_node": "highest"}, {"n2"}, "auto_tie_breaker"),
+        (3, {"quorum.expected_votes": "4"}, {"n1"}, "expected_votes"),
+        (3, {"quorum.expected_votes": "4", "quorum.device.model": "net"}, {"n1"}, None),
+        (3, {"nodelist.node[0].quorum_votes": "3"}, {"n1"}, "quorum_votes"),
+        (3, {}, {"n1", "n2"}, None),
+    ],
+)
+def test_the_setting_that_cost_the_votes(count, settings, gone, blamed):
+    values = dict(settings)
+    for place in range(count):
+        values |= {f"nodelist.node[{place}].name": f"n{place + 1}", f"nodelist.node[{place}].nodeid": str(place + 1)}
+    file = ConfigFile(None, 1, {path: SimpleNamespace(value=value, line=1) for path, value in values.items()})
+    claim = explain_votes(file, gone)
+    assert (claim and claim.setting) == blamed

@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import RecoveryWaited
+from pcmklog.incidents.claims.concluded import NotInstalled, RecoveryWaited
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.moves.changes import find_change_of_device
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, make_remedy
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import find_failures
 
 MIN_DELAY_S = 30.0  # a shorter one only made the outage worse
 DAY_S = 86400.0
+NO_AGENT = re.compile(r"No such agent$|^Agent \S+ not found")  # its other complaints are about metadata
 NO_DEVICE = "no-device"  # the variant of a failed fencing for which the fencer found no device
 
 
@@ -60,17 +64,59 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
             failing_since=_find_earlier_failure(case, device, began),
             **cite("logged", next(iter(first.events), None), first.ended),
         )
+        if missing := _find_missing_agent(case, claim, first):
+            return missing
         if claim.failing_since and (changed := find_change_of_device(case, device, began)):
             return Link((claim, *changed.claims), remedies=changed.remedies)
         if device:
             values = {"fence device": device, "node": target, "resource": device}
             entry = "repair-blocking-device" if seconds is None else "repair-device"
-            return Link((claim,), remedies=(make_remedy(entry, FENCE_DEVICE, values),))
+            return Link(
+                (claim, *_quote_earlier_error(case, claim, first)), remedies=(make_remedy(entry, FENCE_DEVICE, values),)
+            )
         is_unknown = any(one.node == target and one.variant == NO_DEVICE for one in case.findings)
         asking = [one.id for one in usable if one.targets is None and is_unknown and seconds is None]
         remedies = (make_remedy("map-fence-target", FENCE_DEVICE, {"node": target, "resource": one}) for one in asking)
         return Link((claim,), remedies=(*remedies,)[:1])
     return None
+
+
+def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> Link | None:
+    """Return that the node which had to run the device lacks its agent, if nothing shows that the agent ran."""
+    agent = _name_agent(case, wait)
+    lacks = (one for one in case.store.events("fencing.agent_missing") if NO_AGENT.search(one.text))
+    own = [one for one in lacks if one.fields.get("agent") == agent and _is_earlier(one.node, one.ts, attempt)]
+    if not own or any(one.node == own[-1].node and one.agent == agent for one in list_agent_errors(case.store)):
+        return None
+    support = cite("inferred", own[-1].id, own[-1].ts, own[-1].node)
+    claim = NotInstalled(role="cause", resource=wait.device, part="fence agent", name=agent, **support)
+    values = {"fence device": wait.device, "node": wait.target, "peer": claim.node or "", "name": agent}
+    return Link((wait, claim), remedies=(make_remedy("install-fence-agent", FENCE_DEVICE, values),))
+
+
+def _quote_earlier_error(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> list[ProgramLogged]:
+    """Return what the agent said when its device failed before, unless the fencing itself has a specific error."""
+    if not wait.failing_since or SPECIFIC.search(wait.quote):
+        return []
+    agent = _name_agent(case, wait)
+    said = (one for one in list_agent_errors(case.store) if one.agent == agent and SPECIFIC.search(one.text))
+    own = [one for one in said if _is_earlier(one.node, one.ts, attempt) and one.text not in wait.quote]
+    return [
+        ProgramLogged(role="cause", program=agent, quote=one.text, **cite("inferred", one.event, one.ts, one.node))
+        for one in own[-1:]
+    ]
+
+
+def _name_agent(case: Case, wait: RecoveryWaited) -> str:
+    cib = case.load_cib(wait.at)
+    resource = cib.resources.get(wait.device) if cib else None
+    return resource.agent.rpartition(":")[2] if resource else ""
+
+
+def _is_earlier(node: str | None, ts: float | None, attempt: FencingRow) -> bool:
+    """Return whether a line is of the day before an attempt, and of a node that may have made it."""
+    is_executor = node != attempt.target and attempt.executor in (node, None)
+    return is_executor and ts is not None and 0 <= (attempt.ended or 0.0) - ts <= DAY_S
 
 
 def _find_earlier_failure(case: Case, device: str, before: float) -> float | None:
