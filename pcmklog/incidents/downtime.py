@@ -41,12 +41,13 @@ def assign_outages(
     latest that had begun.  Any outage, also one that began with a clean stop, belongs to an incident whose findings
     name its resource, and so do those of the rest of its group.
     """
-    outages = [row for row in outages if row.cause != "removed"]
+    deleted = {name for group in groups for one in group if one.variant.startswith("deleted") for name in one.resources}
+    outages = [row for row in outages if row.cause != "removed" or row.resource in deleted]
     found: list[dict[Row, None]] = [{} for _ in groups]
     dated = sorted((begin, at, coalesce(end, begin)) for at, (begin, end) in enumerate(spans) if begin is not None)
     starts = [begin - BEFORE_S for begin, _, _ in dated]
     faults = _index_faults([groups[at] for _, at, _ in dated])
-    for row in (one for one in outages if one.cause != "stopped"):
+    for row in (one for one in outages if one.cause not in ("stopped", "removed")):
         noticed = coalesce(row.noticed, row.latest)
         hits = faults.between([row.source, row.resource], noticed - REACTION_S, noticed + MOMENT_S)
         place = max((hit.id for hit in hits), default=bisect_right(starts, noticed) - 1)

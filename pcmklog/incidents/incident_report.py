@@ -188,9 +188,11 @@ class _Parts:
 
     def list_impact(self, down_meanwhile: tuple[str, ...], *, are_services_logged: bool) -> Iterator[AnyClaim]:
         """Yield the outages, those that were over before the fault last, and then the risks that rules name."""
+        doubted = {name for one in self.findings if find_lesson(one, "blind") for name in one.resources}
         outages = [
             ServiceDown(
                 outage=row,
+                is_only_started=not doubted.isdisjoint(row.resources),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
             )

@@ -88,7 +88,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             text += OLDER_THAN_LOGS * claim.is_older_than_logs
             return capitalize_clause(text) if claim.effect == "blocked" else text
         case observed.ServiceDown():
-            return describe_outage(claim.outage)
+            return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
             return f"{claim.effect} {_describe_no_outage(claim)}".strip()
         case observed.NodeReturned():
@@ -371,16 +371,19 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
     """Yield a sentence for each service that was down; those of which the same is said share one."""
-    alike: dict[str, list[Row]] = {}
-    for row in (claim.outage for claim in outages):
-        alike.setdefault(f"{row.is_partial} {row.role} {describe_length(row)} {row.target}", []).append(row)
+    alike: dict[tuple[str, bool], list[Row]] = {}
+    for claim in outages:
+        row = claim.outage
+        said = f"{row.is_partial} {row.role} {describe_length(row)} {row.target}"
+        alike.setdefault((said, claim.is_only_started), []).append(row)
     groups = [*alike.values()]
-    yield from (describe_outage(*rows) for rows in groups[:MAX_OUTAGE_SENTENCES])
+    for (_, is_only_started), rows in [*alike.items()][:MAX_OUTAGE_SENTENCES]:
+        yield describe_outage(*rows, is_only_started=is_only_started)
     if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
         yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
 
 
-def describe_outage(*rows: Row) -> str:
+def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
     """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
     row, is_one = rows[0], len(rows) == 1
     names = listing(map(_name_service, rows))
@@ -393,9 +396,11 @@ def describe_outage(*rows: Row) -> str:
     if row.is_partial:
         what = f"down on {row.source}"
     if row.is_removed:
-        outcomes = ["later removed from the configuration"]
+        outcomes = [f"{'' if row.cause == 'removed' else 'later '}removed from the configuration"]
     elif row.ended is None:
         outcomes = [f"no later {'promotion' if row.role == 'promoted' else 'start'} in this log"]
+    elif is_only_started:
+        outcomes = [f"started on {row.target}, where clients may not reach it"]
     else:
         outcomes = [] if row.is_partial and row.target == row.source else [f"recovered on {row.target}"]
     outcomes += ["other instances may have been running"] if row.is_partial else []

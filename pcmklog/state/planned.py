@@ -68,7 +68,7 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
         return fencings
     faults, found = _list_fault_times(store), {one.order: one for one in fencings}
     for rows in stops[-MAX_EXAMINED:]:
-        order = _find_order_of_stop(store, rows, found.values())
+        order = find_order_of_stop(store, rows, found.values())
         if order and not has_time_between(faults, order.ts, _get_end(rows)):
             known = found.get(order, Interruption(order))
             found[order] = known._replace(outages=(*known.outages, *rows))
@@ -125,7 +125,7 @@ def _list_fault_times(store: Store) -> list[float]:
     return sorted(times)
 
 
-def _find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[Interruption]) -> Order | None:
+def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[Interruption]) -> Order | None:
     """Return what made the cluster stop a service: the shutdown of its node, a change, or a command that names it.
 
     A service that is stopped as soon as another one has stopped shares the order of that one.
@@ -175,6 +175,12 @@ def _find_order_of_shutdown(store: Store, node: str, at: float) -> Activity | No
     shutdown = find_shutdown(store, node, at, slack_s=COMMAND_S)
     if shutdown and not any(run.node == node and run.role == MCP and (run.began or 0) > at for run in read_runs(store)):
         return None
+    return find_shutdown_command(store, node, at)
+
+
+def find_shutdown_command(store: Store, node: str, at: float) -> Activity | None:
+    """Return the command that began the shutdown in which a node was at a time, whether or not it came back."""
+    shutdown = find_shutdown(store, node, at, slack_s=COMMAND_S)
     began = shutdown.stopping if shutdown and shutdown.stopping else at
     for command in _list_commands(store, began):
         words = WORD.findall(command.subject)

@@ -208,8 +208,10 @@ def test_a_time_range_has_only_its_own_planned_interruptions(analyze):
     ],
     ids=["no command", "another target", "only a query", "not back", "a start failed"],
 )
-def test_what_is_not_planned(analyze, lines):
-    assert list_planned(analyze(*lines)) == []
+def test_what_is_not_planned_is_told_all_the_same(analyze, lines):
+    report = analyze(*lines)
+    assert list_planned(report) == []
+    assert report["incidents"] or "unavailable" in report["postmortem"]["other_stops"][0]["text"]
 
 
 def test_a_planned_restart_of_a_node_has_one_entry_for_the_node_and_its_services(analyze):

@@ -194,10 +194,14 @@ class NoPlace(Claim):
 
 @dataclass(frozen=True, kw_only=True)
 class ServiceDown(Claim):
-    """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault."""
+    """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault.
+
+    `is_only_started` says that a finding doubts whether its clients got it back.
+    """
 
     outage: Row
     is_earlier: bool = False
+    is_only_started: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

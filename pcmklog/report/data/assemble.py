@@ -36,7 +36,7 @@ from pcmklog.report.data.lines.applications import list_application_logs, list_e
 from pcmklog.report.data.lines.event_log import build_event_log
 from pcmklog.report.data.lines.selection import collect_raw_lines
 from pcmklog.report.data.missing_files import list_missing_inputs
-from pcmklog.report.data.planned import list_planned
+from pcmklog.report.data.planned import list_other_stops, list_planned
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
@@ -130,7 +130,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         stores = [part.store for part in parts] or [store]
         planned = [entry for own in stores for entry in list_planned(own, incidents, window)]
         build_waterfall = partial(_build_waterfall, store, readable, parts)
-        return result | {"postmortem": build_postmortem(readable, incidents, planned, build_story, build_waterfall)}
+        postmortem = build_postmortem(readable, incidents, planned, build_story, build_waterfall)
+        if not incidents:  # an all-clear leaves no stop untold
+            postmortem["other_stops"] = [entry for own in stores for entry in list_other_stops(own, window)]
+        return result | {"postmortem": postmortem}
 
 
 def _build_waterfall(

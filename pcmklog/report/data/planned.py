@@ -1,4 +1,4 @@
-"""The planned interruptions in sentences, for the key `planned` of the post-mortem."""
+"""The stops that are no incident in sentences, for the keys `planned` and `other_stops` of the post-mortem."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from pcmklog.incidents.window import Window
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.planned import Interruption, Order, find_planned
+from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, format_iso, join_first
 
@@ -29,15 +30,26 @@ def list_planned(store: Store, incidents: Sequence[IncidentReport] = (), window:
     found = [one for one in found if told.isdisjoint((row.resource, row.began) for row in one.outages)]
     begins = sorted(report.incident.began for report in incidents if report.incident.began is not None)
     found = [*filter(None, (_select_untouched(one, begins) for one in found))]
-    proofs = store.evidences([one.order.proof for one in found], most=1)
+    return _write_entries(store, [Stop(one.order.ts, *one) for one in found])
+
+
+def list_other_stops(store: Store, window: Window | None = None) -> list[Entry]:
+    """Return an entry for each outage and absence that `list_planned` leaves out where there is no incident."""
+    since, until = (window.since, window.until) if window else (-inf, inf)
+    stops = find_other_stops(store, find_planned(store, since, until))
+    return _write_entries(store, [one for one in stops if since <= one.ts <= until])
+
+
+def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:
+    proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
     return [
         make_entry(
             " ".join((*_describe_effects(one), _describe_order(one.order))),
-            map(build_evidence_row, lines),
-            at=format_iso(one.order.ts),
-            basis="inferred",
+            map(build_evidence_row, next(proofs) if one.order else ()),
+            at=format_iso(one.order.ts if one.order else one.ts),
+            basis="inferred" if one.order else "not in the logs",
         )
-        for one, lines in zip(found, proofs, strict=True)
+        for one in stops
     ]
 
 
@@ -47,19 +59,24 @@ def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> In
     return next((one for one in parts if not has_time_between(begins, one.order.ts, one.until + SETTLING_S)), None)
 
 
-def _describe_effects(interruption: Interruption) -> Iterator[str]:
+def _describe_effects(interruption: Stop) -> Iterator[str]:
     services = merge_outages(interruption.outages)
     yield from map(describe_outage, services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
     for absence in interruption.absences:
-        left, back = absence.left, absence.rejoined or absence.left
-        left = left if absence.fenced is None else max(left, interruption.order.ts)  # its last line may be older
+        left, back = absence.left, absence.rejoined
+        if back is None:
+            yield f"{absence.node} left the cluster at {clock(left)}; no later join in this log."
+            continue
+        left = left if absence.fenced is None else max(left, interruption.ts)  # its last line may be older
         how = "was out" if absence.fenced is None else "was fenced on request, and was out"
         yield f"{absence.node} {how} of the cluster for {duration(back - left)}, from {clock(left)} to {clock(back)}."
 
 
-def _describe_order(order: Order) -> str:
+def _describe_order(order: Order | None) -> str:
+    if order is None:
+        return "The logs do not show who asked for it."
     opening = f"At {clock(order.ts)}{f' on {order.node}' if order.node else ''},"
     if not isinstance(order, Change):
         return f"{opening} {order.text}"

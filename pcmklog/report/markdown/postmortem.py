@@ -112,6 +112,8 @@ def _write_timeline(incident: Incident) -> list[str]:
 def _write_closing(postmortem: Postmortem) -> Iterator[str]:
     if postmortem["planned"]:
         yield from ("## Planned interruptions", *_write_entries(postmortem["planned"]))
+    if others := postmortem.get("other_stops"):
+        yield from ("## Other stops", *_write_entries(others))
     notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
     has_incidents = bool(postmortem["incidents"])
     yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)

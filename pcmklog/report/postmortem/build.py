@@ -66,6 +66,7 @@ def build_postmortem(
         "incidents": incidents,
         "further_incidents": _list_further(report, reports, len(incidents)),
         "planned": [*planned],
+        "other_stops": [],
         "notes": _list_notes(report),
         "configuration": str(checks.get("summary") or ""),
         "traps": _list_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])]),

@@ -190,6 +190,7 @@ class Postmortem(TypedDict):
     incidents: list[Incident]
     further_incidents: list[Note]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
+    other_stops: list[Entry]  # without incidents: what is not back, or lacks a logged request
     notes: list[Note]
     configuration: str  # the traps in a few words
     traps: list[str]

@@ -287,8 +287,10 @@ class _Screen:
                 yield LineBlock(THIRD if is_critical else FOURTH, lines, first)
 
     def _write_planned(self, rank: int) -> Iterator[LineBlock]:
-        entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in self.postmortem["planned"])
-        return _chain(rank, entries, _heading("Planned interruptions"))
+        planned, others = self.postmortem["planned"], self.postmortem.get("other_stops", [])
+        for title, own in (("Planned interruptions", planned), ("Other stops", others)):
+            entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in own)
+            yield from _chain(rank, entries, _heading(title))
 
     def _write_note(self, note: Note) -> list[Line]:
         start = StyledText("- "), StyledText(f"{note['severity']}: ", note["severity"])

@@ -1,9 +1,12 @@
-"""A service has moved to a node whose firewall does not accept its port.
+"""A service has moved to a node where its port is closed to clients.
 
 ## What it finds
 A service that runs on another node than before, where the saved rules of nftables, iptables or firewalld drop what they
 do not list and lack its TCP port, while the same file of the former node accepts it. The port is a parameter of the
 resource, or the usual one of that service. It is a warning if the logs do not show that the rules were loaded.
+
+Also a service whose own file under `/etc` lets it listen only on the loopback address or on another port there, unlike
+the same file of the former node.
 
 ## Why it matters
 Clients on other hosts do not reach the service, although the cluster shows it as started. Its monitor runs on the node
@@ -24,16 +27,19 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.host.firewalls import find_closed_port, find_load, is_in_force
+from pcmklog.state.host.listeners import OtherListener, find_last_write, find_other_listener
 from pcmklog.state.host.logs.programs import list_other_names
+from pcmklog.state.host.peer_files import MAY_BE_SECRET, compare_peer_files
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.tables import Run, list_outages, list_runs
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, join_first
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
 FIREWALL_FILE = re.compile(r"etc/(?:sysconfig/)?(?:nftables|iptables|firewalld)")
+MAX_LINES = 3  # of the further differences of a file
 PORT_PARAMETER = re.compile(r"(?:pg|listen_?|tcp_?)?port")
 WEB: dict[int, tuple[str, ...]] = {80: ("http",), 443: ("https",)}
 USUAL_PORTS: dict[str, dict[int, tuple[str, ...]]] = {  # with their names in /etc/services and in firewalld
@@ -46,8 +52,9 @@ USUAL_PORTS: dict[str, dict[int, tuple[str, ...]]] = {  # with their names in /e
 @rule("SYS962", "service-port-closed", "error")
 def service_port_closed(store: Store) -> Iterator[Finding]:
     """Report the services that run behind a closed port when the logs end."""
-    has_rules = any(FIREWALL_FILE.search(row.path) for row in store.table("source"))
-    newest = find_input(store) if has_rules else None
+    paths = [row.path for row in store.table("source") if "etc/" in row.path]
+    has_rules = any(map(FIREWALL_FILE.search, paths))
+    newest = find_input(store) if paths and list_outages(store) else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:
         return
     cloned = {one.id for one in cib.resources.values() if one.is_cloned}  # of these, clients use the promoted instance
@@ -57,7 +64,9 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
         peer = next((one.node for one in reversed(runs) if one.node != run.node), None)
         if resource is None or resource.is_fence_device or peer is None or not run.covers():
             continue
-        closed = find_closed_port(store, run.node, peer, _list_ports(resource))
+        if listener := find_other_listener(store, run.node, peer, _list_names(resource)):
+            yield from _report_listener(store, run, listener)
+        closed = find_closed_port(store, run.node, peer, _list_ports(resource)) if has_rules else None
         if closed is None or (is_loaded := is_in_force(store, run.node, closed)) is False:
             continue
         load = find_load(store, run.node, closed)
@@ -68,16 +77,51 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
             at=run.first_seen,
             evidence=(closed.drop.proof, closed.peer_rule.proof, *filter(None, (load and load.proof, run.since_event))),
             severity=None if is_loaded else "warning",
-            variant="" if closed.kind == "nft-rule" else closed.kind,
+            variant=closed.kind.removeprefix("nft-rule"),
             extra={"port": str(closed.port), "path": closed.path, "peer": peer, "rule": closed.peer_rule.text},
             resources=(name,),
         )
 
 
+def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterator[Finding]:
+    """Yield that a service listens elsewhere, unless its file was written only after its start."""
+    kind, path, line, peer_line = listener
+    last = find_last_write(store, run.node, path)
+    if last and last.ts > run.first_seen:
+        return
+    missing = (row for one in compare_peer_files(store, run.node) if one.path == path for row in one.only_on_peers)
+    others = [f'"{one.text}"' for one in missing if one != peer_line and not MAY_BE_SECRET.search(one.text)]
+    also = f" Unless it is meant for that node, also set {join_first(others, MAX_LINES, ', ')}." if others else " "
+    proofs = (line.proof, peer_line.proof, *([last.proof] if last else []))
+    where = "only on the loopback address" if kind == "loopback" else "on another port"
+    yield Finding(
+        run.node,
+        f"Clients cannot reach {run.resource} since it moved to {run.node} at {clock(run.first_seen)}: it is set to "
+        f"listen {where} there.",
+        at=run.first_seen,
+        evidence=(*proofs, *filter(None, [run.since_event])),
+        variant=f"listens-{kind}",
+        extra={
+            "path": path,
+            "service": run.resource,
+            "line": line.text,
+            "peer": peer_line.node,
+            "rule": peer_line.text,
+            "others": also,
+            "written": f". At {clock(last.ts)} {last.text}" if last else "",
+        },
+        resources=(run.resource,),
+    )
+
+
+def _list_names(resource: Resource) -> set[str]:
+    own = resource.agent.rpartition(":")[2].lower().removesuffix(".service").partition("@")[0]
+    return {own, own.removesuffix("-server")} | list_other_names({own})
+
+
 def _list_ports(resource: Resource) -> dict[int, tuple[str, ...]]:
     """Return the ports on which a service listens, with their names."""
-    own = resource.agent.rpartition(":")[2].lower().removesuffix(".service").partition("@")[0]
-    names = {own, own.removesuffix("-server")} | list_other_names({own})
+    names = _list_names(resource)
     usual = next((ports for name, ports in USUAL_PORTS.items() if name in names), {})
     values = (resource.parameters.text(name) for name in resource.parameters if PORT_PARAMETER.fullmatch(name))
     return {int(value): usual.get(int(value), ()) for value in values if value.isdecimal()} or usual

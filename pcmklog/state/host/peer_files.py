@@ -18,7 +18,7 @@ OWN_FILE = compile_lazily(
 )
 """Files that identify or describe one machine, and differ for that reason."""
 COMMENTS = ("#", ";")
-MAX_FILE_BYTES = 1 << 16
+MAX_FILE_BYTES = 1 << 18  # a packaged file may have 100 kB of comments
 MAX_FILES = 300  # that differ; of more, those nearest to /etc are compared
 
 

@@ -1,0 +1,130 @@
+"""The clean stops of services and departures of nodes that are no planned interruption, so that none goes untold.
+
+Either what went away is not back, or no log shows who asked for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.rows import group_rows
+from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S
+from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
+from pcmklog.state.planned import (
+    COMMAND_S,
+    MAX_EXAMINED,
+    SLACK_S,
+    WORD,
+    Interruption,
+    Order,
+    find_order_of_stop,
+    find_shutdown_command,
+)
+from pcmklog.state.resources.removals import find_removal
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
+from pcmklog.store import Store
+
+EARLIER_S = 3600.0  # by which a command may precede its effect: a delayed shutdown, or the edit of a CIB file
+DELETION_S = 120.0  # from a deletion to the last stop that it leads to
+
+
+class Stop(NamedTuple):
+    """What went away at a time, with the order if a log has it."""
+
+    ts: float
+    order: Order | None
+    outages: tuple[Outage, ...] = ()
+    absences: tuple[Absence, ...] = ()
+
+
+class MachineShutdown(NamedTuple):
+    """An orderly shutdown of a node's machine, with the event that shows it and the outages that it began."""
+
+    absence: Absence
+    ts: float
+    event: int
+    outages: tuple[Outage, ...]
+
+
+class Deletion(NamedTuple):
+    """Running resources that a command deleted without naming them."""
+
+    command: Activity
+    outages: tuple[Outage, ...]
+
+
+def find_other_stops(store: Store, planned: Iterable[Interruption]) -> list[Stop]:
+    """Return the latest outages and absences that are in none of these interruptions, in order of time."""
+    told = {part for one in planned for part in (*one.outages, *one.absences)}
+    rows = (row for row in list_outages(store) if row.form not in NO_SERVICES and row not in told)
+    found = [
+        Stop(own[0].began, _find_order(store, own), tuple(own))
+        for own in group_by_service(row for row in rows if not row.is_partial)[-MAX_EXAMINED:]
+    ]
+    absences = [one for one in read_absences(store) if one.is_planned and one not in told][-MAX_EXAMINED:]
+    found += (Stop(one.left, find_shutdown_command(store, one.node, one.left), absences=(one,)) for one in absences)
+    merged: dict[Order | Stop, Stop] = {}
+    for one in sorted(found, key=lambda one: one.ts):
+        known = merged.get(key := one.order or one, Stop(one.ts, one.order))
+        merged[key] = known._replace(outages=known.outages + one.outages, absences=known.absences + one.absences)
+    return [*merged.values()]
+
+
+def _find_order(store: Store, rows: list[Outage]) -> Order | None:
+    if find_shutdown(store, rows[0].source, rows[0].began):
+        return find_shutdown_command(store, rows[0].source, rows[0].began)
+    return find_order_of_stop(store, rows, ())
+
+
+def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
+    """Yield the shutdowns of single machines for which no log has a command."""
+    absences = [one for one in read_absences(store) if one.is_planned][-MAX_EXAMINED:]
+    for absence in absences if store.has("system.shutting_down") else ():
+        node, shutdown = absence.node, find_shutdown(store, absence.node, absence.left, slack_s=COMMAND_S)
+        began = shutdown.stopping if shutdown and shutdown.stopping else absence.left
+        signs = ((one.ts, one.id) for one in store.events("system.shutting_down", node=node) if one.ts is not None)
+        sign = next((one for one in signs if began - COMMAND_S <= one[0] <= absence.left + MACHINE_SHUTDOWN_S), None)
+        peers = (one for one in absences if one.node != node and one.left <= absence.left + FOLLOWING_S)
+        is_with_others = any(absence.left < (one.rejoined or inf) for one in peers)
+        if sign and absence.observers and not is_with_others and not _is_asked(store, node, began, absence.left):
+            rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
+            outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
+            yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages)
+
+
+def _is_asked(store: Store, node: str, began: float, left: float) -> bool:
+    """Return whether a command shut a node down or stopped its cluster, there or from another node."""
+    earlier = (one.rejoined for one in read_absences(store) if one.node == node and one.rejoined)
+    since = max([began - EARLIER_S, *(ts for ts in earlier if ts < began)])
+    commands = (one for one in read_activities(store, since, left + MACHINE_SHUTDOWN_S) if one.kind == "command")
+    return find_shutdown_command(store, node, left) is not None or any(
+        is_command_of_kind(one.subject, "reboots") if one.node == node else _names_reboot(one.subject, node)
+        for one in commands
+    )
+
+
+def _names_reboot(command: str, node: str) -> bool:
+    words = WORD.findall(command)
+    return node in words and any(is_command_of_kind(word, "reboots") for word in words)
+
+
+def find_unnamed_deletions(store: Store) -> Iterator[Deletion]:
+    """Yield the replacements of the whole configuration that stopped resources which no command had deleted by name."""
+    stops = [row for row in list_outages(store) if row.cause in ("stopped", "removed") and row.form not in NO_SERVICES]
+    found: dict[Activity, list[Outage]] = {}
+    for rows in group_by_service(stops)[-MAX_EXAMINED:]:
+        removals = {row: find_removal(store, row.resource, row.began - DELETION_S, row.began + SLACK_S) for row in rows}
+        for at, own in group_rows((one for one in removals.values() if one), "ts").items():
+            commands = [one for one in read_activities(store, at - EARLIER_S, at + SLACK_S) if one.kind == "command"]
+            last = next((one for one in reversed(commands) if is_command_of_kind(one.subject, "replaces_cib")), None)
+            if last and last.ts >= at - COMMAND_S:
+                deletions = (one.subject for one in commands if is_command_of_kind(one.subject, "deletes_from_cib"))
+                named = {word for text in deletions for word in WORD.findall(text)}
+                gone = (row for row in rows if removals[row] in own and row.began >= last.ts - SLACK_S)
+                found.setdefault(last, []).extend(row for row in gone if named.isdisjoint((row.resource, row.parent)))
+    yield from (Deletion(command, tuple(rows)) for command, rows in found.items() if rows)
