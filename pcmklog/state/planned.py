@@ -66,7 +66,7 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
     fencings = [one for one in find_planned_fencings(store) if one.order.ts <= until and since <= one.until]
     if not stops and not absences:
         return fencings
-    faults, found = _list_fault_times(store), {one.order: one for one in fencings}
+    faults, found = list_fault_times(store), {one.order: one for one in fencings}
     for rows in stops[-MAX_EXAMINED:]:
         order = find_order_of_stop(store, rows, found.values())
         if order and not has_time_between(faults, order.ts, _get_end(rows)):
@@ -116,7 +116,7 @@ def _get_end(rows: Iterable[Outage]) -> float:
     return max(row.ended or inf for row in rows)
 
 
-def _list_fault_times(store: Store) -> list[float]:
+def list_fault_times(store: Store) -> list[float]:
     """Return when an operation failed, a node left other than in order, or a service was left without a node."""
     times = [failure.ts for failure in find_failures(store) if failure.ts is not None]
     asked = {absence for one in find_planned_fencings(store) for absence in one.absences}

@@ -1,6 +1,6 @@
 """The clean stops of services and departures of nodes that are no planned interruption, so that none goes untold.
 
-Either what went away is not back, or no log shows who asked for it.
+Either what went away is not back, or no person asked for it.
 """
 
 from __future__ import annotations
@@ -9,11 +9,14 @@ from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows
 from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S
+from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, ShutdownRequests
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.planned import (
     COMMAND_S,
@@ -24,12 +27,15 @@ from pcmklog.state.planned import (
     Order,
     find_order_of_stop,
     find_shutdown_command,
+    list_fault_times,
 )
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
-from pcmklog.store import Store
+from pcmklog.state.sequences.daemon_run import MCP, read_runs
+from pcmklog.store import Store, once
 
 EARLIER_S = 3600.0  # by which a command may precede its effect: a delayed shutdown, or the edit of a CIB file
+AFTER_FAULT_S = 300.0  # in which a stop may be the answer to a fault
 DELETION_S = 120.0  # from a deletion to the last stop that it leads to
 
 
@@ -49,6 +55,16 @@ class MachineShutdown(NamedTuple):
     ts: float
     event: int
     outages: tuple[Outage, ...]
+
+
+class AutomaticStop(NamedTuple):
+    """Outages that an automatism began, by a stop of the cluster software on `nodes` or by a change of the cluster."""
+
+    ts: float
+    by: Automatism
+    nodes: tuple[str, ...]
+    outages: tuple[Outage, ...]
+    is_of_stack: bool
 
 
 class Deletion(NamedTuple):
@@ -81,6 +97,95 @@ def _find_order(store: Store, rows: list[Outage]) -> Order | None:
     return find_order_of_stop(store, rows, ())
 
 
+@once
+def _group_clean_stops(store: Store) -> dict[tuple[str, float | None], list[Outage]]:
+    """Return the latest outages by a clean stop, by their node and the begin of its shutdown, if it was in one."""
+    rows = (row for row in list_outages(store) if row.form not in NO_SERVICES and row.cause == "stopped")
+    found: dict[tuple[str, float | None], list[Outage]] = {}
+    for own in group_by_service(row for row in rows if not row.is_partial)[-MAX_EXAMINED:]:
+        shutdown = find_shutdown(store, own[0].source, own[0].began)
+        found.setdefault((own[0].source, shutdown.stopping if shutdown else None), []).extend(own)
+    return found
+
+
+@once
+def find_automatic_stops(store: Store) -> list[AutomaticStop]:
+    """Return the outages that a job, a package or another program asked for."""
+    found: list[AutomaticStop] = []
+    for (node, began), rows in _group_clean_stops(store).items():
+        if began is None:
+            found += filter(None, (_find_automatic_change(store, own) for own in group_by_service(rows)))
+        elif by := _find_stopper(store, node, began):
+            others = _list_shutdowns_during(store, began, max(row.ended or row.began for row in rows))
+            alike = {name: ts for name, ts in others if (one := _find_stopper(store, name, ts)) and one.name == by.name}
+            nodes, ts = tuple(sorted({node, *alike})), min([began, *alike.values()])
+            known = next((one for one in found if (one.by.name, one.nodes, one.ts) == (by.name, nodes, ts)), None)
+            found = [one for one in found if one is not known]
+            found.append(AutomaticStop(ts, by, nodes, (*(known.outages if known else ()), *rows), is_of_stack=True))
+    return found
+
+
+def _find_stopper(store: Store, node: str, began: float) -> Automatism | None:
+    command = find_shutdown_command(store, node, began)
+    if (command and not command.is_anonymous) or not _is_from_outside(store, node, began):
+        return None
+    by = find_stack_stopper(store, node, began)
+    is_guess = by is not None and by.origin == "running"
+    return None if is_guess and (not records_commands(store, node) or _is_answer(store, node, began)) else by
+
+
+def _is_from_outside(store: Store, node: str, began: float) -> bool:
+    """Return whether Pacemaker did not end by itself."""
+    return not _index_requests(store).is_own_decision(node, began)
+
+
+@once
+def _index_requests(store: Store) -> ShutdownRequests:
+    return ShutdownRequests(store)
+
+
+def _is_answer(store: Store, node: str, began: float) -> bool:
+    """Return whether a shutdown came soon after a fault, or after a command that may have led to it."""
+    commands = (one for one in read_activities(store, began - EARLIER_S, began + SLACK_S) if one.kind == "command")
+    return (
+        has_time_between(list_fault_times(store), began - AFTER_FAULT_S, began + COMMAND_S)
+        or any(is_command_of_kind(one.subject, "stops_cluster") for one in commands)
+        or _is_asked(store, node, began, began)
+    )
+
+
+def records_commands(store: Store, node: str) -> bool:
+    """Return whether the logs of a node have a command with its user; otherwise a missing one says nothing."""
+    return any(one.node == node and one.user for one in read_commands(store))
+
+
+def _list_shutdowns_during(store: Store, since: float, until: float) -> list[tuple[str, float]]:
+    runs = (run for run in read_runs(store) if run.role == MCP and (run.ended or inf) >= since - COMMAND_S)
+    return [(run.node, run.stopping) for run in runs if run.stopping and since - FOLLOWING_S <= run.stopping <= until]
+
+
+def _find_automatic_change(store: Store, rows: list[Outage]) -> AutomaticStop | None:
+    order = find_order_of_stop(store, rows, ())
+    if order is None or not order.node or (isinstance(order, Activity) and not order.is_anonymous):
+        return None
+    by = find_changing_job(
+        store, order.node, order.ts, {name for row in rows for name in (row.resource, row.parent) if name}
+    )
+    return AutomaticStop(order.ts, by, (order.node,), tuple(rows), is_of_stack=False) if by else None
+
+
+def find_unasked_stops(store: Store) -> Iterator[Stop]:
+    """Yield the stops of Pacemaker that nothing asked for, if a service stayed down or no node was left to run it."""
+    for (node, began), rows in _group_clean_stops(store).items():
+        if began is None or not records_commands(store, node):
+            continue
+        stopped = {name for name, _ in _list_shutdowns_during(store, began, max(row.ended or inf for row in rows))}
+        is_grave = any(row.ended is None for row in rows) or stopped >= {row.name for row in store.table("node")}
+        is_open = is_grave and _is_from_outside(store, node, began) and not _is_answer(store, node, began)
+        if is_open and not any(rows[0] in one.outages for one in find_automatic_stops(store)):
+            yield Stop(began, None, tuple(rows))
+
+
 def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
     """Yield the shutdowns of single machines for which no log has a command."""
     absences = [one for one in read_absences(store) if one.is_planned][-MAX_EXAMINED:]
@@ -94,7 +199,8 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
         if sign and absence.observers and not is_with_others and not _is_asked(store, node, began, absence.left):
             rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
             outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
-            yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages)
+            if not any(row in one.outages for one in find_automatic_stops(store) for row in outages):
+                yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages)
 
 
 def _is_asked(store: Store, node: str, began: float, left: float) -> bool:

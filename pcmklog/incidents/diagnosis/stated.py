@@ -20,6 +20,8 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim
     events = store.known(numbers) if entries else {}
     values = {"node": finding.node or "the node", **finding.extra}
     for entry in entries:
-        if event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
-            text = PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), entry.text)
+        text = PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), entry.text)
+        if not entry.kinds and finding.evidence:
+            yield RuleStates(role=role, text=text, **cite("inferred", finding.evidence[0], finding.at, finding.node))
+        elif event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
             yield RuleStates(role=role, text=text, **cite("inferred", event.id, event.ts, event.node))

@@ -76,7 +76,7 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
 
 def _describe_order(order: Order | None) -> str:
     if order is None:
-        return "The logs do not show who asked for it."
+        return "No logged command asked for it."
     opening = f"At {clock(order.ts)}{f' on {order.node}' if order.node else ''},"
     if not isinstance(order, Change):
         return f"{opening} {order.text}"

@@ -251,7 +251,7 @@ def _read_impact(table: Section) -> Impact:
 
 
 def _read_statement(entry: Section) -> StatementEntry:
-    entry.require("role", "kinds", "text")
+    entry.require("role", "text")
     role = entry.choice("role", ("cause", "worse"))
     return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), entry.get("text", ""))
 

@@ -42,7 +42,7 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.membership.links import list_dead_links
+from pcmklog.state.membership.links import list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
@@ -330,7 +330,12 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
             for row in _left(store).between([node], ts - FALLS, ts + LEAVES)
             if not story.back(event, row.ts - JOINS)
         )
-    return story.went_on(peer, ts)
+    # Corosync logs nothing more where another link carries on.
+    is_left_down = any(
+        one.link == event.fields.get("link") and one.nodes == {node, peer} and one.since <= ts
+        for one in list_links_left_down(store)
+    )
+    return is_left_down or story.went_on(peer, ts)
 
 
 def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], logged: set[str]) -> Finding:

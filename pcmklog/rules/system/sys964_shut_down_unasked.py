@@ -1,9 +1,10 @@
-"""A node's machine was shut down in order, and no log shows who asked for it.
+"""A node's machine was shut down in order, and no logged command asked for it.
 
 ## What it finds
 An orderly shutdown of one machine while the rest of the cluster stayed up, without a logged command. It is an error if
 the node has not booted again when the logs end. It is a warning if a service was interrupted and the node is back,
-provided that its log records commands.
+provided that its log records commands. On that condition, also a stop of Pacemaker alone after which a service stayed
+down, or during which all nodes were out.
 
 ## Why it matters
 A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine down without leaving a command in its log.
@@ -21,9 +22,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.unexplained import find_unasked_shutdowns
+from pcmklog.state.unexplained import find_unasked_shutdowns, find_unasked_stops, records_commands
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -31,14 +31,15 @@ from pcmklog.words import clock
 @rule("SYS964", "shut-down-unasked", "error")
 def shut_down_unasked(store: Store) -> Iterator[Finding]:
     """Report each such shutdown that left a node off, or that interrupted a service."""
-    for one in find_unasked_shutdowns(store):
+    shutdowns = [*find_unasked_shutdowns(store)]
+    for one in shutdowns:
         node, absence = one.absence.node, one.absence
         is_off = absence.rejoined is None and absence.booted is None and find_node_states(store)[node].state != "member"
-        if is_off or (one.outages and any(typed.node == node and typed.user for typed in read_commands(store))):
+        if is_off or (one.outages and records_commands(store, node)):
             outcome = ", and has not come back" if is_off else ""
             yield Finding(
                 node,
-                f"{node} was shut down in order at {clock(one.ts)}{outcome}; the logs do not show who asked for it.",
+                f"{node} was shut down in order at {clock(one.ts)}{outcome}; no logged command asked for it.",
                 at=one.ts,
                 until=absence.left,
                 evidence=(one.event,),
@@ -47,3 +48,17 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
                 extra={"time": clock(one.ts)},
                 resources=tuple(dict.fromkeys(row.resource for row in one.outages)),
             )
+    told = {row for one in shutdowns for row in one.outages}
+    for stop in (stop for stop in find_unasked_stops(store) if told.isdisjoint(stop.outages)):
+        node = stop.outages[0].source
+        yield Finding(
+            node,
+            f"Pacemaker was stopped on {node} at {clock(stop.ts)} with its services; no logged command asked for it.",
+            at=stop.ts,
+            until=max(row.began for row in stop.outages),
+            evidence=tuple(filter(None, (row.began_event for row in stop.outages))),
+            severity="warning",
+            variant="stack",
+            extra={"time": clock(stop.ts)},
+            resources=tuple(dict.fromkeys(row.resource for row in stop.outages)),
+        )

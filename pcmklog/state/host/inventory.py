@@ -37,6 +37,7 @@ __all__ = [
     "Process",
     "UnitState",
     "find_inventory",
+    "read_interfaces",
 ]
 
 # Not what went through grep, or is of another network namespace.
@@ -92,26 +93,41 @@ def _get_cache(_store: Store) -> dict[str, Inventory]:
     return {}
 
 
-def _read_outputs(store: Store, node: str) -> Inventory:
-    sources = [row for row in store.table("source") if row.node == node]
-
-    def parse(path: re.Pattern[str], parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
-        files = ((row.id, store.raw_lines(row.id, 1, MAX_LINES)) for row in sources if path.search(row.path))
-        return [
-            [*parser((Line(source, number), text[:MAX_LINE_LENGTH]) for number, text in enumerate(lines, 1))]
-            for source, lines in files
-        ]
-
+def read_interfaces(store: Store, node: str) -> tuple[tuple[Interface, ...], tuple[Address, ...]]:
+    """Return the interfaces and addresses of a node, without the cost of its whole inventory."""
     # A list without the loopback interface is that of a single one.
-    interfaces = [own for own in parse(IP, network.parse_interfaces) if any(one.name == "lo" for one in own)]
-    addresses = [own for own in parse(IP, network.parse_addresses) if any(one.interface == "lo" for one in own)]
+    links = _parse_outputs(store, node, IP, network.parse_interfaces)
+    interfaces = [own for own in links if any(one.name == "lo" for one in own)]
+    listed = _parse_outputs(store, node, IP, network.parse_addresses)
+    addresses = [own for own in listed if any(one.interface == "lo" for one in own)]
+    return (
+        _drop_repeated(chain(*interfaces), attrgetter("name")) or (),
+        _drop_repeated(chain(*addresses), attrgetter("address", "interface")) or (),
+    )
+
+
+def _parse_outputs(
+    store: Store, node: str, path: re.Pattern[str], parser: Callable[[Lines], Iterable[Item]]
+) -> list[list[Item]]:
+    sources = (row for row in store.table("source") if row.node == node and path.search(row.path))
+    return [
+        [*parser((Line(source, number), text[:MAX_LINE_LENGTH]) for number, text in enumerate(lines, 1))]
+        for source, lines in ((row.id, store.raw_lines(row.id, 1, MAX_LINES)) for row in sources)
+    ]
+
+
+def _read_outputs(store: Store, node: str) -> Inventory:
+    def parse(path: re.Pattern[str], parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
+        return _parse_outputs(store, node, path, parser)
+
+    interfaces, addresses = read_interfaces(store, node)
     processes = sorted(
         chain(*parse(PROCESSES, system.parse_processes)), key=lambda one: (one.pid, -len(one.command), not one.user)
     )
     hosts = (HostsEntry(row.path, row.value, Line(row.source, row.line)) for row in store.settings("hosts", node=node))
     return Inventory(
-        _drop_repeated(chain(*interfaces), attrgetter("name")),
-        _drop_repeated(chain(*addresses), attrgetter("address", "interface")),
+        interfaces or None,
+        addresses or None,
         _drop_repeated(chain(*parse(MOUNTS, system.parse_mounts)), attrgetter("device", "path")),
         _drop_repeated(chain(*parse(SOCKETS, network.parse_listeners)), attrgetter("port", "address", "program")),
         _drop_repeated(processes, attrgetter("pid")),

@@ -37,10 +37,10 @@ def list_last_runs(store: Store, node: str | None, since: float, until: float) -
 
 def list_job_effects(store: Store, run: JobRun) -> Iterator[JobEffect]:
     """Yield what the lines of a job do if they all run and succeed."""
-    for file, line in _list_lines(store, run):
+    for file, line in list_job_lines(store, run):
         activity = Activity(run.began, run.node, "job", "", line, run.proof, run.user, run.ended)
         if effects := list_script_effects(activity):
-            place = file or _find_crontab(store, run)
+            place = file or find_crontab(store, run)
             text = f"the job {run.name} ran; {file} has: {line}" if file else f"a job ran: {line}"
             activity = activity._replace(text=f"the job in {place} ran: {line}" if place and not file else text)
             yield from (JobEffect(one._replace(activity=activity), run.name, place) for one in effects)
@@ -48,10 +48,10 @@ def list_job_effects(store: Store, run: JobRun) -> Iterator[JobEffect]:
 
 def is_job_readable(store: Store, run: JobRun) -> bool:
     """Return whether a job's own line or a file of the bundle tells what it does."""
-    return any(file for file, _ in _list_lines(store, run)) or any(list_job_effects(store, run))
+    return any(file for file, _ in list_job_lines(store, run)) or any(list_job_effects(store, run))
 
 
-def _list_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
+def list_job_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
     """Yield the command lines of a job, each with its script or unit file; the logged command has none."""
     commands = [("", f"run-parts /etc/{run.name}" if run.kind == "anacron" else run.name)]
     if run.kind in ("timer", "oneshot"):
@@ -66,7 +66,8 @@ def _list_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
             yield from ((path, line) for line in _read_file(store, node, path))
 
 
-def _find_crontab(store: Store, run: JobRun) -> str:
+def find_crontab(store: Store, run: JobRun) -> str:
+    """Return the file under /etc that starts a job of cron; empty if the bundle has none."""
     files = read_etc_files(store, run.node, lambda path: path.startswith(("/etc/cron.d/", "/etc/crontab")))
     command = " ".join(run.name.split())
     return next((path for path, lines in files.items() if any(one.text.endswith(command) for one in lines)), "")

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.state.membership.members import map_member_names
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store, once
 
 DOWN = "knet.link_down"
@@ -44,6 +46,20 @@ def list_dead_links(store: Store, fall: Event) -> list[DeadLink]:
     found = [find_outage(link, pair, histories.get(link, ()), configured.get(link), fall.ts) for link in others]
     dead = [one for one in found if one and fall.ts - one.since > STANDING_S]
     return dead if len(dead) == len(others) else []
+
+
+@once
+def list_links_left_down(store: Store) -> list[DeadLink]:
+    """Return the links that fell and are down when the logs end, while another one between the same nodes is up."""
+    found = []
+    for pair, histories in _read_histories(store).items() if store.has(DOWN) else ():
+        outages = [find_outage(link, pair, history, None, inf) for link, history in histories.items()]
+        had_been_up = {link for link, history in histories.items() if any(one.kind != DOWN for one in history)}
+        dead = [one for one in outages if one and one.link in had_been_up]
+        if None in outages:
+            left = (one for one in read_absences(store) if one.node in pair and one.rejoined is None)
+            found += dead if not any(left) else []
+    return found
 
 
 def find_outage(link: str, pair: Pair, history: Sequence[Event], setup: Event | None, at: float) -> DeadLink | None:

@@ -33,6 +33,10 @@ REQUESTERS = (
     ("corosync.stopped_by_admin", "corosync-cfgtool -H or the corosync init script"),
     ("corosync.stopped_by_signal", "a signal to Corosync, as an init script or an operator sends it"),
 )
+OWN_DECISIONS = (
+    "child.fatal", "child.respawn_inhibited", "pacemakerd.respawn_inhibited", "join.refused",
+    "pacemakerd.lost_messaging", "controller.stop_unexpected",
+)  # fmt: skip
 
 
 class ShutdownRequests:
@@ -58,6 +62,10 @@ class ShutdownRequests:
                 )
                 return text, [other.id for other in matching[:2]]
         return None, []
+
+    def is_own_decision(self, node: str, began: float) -> bool:
+        """Return whether the cluster itself began a shutdown, after a failure."""
+        return any(row.kind in OWN_DECISIONS and _is_about_shutdown(row, began) for row in self._by_node.get(node, ()))
 
 
 def _extract_unit(text: str) -> str:

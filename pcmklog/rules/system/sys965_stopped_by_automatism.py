@@ -1,0 +1,54 @@
+"""A job, an upgrade or another program interrupted a service.
+
+## What it finds
+A service that was stopped in order without a typed command, because the cluster software on its node was stopped by a
+job of cron or a timer, by an upgrade of its package, or by a program that logged so just before. Also a job whose
+script disables, moves or restarts the service. It is an error if the service is still down, or the same happened on
+another node at that time. A job of which it is only known that it ran is named, but not as the cause.
+
+## Why it matters
+Nobody watches such a stop, and it comes again. A restart of Corosync restarts Pacemaker, which stops all resources of
+the node. If all nodes do so at once, none can take over.
+
+## What to do
+1. Change <place> on <hosts> so that it does not stop or restart corosync and pacemaker, or reboot. Where that is
+   needed, run it on the nodes at different times, each in standby.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.model import Finding
+from pcmklog.rule import rule
+from pcmklog.state.unexplained import find_automatic_stops
+from pcmklog.store import Store
+from pcmklog.words import clock, listing
+
+SUBJECTS = {"job": "The job {}", "package": "A change of the package {}", "program": "{}"}
+
+
+@rule("SYS965", "stopped-by-automatism", "warning")
+def stopped_by_automatism(store: Store) -> Iterator[Finding]:
+    """Report each automatism that began an outage, with all nodes on which it acted at that time."""
+    for stop in find_automatic_stops(store):
+        by, first, hosts = stop.by, stop.outages[0], listing(stop.nodes)
+        what = f"the cluster software on {hosts}" if stop.is_of_stack else first.parent or first.resource
+        if by.origin == "running":
+            title = f"Pacemaker was stopped on {hosts} at {clock(stop.ts)}, while the job {by.name} ran."
+        else:
+            title = f"{SUBJECTS[by.origin].format(by.name)} stopped {what} at {clock(stop.ts)}."
+        is_grave = len(stop.nodes) > 1 or any(row.ended is None for row in stop.outages)
+        together = f". That happened on {hosts} at the same time" if stop.nodes[1:] else ""
+        yield Finding(
+            first.source,
+            title,
+            at=stop.ts,
+            until=max(row.began for row in stop.outages),
+            evidence=(*by.proofs, *filter(None, (row.began_event for row in stop.outages))),
+            nodes=stop.nodes,
+            severity="error" if is_grave else None,
+            variant=by.origin.removeprefix("job") if stop.is_of_stack else "changed",
+            extra={"place": by.place, "hosts": hosts, "deed": by.text + together, "time": clock(by.ts), "what": what},
+            resources=tuple(dict.fromkeys(row.resource for row in stop.outages)),
+        )
