@@ -7,7 +7,7 @@ script disables, moves or restarts the service. It is an error if the service is
 another node at that time. A job of which it is only known that it ran is named, but not as the cause.
 
 ## Why it matters
-Nobody watches such a stop, and it comes again. A restart of Corosync restarts Pacemaker, which stops all resources of
+Such a stop is not supervised, and it recurs. A restart of Corosync restarts Pacemaker, which stops all resources of
 the node. If all nodes do so at once, none can take over.
 
 ## What to do
