@@ -143,6 +143,10 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             return _describe_silence(claim)
         case concluded.RecoveryWaited():
             return _describe_wait(claim, began)
+        case concluded.FencingLimited():
+            return _describe_limit(claim)
+        case concluded.AttributeLacking():
+            return _describe_lack(claim, at)
         case concluded.UnitStoppedFirst():
             order = f"in the same shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
             return order + _describe_good_orders(claim.good_orders, "shutdown")
@@ -425,6 +429,24 @@ def _describe_silence(claim: concluded.TargetsSilent) -> str:
     targets = "its only target, " * (len(claim.targets) == 1) + list_first(claim.targets, MAX_INTERFACES)
     setter = f"the resource {claim.resource} sets {claim.attribute} by pinging {targets}"
     return f"{setter}; {listing(claim.nodes)} got no answer"
+
+
+def _describe_limit(claim: concluded.FencingLimited) -> str:
+    setting = f"the cluster property {claim.name}" if claim.is_property else f"its parameter {claim.name}"
+    origin = f"the default of {setting}" if claim.default_s is None else f"set by {setting}"
+    default = f" (default: {claim.default_s:g} s)" if claim.default_s else ""
+    delay = f"; its parameter delay takes {claim.delay_s:g} s of that" if claim.delay_s else ""
+    return f"the device {claim.device} ran into a limit of {claim.seconds:g} s, {origin}{default}{delay}"
+
+
+def _describe_lack(claim: concluded.AttributeLacking, at: str) -> str:
+    pair = f"the attribute {claim.name}={claim.value}"
+    if claim.how == "wiped":
+        return f"{pair} of {claim.node} was transient (lifetime reboot), and was lost with its restart at {at}"
+    if claim.how == "misspelt":
+        return f"the node {claim.node} has {claim.other}={claim.value}, but the rule asks for the name {claim.name}"
+    transient = ", and only until its next restart (lifetime reboot)" * (claim.how == "transient on peer")
+    return f"unlike {claim.node}, {claim.other} has {pair}{transient}"
 
 
 def _describe_wait(claim: concluded.RecoveryWaited, began: float | None) -> str:

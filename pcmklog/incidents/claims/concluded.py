@@ -131,6 +131,28 @@ class RecoveryWaited(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class FencingLimited(Claim):
+    """The setting whose time a fencing used up; `default_s` is None if it is not set.  The agent waits `delay_s`."""
+
+    device: str
+    name: str
+    is_property: bool
+    seconds: float
+    default_s: float | None
+    delay_s: float = 0.0
+
+
+@dataclass(frozen=True, kw_only=True)
+class AttributeLacking(Claim):
+    """Why a node lacks an attribute; `other` is the peer that has it, or the name that the node has instead."""
+
+    name: str
+    how: Literal["wiped", "misspelt", "on peer", "transient on peer"]
+    value: str
+    other: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
 class UnitStoppedFirst(Claim):
     """In a shutdown, systemd stopped a unit before the cluster had stopped a resource.
 
@@ -543,7 +565,7 @@ class TookOverUnfenced(Claim):
 Circumstance = DeathUnnoticed | NoDeviceCouldFence | StartedOutside | StartedAtBoot | TookOverUnfenced
 """Conclusions that are told beside the findings and quotations of an incident; others may take their place."""
 Conclusion = (
-    WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited
+    WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited | FencingLimited | AttributeLacking
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
     | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
     | WentDownTogether

@@ -80,6 +80,7 @@ class Environment:
     facts: Mapping[str, str] = field(default_factory=dict)
     releases: Mapping[str, Bounds] = field(default_factory=dict)
     companions: tuple[str, ...] = ()
+    nodes: frozenset[str] = field(default=frozenset(), compare=False)  # all that the bundle names
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -137,7 +138,8 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     init = {"init": "sysv"} if releases.get("corosync", ANY_RELEASE)[1] < (2,) else {}
     companions = (("clvmd",) if has_clustered_lvm(store) else ()) if stack in CMAN else list_companion_units(store)
     known = {"companions": "unknown" if companions is None else "some" if companions else "none"}
-    return Environment({**tools.facts, **init, **known, **base.facts}, releases, companions or ())
+    nodes = frozenset(row.name for row in store.table("node"))
+    return Environment({**tools.facts, **init, **known, **base.facts}, releases, companions or (), nodes)
 
 
 def _detect_releases(store: Store, nodes: set[str | None], base: Environment) -> dict[str, Bounds]:

@@ -127,10 +127,12 @@ def fill_command(command: str, lookup: Lookup) -> str:
     return PLACEHOLDER.sub(fill, command)
 
 
-def describe_place(on: str, node: str | None) -> str:
-    """Return the words for where a command runs, such as `another node`, to follow the word "on"."""
+def describe_place(on: str, node: str | None, all_nodes: frozenset[str] = frozenset()) -> str:
+    """Return the words for where a command runs, to follow the word "on"; `node` may be a listing of several."""
     if on == "node":
         return node or "the affected node"
+    if on == "other" and len(all_nodes) > 1 and all_nodes <= {*re.split(r", | and ", node or "")}:
+        return "a host that is set up alike, if there is one"
     if on == "other":
         return f"a node other than {node}" if node else "another node"
     return PLACES.get(on, on)
@@ -201,7 +203,7 @@ class _Renderer:
         spelling, lookup = choice.spelling, self._bind(reference.arguments)
         commands = [f"{INDENT}{line}" for line in _render_commands(choice, lookup)]
         on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
-        place = describe_place(on, lookup("node"))
+        place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
             return
         warning = self._render_warning(spelling, lookup)

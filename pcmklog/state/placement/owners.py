@@ -14,6 +14,7 @@ from pcmklog.parsers.cib.model import Cib, Location, Node
 DRBD_PREFIX = "drbd-fence-by-handler"
 PING_AGENTS = ("ocf:pacemaker:ping", "ocf:pacemaker:pingd")
 PING_ATTRIBUTE = "pingd"  # pacemaker 2.1.7: agents/ocf/ping.in
+MEASURED = re.compile(r"(?:.*[-_])?ping.*|ethmonitor-.+")
 
 
 def is_drbd_fence(cib: Cib, location: Location) -> bool:
@@ -49,6 +50,16 @@ def list_connectivity_attributes(cib: Cib) -> set[str]:
         elif one.agent == "ocf:heartbeat:ethmonitor":
             names.add(one.parameters.text("name", f"ethmonitor-{one.parameters.text('interface')}"))
     return names
+
+
+def is_measured(cib: Cib, name: str) -> bool:
+    """Return whether an attribute is one of connectivity, also if the resource that would set it is missing."""
+    return name in list_connectivity_attributes(cib) or MEASURED.fullmatch(name) is not None
+
+
+def is_maintained(cib: Cib, name: str) -> bool:
+    """Return whether an attribute must not be set by hand."""
+    return is_measured(cib, name) or is_agent_attribute(cib, name)
 
 
 def is_agent_standby(node: Node) -> bool:

@@ -5,14 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from pcmklog.parsers.cib.model import Cib, Location
+from pcmklog.parsers.cib.model import Cib, Location, Values
 from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.membership import read_node_state
-from pcmklog.state.placement.owners import is_agent_attribute, is_agent_standby, is_drbd_fence
+from pcmklog.state.placement.owners import is_agent_attribute, is_agent_standby, is_drbd_fence, is_measured
 from pcmklog.state.placement.reasons import Reason
 
 SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
+MAX_PEERS = 2
 AGENT_ATTRIBUTE = (
     "Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
     "this value"
@@ -44,9 +45,14 @@ STEPS = {
 }
 
 
-def lift_step(reason: Reason, cib: Cib) -> str | None:
-    """Return a step of advice, without its number, that lifts a root reason; None if there is none to give."""
+def lift_step(reason: Reason, cib: Cib, former_value: str = "") -> str | None:
+    """Return a step of advice, without its number, that lifts a root reason; None if there is none to give.
+
+    `former_value` is that of an attribute that the node has lost.
+    """
     kind = "" if reason.after else reason.kind
+    if kind == "rule" and former_value:
+        return _give_attribute(reason, cib, [name for name in reason.attributes if name[:1] != "#"], former_value)
     if kind in LIFTERS and (step := LIFTERS[kind](reason, cib)):
         return step
     if kind not in STEPS:
@@ -109,20 +115,43 @@ def _lift_location(reason: Reason, cib: Cib) -> str:
     if fence := _find_drbd_fence(reason, cib):
         return _restore_current_copy(fence, node, cib)
     tested = [name for name in reason.attributes if not name.startswith("#")]
-    values = [each.attributes[tested[0]] for each in cib.nodes.values() if tested and tested[0] in each.attributes]
-    if tested and not (values and all(value.owner != "status" for value in values)):
-        return _write_step(
-            "Find out what should set the attribute, such as a ping resource, and why", "@show-attributes"
-        )
+    if any(is_measured(cib, name) for name in tested):
+        sentence = "Find out what should set the attribute, such as a ping resource, and why"
+        return _write_step(sentence, "@show-attributes")
     if any(is_agent_attribute(cib, name) for name in reason.attributes):
         return _write_step(AGENT_ATTRIBUTE, "@show-attributes")
     if tested:
-        sentence = "Give the node the attribute that the rule asks for"
-        value = _find_allowed_value(reason.subject, tested[0], cib) if len(tested) == 1 else ""
-        return _write_step(sentence, "@set-node-attribute", node=node, name=tested[0], value=value)
+        return _give_attribute(reason, cib, tested)
     return _write_step(
         "If the constraint is no longer wanted, remove it", "@remove-location", constraint=reason.subject
     )
+
+
+def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: str = "") -> str:
+    """Return the step that sets an attribute for good, also on the peers that would lose theirs at a restart."""
+    node = reason.node or ""
+    own = cib.nodes[node].attributes if node in cib.nodes else Values()
+    name = next((one for one in tested if one not in own), tested[0])
+    if name in own and own[name].owner == "status":  # it overrides a permanent one
+        return _write_step("Find out who gave the transient attribute this value, and why", "@show-attributes")
+    is_plain = len(tested) == 1 or name not in own
+    value = _find_required_value(reason.subject, name, cib) or former_value
+    value = (value or _find_allowed_value(reason.subject, name, cib)) * is_plain
+    sentence = "Give the node the attribute that the rule asks for"
+    steps = [_write_step(sentence, "@set-node-attribute", node=node, name=name, value=value)]
+    held = ((one.name, one.attributes[name]) for one in cib.nodes.values() if name in one.attributes)
+    for peer, found in [pair for pair in held if pair[1].owner == "status"][:MAX_PEERS]:
+        sentence = "Make it permanent on a node that would lose it at its next restart"
+        steps.append(_write_step(sentence, "@set-node-attribute", node=peer, name=name, value=found.value))
+    return "\n   ".join(steps)
+
+
+def _find_required_value(constraint: str, attribute: str, cib: Cib) -> str:
+    """Return the value of an attribute without which the rule of a constraint bans a node, if it names only one."""
+    rules = (one.rule for one in cib.locations if one.id == constraint and one.rule and one.score < 0)
+    tests = (one for rule in rules for one in rule.children if one.get("attribute") == attribute)
+    values = {one.get("value") for one in tests if one.get("operation") == "ne" and not one.get("value-source")}
+    return values.pop() if len(values) == 1 else ""
 
 
 def _find_allowed_value(constraint: str, attribute: str, cib: Cib) -> str:

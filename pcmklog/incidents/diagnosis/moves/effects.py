@@ -281,6 +281,11 @@ def _advise(
     elif entry == "undo-owner" and (remedy := _advise_chown(failure, suspect, targets)):
         yield remedy
         return
+    mount = next((one for one in failure.mounts if is_within(values["path"], one.directory)), None)
+    if entry == "undo-removed" and mount:
+        folder, name = posixpath.split(values["path"])
+        files = folder if is_within(folder, mount.directory) else mount.directory
+        entry, values = "undo-removed-shared", values | {"first": mount.resource, "word": name, "files": files}
     is_plural = len(targets) > 1 and values["path"] == effect.target
     remedy = make_remedy(entry, failure.finding, values | {"paths": listing(targets) if is_plural else values["path"]})
     step = remedy.step.replace("<below>", f" and all below {'them' if is_plural else 'it'}" * effect.is_recursive)

@@ -14,6 +14,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
+from pcmklog.incidents.diagnosis.moves.changes.attributes import find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
 from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
@@ -141,7 +142,11 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     )
     failed = _follow_failures(case, blockage, causes)
     lifts = _lift_reasons(case, blockage, causes, triggers, older)
-    return Link(tuple(claims), (*origins, *failed.questions), (*failed.remedies, *lifts, *loosen, *said.remedies))
+    lack = trace_lacking_attribute(store, cib, blockage, causes) if cib else Link()
+    remedies = (*failed.remedies, *lifts, *loosen, *said.remedies, *lack.remedies)
+    told = {one.evidence for one in lack.claims}
+    claims = [one for one in claims if not (isinstance(one, AttributeChanged) and one.evidence in told)]
+    return Link((*claims, *lack.claims), (*origins, *failed.questions), remedies)
 
 
 def _follow_failures(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
@@ -189,7 +194,8 @@ def _lift_reasons(
     if not blockage.is_present:
         causes, triggers = [one for one in causes if _is_still_configured(case, cib, one)], ()
     reasons = [*causes, *(one for one in triggers if not causes or one.kind in REVERSIBLE)]
-    steps = {step: reason for reason in reversed(reasons) if (step := lift_step(reason, cib))}
+    former = {one: found[0].new for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
+    steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
     liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
     can_undo = any(reason in triggers for _, reason in liftable)
     for step, reason in liftable:

@@ -3,6 +3,7 @@
 history.py  When it last worked, when it first failed, and whether it has worked since.
 values.py   The values of the CIB that were changed in between.
 hosts.py    The files, packages and passwords that were changed in between.
+attributes.py  The node attributes that a restart wiped, or that a node never had.
 
 A change is the cause if the error names it, or if it is the only one and nothing else explains the failure.
 """

@@ -45,7 +45,7 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         quote = next((text for one in reports if (text := one.quote or one.extra.get("reason"))), "")
         if (found := measure_wait(attempts)) is None:
             continue
-        from pcmklog.incidents.diagnosis.moves.fencing import unfenceable  # noqa: PLC0415 - only a failed fencing needs it
+        from pcmklog.incidents.diagnosis.moves.fencing import limits, unfenceable  # noqa: PLC0415 - seldom needed
 
         first, seconds = found
         began, ended = first.tried or first.wanted or 0.0, first.ended or 0.0
@@ -64,8 +64,9 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
             failing_since=_find_earlier_failure(case, device, began),
             **cite("logged", next(iter(first.events), None), first.ended),
         )
-        if missing := _find_missing_agent(case, claim, first):
-            return missing
+        devices = [device] if device else [one.id for one in usable]
+        if link := _find_missing_agent(case, claim, first) or limits.blame_time_limit(case, claim, first, devices):
+            return link
         if claim.failing_since and (changed := find_change_of_device(case, device, began)):
             return Link((claim, *changed.claims), remedies=changed.remedies)
         if device:

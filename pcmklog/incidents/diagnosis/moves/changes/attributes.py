@@ -1,0 +1,78 @@
+"""Why does a node lack the attribute that a rule tests?  A restart wiped it, it is misspelt, or only peers have it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from difflib import get_close_matches
+from typing import TYPE_CHECKING
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AttributeLacking
+from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
+from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.model import Line
+from pcmklog.rules.resources._blocked import ATTRIBUTE_SET
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.placement.owners import is_maintained
+from pcmklog.state.resources.blocked import Blockage
+from pcmklog.state.sequences.daemon_run import MCP
+from pcmklog.store import Row, Store
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.state.placement.explain import Reason
+
+NO_VALUE = (None, "", "(unset)", "(null)")
+MIN_LIKENESS = 0.75  # of a misspelt name
+
+
+def list_lacking(cib: Cib, reason: Reason) -> list[str]:
+    """Return the attributes that a rule tests, that its node lacks, and that no agent sets."""
+    node = cib.nodes.get(reason.node or "")
+    names = [name for name in reason.attributes if node and name not in node.attributes and name[:1] != "#"]
+    return [name for name in names if not is_maintained(cib, name)]
+
+
+def find_wiped_value(store: Store, cib: Cib, reason: Reason, at: float | None) -> tuple[Row, float] | None:
+    """Return the line that gave a node the transient attribute that it now lacks, and the later start of Pacemaker."""
+    names, node = list_lacking(cib, reason), reason.node or ""
+    run = find_last_run(store, node, MCP, at) if names and at is not None else None
+    if run is None or run.began is None:
+        return None
+    last = next(iter(store.rows(ATTRIBUTE_SET, names[:1], node, at)), None)
+    return (last, run.began) if last and last.ts < run.began and last.new not in NO_VALUE else None
+
+
+def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
+    """Return why the first node that is barred for the lack of an attribute does not have it."""
+    for reason in (one for one in reasons if list_lacking(cib, one)):
+        name, node = list_lacking(cib, reason)[0], cib.nodes[reason.node or ""]
+        if wiped := find_wiped_value(store, cib, reason, blockage.at):
+            row, restarted = wiped
+            support = cite("inferred", row.id, restarted, node.name)
+            claim = AttributeLacking(role="cause", name=name, how="wiped", value=row.new, **support)
+            typed = read_typed_commands(store, row.ts - REACTION_S, row.ts + SLACK_S, None)
+            words = ((one, {*WORD.findall(one.subject)}) for one in typed)
+            own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]
+            commands = (cite_activity(one, "cause", "inferred") for one in own[:1])
+            return Link((claim, *commands), remedies=(make_remedy("keep-attributes", name),))
+        holders = [one for one in cib.nodes.values() if name in one.attributes]
+        known = {other for one in holders for other in one.attributes}
+        others = {other.lower(): other for other in node.attributes if other not in known and other[:1] != "#"}
+        if alike := get_close_matches(name.lower(), others, 1, MIN_LIKENESS):
+            found, other = node.attributes[others[alike[0]]], others[alike[0]]
+        elif holders:
+            found, other = holders[0].attributes[name], holders[0].name
+        else:
+            continue
+        claim = AttributeLacking(
+            role="cause",
+            name=name,
+            how="misspelt" if alike else "transient on peer" if found.owner == "status" else "on peer",
+            value=found.value,
+            other=other,
+            **cite("inferred", Line(blockage.input.source, found.line or 1), node=node.name),
+        )
+        return Link((claim,), remedies=(make_remedy("keep-attributes", name),))
+    return Link()
