@@ -231,6 +231,6 @@ def test_only_rules_and_the_graph_of_causes_name_a_code(code):
 
 
 def test_the_engine_names_no_code():
-    modules = [*(ROOT / "pcmklog/incidents").glob("*.py"), *(ROOT / "pcmklog/rules/engine").glob("*.py")]
+    modules = [*(ROOT / "pcmklog/incidents").rglob("*.py"), *(ROOT / "pcmklog/rules/engine").glob("*.py")]
     examples = {"baseline.py"}  # its docstring shows a baseline file
     assert {path.name for path in modules if CODE.search(path.read_text("utf-8"))} == examples
