@@ -11,11 +11,17 @@ from pcmklog.state.config.values import HIDDEN
 from pcmklog.words import NOBODY, clock, day, duration, list_first, listing
 
 MAX_INTERFACES = 4
+MAX_FOLLOWERS = 4
 OWNER_STATES = {
     "not started": "had not started there yet; no order lets {resource} wait for it",
     "not running": "was not running; no order lets {resource} wait for it",
     "stopped": "was no longer running; no order stops {resource} before it",
     "elsewhere": "ran on another node; nothing keeps the two together",
+}
+ORDER_GAPS = {
+    "one-way": "the order {constraint} has symmetrical=false, so it holds only for their starts",
+    "optional": "the order {constraint} is not mandatory",
+    "missing": "the colocation {constraint} keeps them together, but no order stops one before the other",
 }
 DEVICE_VALUES = {
     "plug": "the device does not know that plug",
@@ -128,6 +134,14 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             when = f"at {at}" if at else "since its backup"
             edit = f"the token timeout in corosync.conf was lowered from {claim.old_ms} to {claim.new_ms} ms {when}"
             return f"{edit}, so a silence of {claim.effective_ms} ms lost a node; before, it took {claim.former_ms} ms"
+        case concluded.StoppedUnderUser():
+            gap = ORDER_GAPS[claim.gap].replace("{constraint}", claim.constraint)
+            return f"{claim.resource} was being stopped{on} while {claim.user}, which depends on it, still ran: {gap}"
+        case concluded.RestartedBehind():
+            was, it = ("was", "it comes") if len(claim.followers) == 1 else ("were", "they come")
+            tie = f"in the group {claim.group}" if claim.group else "by an order"
+            names = list_first(claim.followers, MAX_FOLLOWERS)
+            return f"{names} {was} restarted only because {it} after {claim.resource} {tie}"
         case concluded.StartHeldUp():
             wait = f"its Corosync starts only after {claim.unit}, which takes {duration(claim.seconds)}"
             return f"{claim.node} was late because at boot {wait} and had been running since {at}"

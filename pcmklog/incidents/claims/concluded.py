@@ -16,6 +16,7 @@ Suspect = Literal[
 ]
 """What may keep nodes apart; the first two stand for the releases of these products."""
 OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
+OrderGap = Literal["one-way", "optional", "missing"]
 DeviceValue = Literal["plug", "login", "address"]
 
 
@@ -63,6 +64,25 @@ class TokenLowered(Claim):
     new_ms: int
     former_ms: int
     effective_ms: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class StoppedUnderUser(Claim):
+    """The stop of a `resource` failed before its `user` had stopped; a `constraint` ties them, but not their stops."""
+
+    resource: str
+    user: str
+    gap: OrderGap
+    constraint: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class RestartedBehind(Claim):
+    """The `followers` of a failed `resource` in its `group`, or else by an order, were restarted with it."""
+
+    resource: str
+    followers: tuple[str, ...]
+    group: str
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -574,7 +594,7 @@ Conclusion = (
     | UnitStartedLate | FailedInShutdown
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused
-    | VotesFellShort | TokenLowered | StartHeldUp
+    | VotesFellShort | TokenLowered | StartHeldUp | StoppedUnderUser | RestartedBehind
     | ReleasesDiffer | ReleaseTooOld | NotRuledOut
     | LinkWasDown | WrongNodeFenced | Circumstance
 )  # fmt: skip

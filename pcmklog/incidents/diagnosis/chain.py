@@ -32,7 +32,7 @@ from pcmklog.incidents.diagnosis.moves import (
 from pcmklog.incidents.diagnosis.moves.fencing import sides, together, waits, wrong_node
 from pcmklog.incidents.diagnosis.moves.network import changes as network
 from pcmklog.incidents.diagnosis.moves.network import connections, dead_links, pings, tokens
-from pcmklog.incidents.diagnosis.moves.ordering import late_nodes
+from pcmklog.incidents.diagnosis.moves.ordering import constraints, late_nodes
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
 from pcmklog.model import Note, interrupted
 from pcmklog.rules.engine.detect import RULE
@@ -77,6 +77,8 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         owners.find_owner,
         changes.find_change_of_resource,
         agents.find_wrong_result,
+        constraints.find_early_stop,
+        constraints.find_restarted_followers,
     ),
     questions.WhyPlanned: (transitions.follow_transitions,),
     questions.WhyNoTakeover: (

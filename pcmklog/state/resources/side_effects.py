@@ -65,12 +65,12 @@ def find_side_effects(store: Store) -> list[SideEffect]:
         return []
     transitions = list_transitions(store)
     ends = [*(one.ts for one in transitions[1:]), inf]
-    planned = [(one, end) for one, end in zip(transitions, ends, strict=False) if any(map(_is_implied, one.moves))]
+    planned = [(one, end) for one, end in zip(transitions, ends, strict=False) if any(map(is_implied, one.moves))]
     found = (effect for one, end in planned[-MAX_EXAMINED:] for effect in _examine_transition(store, one, end))
     return list({effect.run: effect for effect in found}.values())
 
 
-def _is_implied(move: Move) -> bool:
+def is_implied(move: Move) -> bool:
     """Return whether a restart may follow from an order; old releases log no reason."""
     return move.action == "restart" and (not move.reason or move.reason.startswith(REQUIRED))
 
@@ -85,7 +85,7 @@ def _examine_transition(store: Store, transition: Transition, until: float) -> I
     }
     chosen = (find_input(store, transition.ts + SLACK_S) or find_input(store)) if ended else None
     cib = load_cib(store, chosen.source) if chosen else None
-    for node, plans in group_rows(filter(_is_implied, transition.moves), "source").items():
+    for node, plans in group_rows(filter(is_implied, transition.moves), "source").items():
         names = tuple(dict.fromkeys(strip_instance(plan.resource) for plan in plans))
         for plan in plans:
             name = strip_instance(plan.resource)
@@ -123,7 +123,7 @@ def _blame_order(cib: Cib, transition: Transition, restart: SideEffect) -> SideE
 
 def _blame_other_instance(transition: Transition, restart: SideEffect) -> SideEffect | None:
     """Return the restart of a clone's instance for another clone, if nothing else was to happen on its node."""
-    others = [move for move in transition.moves if not _is_implied(move)]
+    others = [move for move in transition.moves if not is_implied(move)]
     is_for_clone = restart.plan.resource != restart.run.resource and restart.plan.reason.endswith(" running")
     has_start = any(move.action == "start" and strip_instance(move.resource) != move.resource for move in others)
     if is_for_clone and has_start and not _touches_node(others, restart.run.node):

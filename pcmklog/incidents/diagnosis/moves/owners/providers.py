@@ -105,11 +105,11 @@ def _choose_order(cib: Cib, error: Error, provider: str, *, is_remote: bool) -> 
         return make_remedy("keep-in-place", finding, {"first": provider})
     if is_ordered_after(cib, provider, error.resource):
         return make_remedy("reverse-order", finding, {"first": provider})
-    first, then = (_name_in_constraint(cib, name) for name in (provider, error.resource))
+    first, then = (name_in_constraint(cib, name) for name in (provider, error.resource))
     return make_remedy("order-start" if is_remote else "order-resources", finding, {"first": first, "then": then})
 
 
-def _name_in_constraint(cib: Cib, name: str) -> str:
+def name_in_constraint(cib: Cib, name: str) -> str:
     """Return a resource or, as the tools demand, the clone or bundle around it."""
     return next((one.id for one in cib.ancestors(cib.resources[name]) if one.kind in ("clone", "bundle")), name)
 

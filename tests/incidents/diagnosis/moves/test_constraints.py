@@ -1,0 +1,41 @@
+"""An order that is too weak for a stop is named, and so is one that spreads a failure."""
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.incidents.diagnosis.moves.ordering.constraints import list_loose_ties
+from pcmklog.report.text.summary import render
+from tests.incidents.diagnosis.moves.scenes import FRONT, SHOP, VOLUME, read_cib
+from tests.support.paths import ROOT
+
+TOGETHER = "".join(
+    f'<rsc_colocation id="{name}-with" rsc="{name}" with-rsc="volume" score="INFINITY"/>' for name in ("front", "shop")
+)
+
+
+@pytest.mark.parametrize(
+    ("order", "gaps"),
+    [
+        ('first="volume" then="shop" symmetrical="false"', ["one-way"]),
+        ('first="volume" then="shop" kind="Optional"', ["optional"]),
+        ('first="volume" then="front"', ["missing"]),
+        ('first="volume" then="shop"', []),
+        ('first="shop" then="volume"', []),
+    ],
+)
+def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
+    cib = read_cib(VOLUME + FRONT + SHOP, f'{TOGETHER}<rsc_order id="order" {order}/>')
+    assert [tie.gap for tie in list_loose_ties(cib, "volume", ["front", "shop"])] == gaps
+
+
+@pytest.mark.parametrize(
+    ("bundle", "claim", "step"),
+    [
+        ("r8_03_order_not_symmetrical/dms", "docs-then-archive has symmetrical=false", 'symmetrical="true"'),
+        ("r8_09_exporter_in_group/orders", "only because it comes after metrics", "to the end of the group orders"),
+    ],
+)
+def test_the_structure_is_named_and_changed(bundle, claim, step):
+    screen = " ".join(render(analyze([ROOT / f"sample_logs/lab/{bundle}-logs.tar.xz"], page=False)).split())
+    assert claim in screen
+    assert step in screen
