@@ -101,6 +101,11 @@ MONITOR_GAPS = {
     "ignored": "The monitor of {resource} has on-fail=ignore, so the cluster does not restart it when it fails.",
     None: "the monitor of {resource} logged no failure: it may pass although the service is down, or not run.",
 }
+MISSING_DEVICE_VOTES = {
+    "stopped": "corosync-qdevice was stopped there at {at}, and had not been started again",
+    "not started": "corosync-qdevice was not started there with Corosync at {at}, nor later",
+    "no server": "corosync-qdevice there could not connect to its server, corosync-qnetd, last at {at}",
+}
 VOTE_SETTINGS = {
     "auto_tie_breaker": "has auto_tie_breaker, not two_node or a quorum device: only the half with {node} has quorum",
     "expected_votes": "sets expected_votes higher than the votes of its nodes",
@@ -127,6 +132,12 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
         case concluded.BothVotesNeeded():
             lacks = "without two_node or a quorum device"
             return f"the quorum needs both votes: corosync.conf lists only {listing(claim.nodes)}, {lacks}"
+        case concluded.DeviceVoteMissing():
+            why = MISSING_DEVICE_VOTES[claim.why].replace("{at}", at)
+            return f"{claim.node} lacked the vote of the quorum device: {why}"
+        case concluded.RingAddressGone():
+            now = f"; its address is now {claim.new}" if claim.new else ""
+            return f"{claim.node} no longer has {claim.address}, which corosync.conf gives as its ring address{now}"
         case concluded.VotesFellShort():
             why = VOTE_SETTINGS[claim.setting].replace("{node}", claim.favored)
             return f"the remaining votes were {claim.votes} of {claim.expected}, and corosync.conf {why}"

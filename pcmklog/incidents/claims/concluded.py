@@ -44,6 +44,13 @@ class BothVotesNeeded(Claim):
 
 
 @dataclass(frozen=True, kw_only=True)
+class DeviceVoteMissing(Claim):
+    """A node lacked the vote of its quorum device since `at`: the client did not run, or did not reach its server."""
+
+    why: Literal["stopped", "not started", "no server"]
+
+
+@dataclass(frozen=True, kw_only=True)
 class VotesFellShort(Claim):
     """The nodes that stayed had `votes` of the `expected`, and no quorum because of a `setting` of corosync.conf.
 
@@ -281,6 +288,14 @@ class AddressChanged(Claim):
     new: str
     old: str | None
     is_loopback: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class RingAddressGone(Claim):
+    """A node lacks the `address` that corosync.conf has for it; `new` is the one in its place, if that is known."""
+
+    address: str
+    new: str
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -596,6 +611,7 @@ Conclusion = (
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused
     | VotesFellShort | TokenLowered | StartHeldUp | StoppedUnderUser | RestartedBehind
     | ReleasesDiffer | ReleaseTooOld | NotRuledOut
+    | DeviceVoteMissing | RingAddressGone
     | LinkWasDown | WrongNodeFenced | Circumstance
 )  # fmt: skip
 

@@ -48,6 +48,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         owners.find_device_owner,
         commands.find_kill,
         commands.find_file_edit,
+        commands.find_named_property,
         statements.quote_program,
         effects.find_effect_on_daemon,
         changes.find_change_of_daemon,

@@ -24,6 +24,7 @@ releases the node stays a member without that daemon and cannot shut down.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator
 
@@ -34,6 +35,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 EPISODE = 30.0
+PROPERTY = re.compile(r"\b\w+-watchdog-timeout\b")
 PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
 
 
@@ -76,4 +78,5 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
         evidence=tuple(event.id for event in (*proofs, *(event for event in group if event not in proofs))),
         daemon=names[0],
         variant="watchdog-too-short" if "too short" in why else "no-sbd" if why else "",
+        extra={"property": named[0]} if (named := PROPERTY.search(why)) else {},
     )

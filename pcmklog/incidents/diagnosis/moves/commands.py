@@ -35,6 +35,7 @@ DAY_S = 86400.0  # how long before a failure an activity that touched its cause 
 SESSION_S = 120.0  # from the begin of a command to its effect, where that takes a while
 UPGRADE_S = 600.0  # from the change of a package to the failure of its program
 MAX_ACTIVITIES = 2
+PROPERTY_SET = "cib-bootstrap-options"  # the tools put it before the name of a property, to make its id
 PROGRAM_PACKAGE = frozenset({"common", "core", "daemon", "base"})  # beside its name, in the package that has a program
 OTHER_PACKAGE = re.compile(r"-(?:doc|dev|dbg|cli|man)\b")
 QUOTED_NAME = re.compile(r"""['"]([A-Za-z][\w.-]{5,})['"](?<!localhost.)""")  # an account, a module, a host
@@ -51,6 +52,17 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     is_trigger = question.began is not None and abs(question.began - change.ts) <= REACTION_S
     change = narrow_change(change, question.ids)
     return Link((cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred"),))
+
+
+def find_named_property(case: Case, question: WhyFound) -> Link | None:
+    """Ask who set the cluster property that a daemon named when it failed."""
+    finding = question.finding
+    if not finding.daemon or finding.severity not in ("critical", "error"):
+        return None
+    events = case.store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
+    names = {word for event in events for word in WORD.findall(event.text) if "-" in word}
+    ids = tuple(f"{PROPERTY_SET}-{name}" for name in sorted(names))
+    return Link(questions=(WhoSet(ids, finding.at, finding.at),)) if ids else None
 
 
 # ---------------------------------------------------------------------- processes, units and the cluster's own stop

@@ -12,17 +12,26 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
-from pcmklog.incidents.claims.concluded import ChangeLost, CutOff, FileDiffers, LoadedAtBoot, NotRuledOut, Suspect
-from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.claims.concluded import (
+    ChangeLost,
+    CutOff,
+    FileDiffers,
+    LoadedAtBoot,
+    NotRuledOut,
+    RingAddressGone,
+    Suspect,
+)
+from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.moves.differences import compare_startup
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyNotJoined
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
+from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.bound_addresses import list_bound_addresses
+from pcmklog.state.host.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.host.commands.runtime_changes import (
     FIREWALL_UNIT,
     LostChange,
@@ -34,16 +43,19 @@ from pcmklog.state.host.commands.runtime_changes import (
     load_settings,
     names_value,
 )
+from pcmklog.state.host.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.peer_files import FileLine, compare_peer_files, read_etc_files
 from pcmklog.state.membership.isolation import Isolation, find_isolation, find_last_membership
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
+from pcmklog.words import listing
 
 DEFAULT_PORT = 5405
 FIREWALLD_SERVICE = "high-availability"
 DROPS = re.compile(r"(?i)\b(?:drop|reject)\b")
 PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
 NETWORK_KINDS = ("address", "route", "mtu")
+NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
 SUSPECTS: tuple[Suspect, ...] = ("firewall", "address", "key", "encryption")
 
 # ---------------------------------------------------------------------- a node that does not join
@@ -61,6 +73,7 @@ def explain_isolation(case: Case, question: WhyNotJoined) -> Link | None:
     reboot = find_reboot(store, node, find_last_membership(store, node, isolation.since), isolation.since)
     links = [*_blame_lost_changes(store, reboot, ports, values)] if reboot else []
     links += _blame_files(store, node, reboot, ports, values)
+    links += _blame_lost_address(store, isolation)
     if link := next((one for one in links if one.has_role("cause")), next(iter(links), None)):
         role: Role = "cause" if link.has_role("cause") else "clue"
         return Link((*link.claims, _cite_isolation(isolation, role)), remedies=link.remedies)
@@ -78,6 +91,57 @@ def _cite_isolation(isolation: Isolation, role: Role) -> CutOff:
     return CutOff(
         role=role, peers=isolation.peers, **cite("inferred", isolation.event, isolation.since, isolation.node)
     )
+
+
+def _blame_lost_address(store: Store, isolation: Isolation) -> Iterator[Link]:
+    """Yield that a node lacks its ring address: proven by its list of addresses, or by both an edit and /etc/hosts."""
+    node = isolation.node
+    bound = [one for one in list_bound_addresses(store, node) if (one.run_began or one.ts) <= isolation.since + 1]
+    current = [one for one in bound if one.run_began == bound[-1].run_began]
+    if len(current) != 1:  # another link would have carried on
+        return
+    ring, inventory = current[0], find_inventory(store, node)
+    listed = {one.address for one in inventory.addresses or ()}
+    if ring.address in listed:
+        return
+    since = max((one.ts for one in bound if one is not ring), default=-inf)
+    commands = read_typed_commands(store, since, isolation.since, {node})
+    edit, new = next(
+        ((one, new) for one in commands if (new := find_new_address(one.subject, ring.address))), (None, "")
+    )
+    named = _find_renamed_address(store, node, inventory.hosts or ())
+    if not (listed or edit or named):
+        return
+    role: Role = "cause" if listed or named == new else "candidate"
+    support = cite("inferred", ring.proof, ring.ts, node)
+    claims: list[AnyClaim] = [RingAddressGone(role=role, address=ring.address, new=new or named, **support)]
+    claims += [cite_activity(edit, "cause" if role == "cause" else "before", "inferred")] if edit else []
+    files = _list_network_files(edit.subject) if edit else []
+    values = {"node": node, "old": ring.address, "new": new or named or "its present address"}
+    values |= {"key": f"ring{ring.link or 0}_addr", "place": listing(files) or "its network configuration"}
+    yield Link(tuple(claims), remedies=(make_remedy("align-ring-address", node, values),))
+
+
+def find_new_address(command: str, old: str) -> str:
+    """Return the address that a command puts in the place of another, in a file that may set up the network.
+
+    >>> [find_new_address(f"sed -i s/10.0.0.2/10.0.0.9/ /etc/{name}", "10.0.0.2") for name in ("netplan/a", "hosts")]
+    ['10.0.0.9', '']
+    """
+    found = re.search(rf"^sed .*\bs([/|#,]){re.escape(old)}\1([\da-f.:]+)\1", command.replace("\\", ""))
+    return found[2] if found and " -i" in command and _list_network_files(command) else ""
+
+
+def _list_network_files(command: str) -> list[str]:
+    return [word for word in command.split() if word.startswith("/etc/") and not word.startswith(NO_NETWORK_FILES)]
+
+
+def _find_renamed_address(store: Store, node: str, hosts: Sequence[HostsEntry]) -> str:
+    """Return the address of a node in /etc/hosts, if that has the ring addresses of its peers but not its own."""
+    rings = {one.name: one.addresses for file in read_files(store, "corosync.conf") for one in list_nodes(file)}
+    given = {one.name: one.address for one in reversed(hosts) if not is_loopback(one.address)}
+    differing = [name for name, addresses in rings.items() if given.get(name) not in addresses]
+    return given.get(node, "") if differing == [node] and len(rings) > 1 else ""
 
 
 def _blame_lost_changes(store: Store, reboot: Reboot, ports: Collection[int], values: dict[str, str]) -> Iterator[Link]:

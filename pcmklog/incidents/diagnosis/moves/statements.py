@@ -31,7 +31,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyPlanned,
 )
 from pcmklog.incidents.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
-from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments, list_named_things
+from pcmklog.incidents.diagnosis.reasons import Reason, classify_reason, extract_arguments, list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, name_subject
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
@@ -41,7 +41,7 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
-from pcmklog.state.host.logs.lines import LogLine
+from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.state.resources.failures import find_failures
@@ -65,6 +65,7 @@ PACEMAKER_FILES = "/var/lib/pacemaker/"
 DEMANDED_OWNER = re.compile(
     r"\bbe owned (?:and \w+ )?by (?:either )?(?:the )?(?:user \W?|(?=root\b))(?!that|who)([a-z_][\w-]*)"
 )
+SAME_ERROR_S = 5.0  # between what a program prints and what it writes to the system log
 NOT_JOINED = "not-joined"  # the variant of findings that say that a node stayed out, but not why
 UNPLANNED = ("monitor", "probe")  # operations that no decision of the scheduler explains
 
@@ -141,6 +142,7 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
     cause = lines[0].line
     finding, reason, found = subject.finding, classify_reason(cause.message), extract_arguments(cause.message)
     fixes, name = (reason.fixes, reason.name) if reason else ({}, None)
+    found |= {} if "name" in found else _find_name_nearby(case, cause, reason)
     known = next((fixes[key] for key in (*found, "") if key in fixes), "")
     steps = [known or get_step("who-stopped" if TERMINATED.search(cause.message) else "correct")]
     if name in OF_ACCESS and finding.daemon and found.get("path", "").startswith(PACEMAKER_FILES):
@@ -175,6 +177,16 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
     steps += [get_step("restart-pacemaker")] * is_given_up
     prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_given_up
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
+
+
+def _find_name_nearby(case: Case, cause: LogLine, reason: Reason | None) -> dict[str, str]:
+    """Return the name that the lines of the same class around a cause give, if they agree."""
+    if reason is None or "name" not in reason.fixes:
+        return {}
+    lines = read_lines(case.store, cause.node, cause.ts - SAME_ERROR_S, cause.ts + SAME_ERROR_S)
+    names = {extract_arguments(one.message).get("name", "") for one in lines if reason.pattern.search(one.message)}
+    names.discard("")
+    return {"name": names.pop()} if len(names) == 1 else {}
 
 
 def _is_timed_out_start(case: Case, finding: Finding) -> bool:

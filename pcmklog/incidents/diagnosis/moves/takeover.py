@@ -18,7 +18,12 @@ from pcmklog.incidents.diagnosis.moves.changes.attributes import find_wiped_valu
 from pcmklog.incidents.diagnosis.moves.installation import advise_installation
 from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
-from pcmklog.incidents.diagnosis.moves.votes import blame_pair, blame_retired_nodes, blame_vote_setting
+from pcmklog.incidents.diagnosis.moves.votes import (
+    blame_pair,
+    blame_quorum_device,
+    blame_retired_nodes,
+    blame_vote_setting,
+)
 from pcmklog.incidents.diagnosis.questions import (
     REACTION_S,
     Case,
@@ -338,6 +343,8 @@ def _explain_absent_nodes(case: Case) -> Link:
             return _blame_nodes(case, older[:MAX_NODES], stops[-1:], is_quorum=is_quorum)
         if is_quorum and (pair := blame_pair(case, recent) or blame_vote_setting(case, recent)):
             return replace(pair, questions=tuple(stops))
+        if is_quorum and (device := blame_quorum_device(case, recent, began)):
+            return replace(device, questions=(*stops, *device.questions))
     return Link()
 
 

@@ -5,17 +5,26 @@ from __future__ import annotations
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from functools import partial
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
-from pcmklog.incidents.claims.concluded import BothVotesNeeded, VoteOfRetiredNode, VotesFellShort, WaitsForAll
+from pcmklog.incidents.claims.concluded import (
+    BothVotesNeeded,
+    DeviceVoteMissing,
+    VoteOfRetiredNode,
+    VotesFellShort,
+    WaitsForAll,
+)
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
+from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
 from pcmklog.state.config.token_timeout import parse_number
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes, list_node_names
-from pcmklog.state.nodes.away import Away
+from pcmklog.state.nodes.away import Away, find_last_run
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
@@ -24,6 +33,11 @@ from pcmklog.words import listing
 PLAIN_QUORUM = ("quorum.provider", "quorum.expected_votes", "quorum.wait_for_all")
 MOVING_VOTES = ("quorum.device.", "quorum.last_man_standing", "quorum.allow_downscale", "quorum.votes")
 """Settings with which the votes do not follow from the nodelist."""
+QDEVICE = "corosync-qdevice"
+COROSYNC_UNIT = ("corosync.service", "Corosync Cluster Engine")
+CONNECT_FAILED = "qdevice.connect_failed"
+DEVICE_SIGNS = ("quorum.device_registered", "quorum.device_awaited", CONNECT_FAILED)
+MIN_DOWN_S = 10.0  # a client that was away for less may only have been restarting
 
 
 def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -109,6 +123,56 @@ def blame_vote_setting(case: Case, left: Sequence[Away]) -> Link | None:
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in left if one.is_lasting)
     remedy = make_remedy(entry, "nodelist", {"remaining": listing(nodes), "name": claim.setting})
     return Link((claim,), remedies=(*starts, remedy))
+
+
+def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | None:
+    """Return why the quorum device did not vote for a node that lost its quorum when others `left`."""
+    store, gone = case.store, {one.node for one in left}
+    file = next((one for one in read_files(store, "corosync.conf") if one.get("quorum.device.model")), None)
+    if file is None or not gone:
+        return None
+    if 2 * len(gone) > len(list_nodes(file)) and file.get("quorum.device.net.algorithm") != "lms":
+        return None  # its vote would not have sufficed
+    cited = store.known({proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}).values()
+    if any(one.kind.startswith("qdevice.") or one.fields.get("unit", "").startswith(QDEVICE) for one in cited):
+        return None  # the incident is about the device already
+    for node, states in sorted(group_intervals(store, "quorum").items()):
+        if node in gone or not any(row.value == "no" and abs(row.since - at) <= REACTION_S for row in states):
+            continue
+        changes = read_unit_changes(store, node, -inf, inf)
+        run = find_last_run(store, node, MESSAGING, at)
+        if run and run.began and not any(one.ts >= run.began - MIN_DOWN_S for one in changes):
+            changes = []  # what systemd logged is of an earlier run
+        signs = [one for one in store.events(*DEVICE_SIGNS, node=node) if one.ts is not None and one.ts <= at]
+        if claim := explain_missing_vote([one for one in changes if one.ts <= at], signs, at):
+            is_back = any(one.ts > at and one.action == "started" and _is_device(one) for one in changes)
+            entry = "reach-qnetd" if claim.why == "no server" else "keep-qdevice" if is_back else "start-qdevice"
+            stops = (WhoStopped(node, claim.at or at, "before"),) if claim.why == "stopped" else ()
+            return Link((claim,), stops, (make_remedy(entry, "quorum device", {"node": node}),))
+    return None
+
+
+def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], at: float) -> DeviceVoteMissing | None:
+    """Return why a node had no vote of the device, by its units and the `signs` of a running client up to a time.
+
+    The unit of the client requires that of Corosync: it stops with it, but does not start with it.
+    """
+    missing = partial(DeviceVoteMissing, role="cause")
+    own = next((one for one in reversed(changes) if _is_device(one)), None)
+    starts = (one for one in reversed(changes) if one.action == "starting" and one.name in COROSYNC_UNIT)
+    last = own or next(starts, None)
+    if signs and (last is None or (signs[-1].ts or 0.0) > last.ts):
+        sign, ages = signs[-1], [at - (one.ts or 0.0) for one in signs if one.kind == CONNECT_FAILED]
+        is_older = any(REACTION_S < age <= 3 * REACTION_S for age in ages)  # else one fault may have cut off both
+        is_failing = sign.kind == CONNECT_FAILED and ages[-1] <= REACTION_S and is_older
+        return missing(why="no server", **cite("inferred", sign.id, sign.ts, sign.node)) if is_failing else None
+    if last is None or last.ts > at - MIN_DOWN_S or (own and own.action not in ("stopped", "deactivated", "failed")):
+        return None
+    return missing(why="stopped" if own else "not started", **cite("inferred", last.proof, last.ts, last.node))
+
+
+def _is_device(change: UnitChange) -> bool:
+    return change.name.lower().replace(" ", "-").startswith(QDEVICE)
 
 
 def explain_votes(file: ConfigFile, gone: AbstractSet[str]) -> VotesFellShort | None:

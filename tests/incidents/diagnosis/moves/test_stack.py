@@ -1,0 +1,67 @@
+"""Faults of the cluster's own stack: a missing vote of the quorum device, a lost ring address, a refused property."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from pcmklog.incidents.diagnosis.moves.reboots import find_new_address
+from pcmklog.incidents.diagnosis.moves.votes import explain_missing_vote
+from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.diagnosis.stated import quotes_its_log
+from pcmklog.model import Finding
+from pcmklog.state.host.boots.units import UnitChange
+from tests.incidents.diagnosis.moves.scenes import PROOF
+
+DEVICE, COROSYNC, FAILED = "corosync-qdevice.service", "corosync.service", "qdevice.connect_failed"
+
+
+@pytest.mark.parametrize(
+    ("units", "signs", "why"),
+    [
+        ([(10, DEVICE, "stopped"), (20, COROSYNC, "starting")], [], "stopped"),
+        ([(10, DEVICE, "stopped"), (20, DEVICE, "started")], [], None),
+        ([(10, DEVICE, "stopped")], [(30, "quorum.device_awaited")], None),
+        ([(98, DEVICE, "stopped")], [], None),
+        ([(20, COROSYNC, "starting")], [], "not started"),
+        ([], [], None),
+        ([], [(50, FAILED), (95, FAILED)], "no server"),
+        ([], [(95, FAILED)], None),
+        ([], [(50, FAILED)], None),
+    ],
+)
+def test_why_the_quorum_device_did_not_vote(units, signs, why):
+    changes = [UnitChange(ts, "n1", unit, "", action, PROOF) for ts, unit, action in units]
+    claim = explain_missing_vote(
+        changes, [SimpleNamespace(id=1, node="n1", ts=ts, kind=kind) for ts, kind in signs], 100
+    )
+    assert (claim and claim.why) == why
+
+
+@pytest.mark.parametrize(
+    ("command", "new"),
+    [
+        (r"sed -i 's|192\.0\.2\.1|192.0.2.9|g' /etc/network/interfaces", "192.0.2.9"),
+        ("sed -i s/192.0.2.11/192.0.2.9/ /etc/network/interfaces", ""),
+        ("sed s/192.0.2.1/192.0.2.9/ /etc/network/interfaces", ""),
+        ("sed -i s/192.0.2.1/192.0.2.9/ /etc/corosync/corosync.conf", ""),
+    ],
+)
+def test_an_edit_renumbers_a_node(command, new):
+    assert find_new_address(command, "192.0.2.1") == new
+
+
+@pytest.mark.parametrize(("end", "is_quoted"), [(": the setting is one that cannot be used.", True), (".", False)])
+def test_a_finding_that_repeats_its_line_has_a_reason(end, is_quoted):
+    event = SimpleNamespace(text="Shutting down: the setting is one that cannot be used")
+    store = SimpleNamespace(known=lambda _: {1: event})
+    assert quotes_its_log(store, Finding("n1", f"A daemon exited{end}", evidence=(1,))) is is_quoted
+
+
+def test_an_expired_account_is_more_than_a_refused_login():
+    assert classify_reason("Your account has expired; su: Authentication failure").name == "expired account"
+    assert extract_arguments("pam_unix(su:account): account shop has expired (account expired)")["name"] == "shop"
+
+
+def test_only_a_file_that_the_guard_says_to_remove_is_removed():
+    assert "path" in classify_reason("You have to remove /srv/a.lock file to force start.").fixes
+    assert "path" not in classify_reason("It may not be safe to bootstrap; edit /srv/grastate.dat").fixes
