@@ -15,8 +15,8 @@ TRUTH = Truth(
     deciding_lines=["account has expired", "rateadm has expired"],
     false_texts=["timed out", "not installed", "wrong password"],
 )
-START = "su rateadm -c 'memcached -d -m 8 -t 1 -p 7400 -P /home/rateadm/rating.pid' || exit 1"
-STOP = 'kill "$(cat /home/rateadm/rating.pid)"; sleep 2'
+START = "su rateadm -c 'memcached -d -m 8 -t 1 -p 7400 -P ~rateadm/rating.pid' || exit 1"
+STOP = 'kill "$(cat ~rateadm/rating.pid)"; sleep 2'
 
 
 def run(cluster: Cluster) -> None:
