@@ -31,7 +31,6 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
-from pcmklog.incidents.diagnosis.stated import quotes_its_log
 from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, is_operation
 from pcmklog.incidents.diagnosis.ties import LOST_WITHIN_S
 from pcmklog.incidents.downtime import is_lasting
@@ -99,7 +98,7 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     claims += _list_circumstances(store, unexplained) if unexplained else ()
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
-    has_clue = has_clue or bool(unexplained and quotes_its_log(store, unexplained.finding))
+    has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     return Diagnosis(
         claims=tuple(sorted(_drop_repeats(claims), key=lambda claim: ORDER.index(claim.role))),

@@ -12,8 +12,6 @@ from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.store import Store
 
-QUOTED_CHARS = 30  # of the end of a message, by which a title is seen to repeat it
-
 
 def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim]:
     """Yield what a finding's rule says of it in a role, with the time and node of the line that proves it."""
@@ -27,10 +25,3 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim
             yield RuleStates(role=role, text=text, **cite("inferred", finding.evidence[0], finding.at, finding.node))
         elif event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
             yield RuleStates(role=role, text=text, **cite("inferred", event.id, event.ts, event.node))
-
-
-def quotes_its_log(store: Store, finding: Finding) -> bool:
-    """Return whether a finding gives a reason in the words of a program, so that the logs are not silent on it."""
-    events = store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
-    ends = (event.text.rstrip(".")[-QUOTED_CHARS:] for event in events)
-    return bool(finding.quote) or any(len(end) == QUOTED_CHARS and end in finding.title for end in ends)

@@ -70,10 +70,13 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
     )
     after = "Pacemaker shut down" if down else "it was not restarted"
     why = next((event.text for event in told if event.kind == "sbd.watchdog_refused"), "")
-    after += f": {why.removeprefix('Shutting down: ')}" if why else ""
+    quote = why.removeprefix("Shutting down: ")
+    lead = f"{listing(names)} on {node} exited at {clock(first)} with a fatal status; {after}"
     yield Finding(
         node,
-        f"{listing(names)} on {node} exited at {clock(first)} with a fatal status; {after}.",
+        f"{lead}: {quote}." if quote else f"{lead}.",
+        quote=quote,
+        lead=f"{lead}.",
         at=first,
         evidence=tuple(event.id for event in (*proofs, *(event for event in group if event not in proofs))),
         daemon=names[0],

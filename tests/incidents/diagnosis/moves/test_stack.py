@@ -4,13 +4,14 @@ from types import SimpleNamespace
 
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.incidents.diagnosis.moves.reboots import find_new_address
 from pcmklog.incidents.diagnosis.moves.votes import explain_missing_vote
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.diagnosis.stated import quotes_its_log
-from pcmklog.model import Finding
+from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.moves.scenes import PROOF
+from tests.support.paths import RULE_SAMPLES
 
 DEVICE, COROSYNC, FAILED = "corosync-qdevice.service", "corosync.service", "qdevice.connect_failed"
 
@@ -50,11 +51,10 @@ def test_an_edit_renumbers_a_node(command, new):
     assert find_new_address(command, "192.0.2.1") == new
 
 
-@pytest.mark.parametrize(("end", "is_quoted"), [(": the setting is one that cannot be used.", True), (".", False)])
-def test_a_finding_that_repeats_its_line_has_a_reason(end, is_quoted):
-    event = SimpleNamespace(text="Shutting down: the setting is one that cannot be used")
-    store = SimpleNamespace(known=lambda _: {1: event})
-    assert quotes_its_log(store, Finding("n1", f"A daemon exited{end}", evidence=(1,))) is is_quoted
+def test_the_logs_are_not_called_silent_where_a_daemon_gave_its_reason():
+    report = analyze([RULE_SAMPLES / "FRK210/bad-watchdog-too-short"])
+    assert "too short" in report["findings"][0]["quote"]
+    assert "do not show why" not in render(report, "text")
 
 
 def test_an_expired_account_is_more_than_a_refused_login():
