@@ -14,7 +14,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.host.commands.logged import read_commands
+from pcmklog.state.host.commands.logged import changes_cluster, read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, ShutdownRequests
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
@@ -155,8 +155,8 @@ def _is_answer(store: Store, node: str, began: float) -> bool:
 
 
 def records_commands(store: Store, node: str) -> bool:
-    """Return whether the logs of a node have a command with its user; otherwise a missing one says nothing."""
-    return any(one.node == node and one.user for one in read_commands(store))
+    """Return whether a node logs who changes the cluster; otherwise a missing command says nothing."""
+    return any(one.node == node and one.user and changes_cluster(one.text) for one in read_commands(store))
 
 
 def _list_shutdowns_during(store: Store, since: float, until: float) -> list[tuple[str, float]]:

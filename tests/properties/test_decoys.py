@@ -14,7 +14,7 @@ from tests.support.paths import SAMPLES, thin_out
 pytestmark = pytest.mark.slow
 
 FOLDERS = (one for one in SAMPLES.glob("rules/*/bad*") if any(SYSLOG.search(str(path)) for path in one.rglob("*")))
-LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 10)  # these have decoys of their own
+LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 40)  # these have decoys of their own
 BUNDLES = sorted((*FOLDERS, *LAB, *SAMPLES.glob("bundles/*.tar.*"), *SAMPLES.glob("stopped/*.tar.*")))
 
 

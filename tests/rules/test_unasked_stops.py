@@ -13,10 +13,11 @@ TYPED = "sudo:      ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/{}"
     [
         ("patcher[7]: restarting corosync.service", ["patcher stopped the cluster software on node1 at 10:10:02."]),
         (
-            TYPED.format("uptime"),
+            TYPED.format("pcs resource cleanup db"),
             ["Pacemaker was stopped on node1 at 10:10:02 with its services; no logged command asked for it."],
         ),
         (TYPED.format("systemctl stop pacemaker"), []),
+        (TYPED.format("uptime"), []),
         ("logrotate[7]: rotated pacemaker.log", []),
     ],
 )

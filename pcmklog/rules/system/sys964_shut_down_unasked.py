@@ -3,8 +3,8 @@
 ## What it finds
 An orderly shutdown of one machine while the rest of the cluster stayed up, without a logged command. It is an error if
 the node has not booted again when the logs end. It is a warning if a service was interrupted and the node is back,
-provided that its log records commands. On that condition, also a stop of Pacemaker alone after which a service stayed
-down, or during which all nodes were out.
+provided that its log records who changes the cluster. On that condition, also a stop of Pacemaker alone after which a
+service stayed down, or during which all nodes were out.
 
 ## Why it matters
 A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine down without leaving a command in its log.
