@@ -21,7 +21,7 @@ def check_node_names(setup: Setup) -> Traps:
     """Find the lines of /etc/hosts that give a loopback address to the name of a link."""
     store = setup.store
     file = "cluster.conf" if store.settings("cluster.conf") else "corosync.conf"
-    settings = store.settings(file) or setup.corosync.values()
+    settings = store.settings(file) or setup.corosync.file.values.values()
     links = [row for row in settings if RESOLVED[file].fullmatch(row.path)]
     names = {row.value.lower(): row for row in links if _parse_address(row.value) is None}
     if not names or len({row.value for row in links}) < 2:  # a single node needs no network

@@ -14,7 +14,9 @@ from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.checks.faults import Fault, find_faults
 from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fencing, read_devices
-from pcmklog.state.config.token_timeout import compute_token_ms, parse_number
+from pcmklog.state.config.config_files import parse_number
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.store import Row, Store
@@ -91,7 +93,7 @@ class Setup:
         *,
         at: float | None = None,
     ) -> None:
-        self.store, self.missed_orders = store, missed_orders
+        self.store, self.missed_orders, self.at = store, missed_orders, at
         self.findings = None if findings is None else [one for one in findings if not one.is_only_quoted]
         self.input = find_input(store, at) or find_input(store)
         self.placement = load_placement(store, self.input.source) if self.input else None
@@ -102,6 +104,16 @@ class Setup:
             # The DC writes this property, so the CIB has not been in use yet; sbd is taken to run then.
             properties = Values(self.cib.properties | {"have-watchdog": Value("true")})
             self.placement = explain(replace(self.cib, properties=properties))
+
+    def with_changes(self, cib: Cib | None = None, corosync: Mapping[str, str | None] = MappingProxyType({})) -> Setup:
+        """Return the setup with another CIB, and with other settings by their paths in corosync.conf.
+
+        None removes a setting or a section.  Without a corosync.conf in the bundle, its checks stay undecided.
+        """
+        changed = Setup(self.store, self.findings, self.missed_orders, at=self.at)
+        changed.placement = self.placement if cib is None else explain(cib)
+        changed.corosync_configs = [config.with_settings(corosync) for config in self.corosync_configs]
+        return changed
 
     # ------------------------------------------------------------------ CIB
 
@@ -139,7 +151,7 @@ class Setup:
         """The nodes that run Corosync."""
         if self.placement and (names := [n.name for n in self.cib.nodes.values() if n.kind == "cluster"]):
             return names
-        return [row.value for path, row in self.corosync.items() if re.fullmatch(r"nodelist\..*\.ring0_addr", path)]
+        return [entry.addresses[0] for entry in self.corosync.nodes if entry.addresses]
 
     @cached_property
     def node_names(self) -> list[str]:
@@ -192,27 +204,31 @@ class Setup:
     # ------------------------------------------------------------------ corosync.conf
 
     @cached_property
-    def corosync(self) -> Mapping[str, Row]:
-        """The settings of one node's corosync.conf; another check is about differences between the nodes."""
-        rows = self.store.settings("corosync.conf")
-        if not rows:
+    def corosync_configs(self) -> list[CorosyncConfig]:
+        return read_corosync_configs(self.store)
+
+    @property
+    def corosync(self) -> CorosyncConfig:
+        """One node's corosync.conf; another check is about differences between the nodes."""
+        if not self.corosync_configs:
             raise UndecidedError("corosync.conf is not in the bundle")
-        return {row.path: row for row in rows if row.source == rows[0].source}
+        return self.corosync_configs[0]
 
     def read_corosync(self, path: str, default: float) -> Number:
         """Return a number of corosync.conf."""
-        row = self.corosync.get(path)
+        row = self.corosync.file.values.get(path)
         value = parse_number(row)
         return Number(default) if value is None else Number(value, locate_row(row))
 
     @property
     def has_qdevice(self) -> bool:
-        return "quorum.device.model" in self.corosync
+        return self.corosync.has_device
 
     @cached_property
     def token_ms(self) -> Number:
         """The token timeout that follows from corosync.conf."""
-        return self.read_corosync("totem.token", 0)._replace(value=compute_token_ms(self.store, self.corosync))
+        token_ms = compute_token_ms(self.store, self.corosync.file.values)
+        return self.read_corosync("totem.token", 0)._replace(value=token_ms)
 
     # ------------------------------------------------------------------ sbd
 

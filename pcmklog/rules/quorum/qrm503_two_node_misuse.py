@@ -24,45 +24,35 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
-
-NODES = """
-select count(distinct path) as n from setting
-where source = ? and (path like 'nodelist.node[%].ring0_addr' or path like '%clusternode[%].name')
-  and path not like '%.fence.%' and path not like '%.method[%'
-"""
-VOTES = """
-select * from setting where source = ? and (path = 'quorum.expected_votes' or path like '%cman.expected_votes') limit 1
-"""
 
 
 @rule("QRM503", "two-node-misuse", "error", reads=("quorum.provider", "cman.started", "quorum.config_warned"))
 def two_node_misuse(store: Store) -> Iterator[Finding]:
     """Report `two_node` where it does not fit, in one finding with one reason for all files that set it."""
-    rows = [*store.settings("corosync.conf"), *store.settings("cluster.conf")]
-    named = (row for row in rows if row.path == "quorum.two_node" or row.path.endswith("cman.two_node"))
-    settings = [row for row in named if row.value in ("1", "yes", "on")]
-    reasons: dict[str, list[Row]] = {}
-    for row in settings:
-        for reason in _reasons(store, row):
-            reasons.setdefault(reason, []).append(row)
+    configs = [config for config in read_corosync_configs(store, with_cman=True) if config.is_on("two_node")]
+    reasons: dict[str, list[CorosyncConfig]] = {}
+    for config in configs:
+        for reason in _list_reasons(config):
+            reasons.setdefault(reason, []).append(config)
     warned = [
         event
         for event in store.events("quorum.config_warned", "cman.config_error")
         if "two_node" in event.text or "two-node option" in event.text
     ]
     if warned and not reasons:
-        reasons["votequorum reported that it does not fit"] = settings
-    for reason, rows in reasons.items():
-        votes = [votes for row in rows for votes in store.rows(VOTES, row.source)]
-        yield _finding(reason, rows, [*(Line(v.source, v.line) for v in votes), *(event.id for event in warned)])
-    if settings and not reasons:
+        reasons["votequorum reported that it does not fit"] = configs
+    for reason, unfit in reasons.items():
+        votes = filter(None, (config.locate_option("expected_votes") for config in unfit))
+        yield _finding(reason, unfit, [*votes, *(event.id for event in warned)])
+    if configs and not reasons:
         disabled = _disabled(store)
         if disabled:
             proof = [Line(row.source, row.line) for row in disabled]
-            yield _finding("fencing is disabled", settings, list(proof), "warning")
+            yield _finding("fencing is disabled", configs, list(proof), "warning")
 
 
 def _disabled(store: Store) -> list[Row]:
@@ -71,24 +61,24 @@ def _disabled(store: Store) -> list[Row]:
     return [] if any(is_on(row) for row in rows) else rows
 
 
-def _reasons(store: Store, row: Row) -> Iterator[str]:
-    counted = store.one(NODES, row.source)
-    nodes = counted.n if counted is not None else 0
-    if nodes not in (0, 2):
-        yield f"{nodes} nodes are configured"
-    votes = store.one(VOTES, row.source)
-    wanted = "1" if row.file == "cluster.conf" else "2"
-    if votes is not None and votes.value != wanted:
-        yield f"expected_votes is {votes.value}, not {wanted}"
+def _list_reasons(config: CorosyncConfig) -> Iterator[str]:
+    if len(config.nodes) not in (0, 2):
+        yield f"{len(config.nodes)} nodes are configured"
+    expected, wanted = config.read_option("expected_votes"), 1 if config.is_cman else 2
+    if expected not in (None, wanted):
+        yield f"expected_votes is {expected}, not {wanted}"
 
 
-def _finding(reason: str, rows: list[Row], more: list[int | Line], severity: str | None = None) -> Finding:
-    nodes = tuple(dict.fromkeys(row.node for row in rows if row.node is not None))
+def _finding(
+    reason: str, configs: list[CorosyncConfig], more: list[int | Line], severity: str | None = None
+) -> Finding:
+    nodes = tuple(dict.fromkeys(config.file.node for config in configs if config.file.node is not None))
+    lines = filter(None, (config.locate_option("two_node") for config in configs))
     where = f" on {listing(nodes)}" if nodes else ""
     return Finding(
         None,
         f"two_node is set{where} although {reason}.",
-        evidence=tuple(dict.fromkeys([*(Line(row.source, row.line) for row in rows), *more])),
+        evidence=tuple(dict.fromkeys([*lines, *more])),
         nodes=nodes,
         severity=severity,
     )

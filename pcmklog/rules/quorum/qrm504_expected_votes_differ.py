@@ -26,65 +26,54 @@ from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.store import Row, Store
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.store import Store
 from pcmklog.words import listing
-
-# What each file expects, and the votes of the nodes that it lists.
-FILES = """
-with used as (
-  select *, path like 'nodelist.node[%].ring0_addr' or (path like '%clusternode[%].name' and path not like '%.fence.%'
-      and path not like '%.method[%') as names_node,
-    path like 'nodelist.node[%].quorum_votes' or path like '%clusternode[%].votes' as gives_votes,
-    path = 'quorum.expected_votes' or path like '%cman.expected_votes' as expects
-  from setting where node is not null and file in ('corosync.conf', 'cluster.conf')
-)
-select node, source, coalesce(min(line) filter (expects), min(line) filter (names_node)) as line,
-  max(try_cast(value as integer)) filter (expects) as expected,
-  (count(*) filter (names_node)
-    + coalesce(sum(try_cast(value as integer) - 1) filter (gives_votes), 0))::integer as votes,
-  count(*) filter (names_node) as nodes,
-  coalesce(bool_or(path = 'quorum.two_node' or path like '%cman.two_node'), false) as two_node,
-  coalesce(bool_or(path = 'quorum.device.model' or path like 'cluster.quorumd%'), false) as device
-from used group by node, source
-order by node, source
-"""
 
 
 @rule("QRM504", "expected-votes-differ", "error", reads=("quorum.provider", "cman.started", "quorum.waiting_for_all"))
 def expected_votes_differ(store: Store) -> Iterator[Finding]:
     """Report expected votes that differ between the nodes' files, or from a file's own node list."""
-    settings = (*store.settings("corosync.conf"), *store.settings("cluster.conf"))
-    if not any(row.path.endswith(".expected_votes") for row in settings):
+    configs = [config for config in read_corosync_configs(store, with_cman=True) if config.file.node]
+    if all(config.read_option("expected_votes") is None for config in configs):
         return
-    rows = [row for row in store.rows(FILES) if row.expected is not None or (row.nodes and not row.device)]
-    if not any(row.expected is not None for row in rows):
+    by_votes: dict[int, list[CorosyncConfig]] = {}
+    for config in configs:
+        if (expected := _get_expected(config)) is not None:
+            by_votes.setdefault(expected, []).append(config)
+    configs = [config for config in configs if _get_expected(config) is not None]
+    if len(by_votes) > 1 and len(_list_owners(configs)) > 1:
+        told = "; ".join(f"{votes} on {listing(_list_owners(same))}" for votes, same in by_votes.items())
+        yield _finding(f"The nodes expect different numbers of votes: {told}.", configs)
         return
-    values: dict[int, list[Row]] = {}
-    for row in rows:
-        values.setdefault(row.expected if row.expected is not None else row.votes, []).append(row)
-    nodes = {row.node for row in rows}
-    if len(values) > 1 and len(nodes) > 1:
-        told = "; ".join(f"{value} on {listing(row.node for row in mine)}" for value, mine in values.items())
-        yield _finding(f"The nodes expect different numbers of votes: {told}.", rows)
-        return
-    wrong = [row for row in rows if row.expected not in (None, row.votes) and row.nodes and not row.two_node]
-    wrong = [row for row in wrong if not row.device]
-    if wrong:
-        one = wrong[0]
+    plain = (config for config in configs if config.nodes and not config.is_on("two_node") and not config.has_device)
+    if wrong := [config for config in plain if _get_expected(config) != config.node_votes]:
+        expected, total = _get_expected(wrong[0]) or 0, wrong[0].node_votes
         finding = _finding(
-            f"expected_votes is {one.expected} on {listing(row.node for row in wrong)}, but the configured nodes have "
-            f"{one.votes} votes.",
+            f"expected_votes is {expected} on {listing(_list_owners(wrong))}, but the configured nodes have "
+            f"{total} votes.",
             wrong,
-            None if one.expected > one.votes else "warning",
+            None if expected > total else "warning",
         )
-        yield replace(finding, variant="wrong-total", extra={"total": str(one.votes)})
+        yield replace(finding, variant="wrong-total", extra={"total": str(total)})
 
 
-def _finding(title: str, rows: list[Row], severity: str | None = None) -> Finding:
-    return Finding(
-        None,
-        title,
-        evidence=tuple(Line(row.source, row.line) for row in rows),
-        nodes=tuple(sorted({row.node for row in rows})),
-        severity=severity,
-    )
+def _get_expected(config: CorosyncConfig) -> int | None:
+    """Return the votes that a file states, or else those of its nodes if nothing else votes."""
+    stated = config.read_option("expected_votes")
+    return config.node_votes if stated is None and config.nodes and not config.has_device else stated
+
+
+def _locate_votes(config: CorosyncConfig) -> Line | None:
+    """Return the line of `expected_votes`, or else one of the first node."""
+    paths = (f"{entry.section}.{key}" for entry in config.nodes for key in ("ring0_addr", "name"))
+    return config.locate_option("expected_votes") or next(config.file.locate(*paths), None)
+
+
+def _list_owners(configs: list[CorosyncConfig]) -> tuple[str, ...]:
+    return tuple(sorted({config.file.node for config in configs if config.file.node}))
+
+
+def _finding(title: str, configs: list[CorosyncConfig], severity: str | None = None) -> Finding:
+    evidence = tuple(filter(None, map(_locate_votes, configs)))
+    return Finding(None, title, evidence=evidence, nodes=_list_owners(configs), severity=severity)

@@ -11,11 +11,12 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from pcmklog.database.rows import group_rows
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 
 SECTION = re.compile(r"^(.*\b(?:nodelist\.node|clusternodes\.clusternode)\[\d+\])\.([^.]+)$")
+MAX_DIGITS = 12
 
 
 class ConfigFile(NamedTuple):
@@ -30,6 +31,10 @@ class ConfigFile(NamedTuple):
         row = self.values.get(path)
         return row.value.strip() if row is not None else default
 
+    def read_number(self, path: str) -> int | None:
+        """Return the value of a setting if it is a whole number."""
+        return parse_number(self.values.get(path))
+
     def locate(self, *paths: str) -> Iterator[Line]:
         """Yield the lines of those of these settings that the file has."""
         for path in paths:
@@ -38,12 +43,14 @@ class ConfigFile(NamedTuple):
 
 
 class NodeEntry(NamedTuple):
-    """A node as a configuration names it: with its name, its id, its addresses and the line where it begins."""
+    """A node as a configuration names it: `lines` are those of its id, name and addresses, `section` is its path."""
 
     name: str
     nodeid: str
     addresses: tuple[str, ...]
     lines: tuple[Line, ...]
+    section: str
+    votes: int
 
 
 @once
@@ -85,10 +92,10 @@ def list_nodes(file: ConfigFile) -> list[NodeEntry]:
     for path, row in file.values.items():
         if match := SECTION.match(path):
             found.setdefault(match[1], {})[match[2]] = row
-    return [_make_entry(file, keys) for keys in found.values()]
+    return [_make_entry(file, section, keys) for section, keys in found.items()]
 
 
-def _make_entry(file: ConfigFile, keys: dict[str, Row]) -> NodeEntry:
+def _make_entry(file: ConfigFile, section: str, keys: dict[str, Row]) -> NodeEntry:
     name = keys["name"].value.strip() if "name" in keys else ""
     rings = [keys[key].value.strip() for key in sorted(keys) if re.fullmatch(r"ring\d+_addr", key)]
     shown = [keys[key] for key in ("nodeid", "name", *sorted(k for k in keys if k.startswith("ring"))) if key in keys]
@@ -97,6 +104,8 @@ def _make_entry(file: ConfigFile, keys: dict[str, Row]) -> NodeEntry:
         keys["nodeid"].value.strip() if "nodeid" in keys else "",
         tuple(rings),
         tuple(Line(file.source, row.line) for row in shown),
+        section,
+        coalesce(parse_number(keys.get("votes" if "clusternode" in section else "quorum_votes")), 1),
     )
 
 
@@ -106,6 +115,12 @@ def list_services(file: ConfigFile) -> Iterator[tuple[str, str, str]]:
         if re.fullmatch(r"service\[\d+\]\.name", path):
             section = path.removesuffix(".name")
             yield section, row.value.strip(), file.get(f"{section}.ver", "0")
+
+
+def parse_number(setting: Row | None) -> int | None:
+    """Return the value of a setting of Corosync if it is a whole number."""
+    value = setting.value.strip() if setting else ""
+    return int(value) if value.isascii() and value.isdigit() and len(value) <= MAX_DIGITS else None
 
 
 def is_address(text: str) -> bool:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pcmklog.state.config.config_files import parse_number
 from pcmklog.store import Row, Store
 from pcmklog.words import version_key
 
 DEFAULT_MS, DEFAULT_SINCE_3_1_MS = 1000, 3000
 COEFFICIENT_MS = 650  # is added for each node of the nodelist beyond two
-MAX_DIGITS = 12
 
 
 def find_token_ms(store: Store, node: str) -> int | None:
@@ -33,9 +33,3 @@ def compute_token_ms(store: Store, settings: Mapping[str, Row]) -> int:
     coefficient = parse_number(settings.get("totem.token_coefficient"))
     nodes = len({path.split(".")[1] for path in settings if path.startswith("nodelist.node[")})
     return token + max(0, nodes - 2) * (COEFFICIENT_MS if coefficient is None else coefficient)
-
-
-def parse_number(setting: Row | None) -> int | None:
-    """Return the value of a setting of Corosync if it is a whole number."""
-    value = setting.value if setting else ""
-    return int(value) if value.isascii() and value.isdigit() and len(value) <= MAX_DIGITS else None

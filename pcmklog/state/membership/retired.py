@@ -3,29 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
-from pcmklog.state.config.config_files import ConfigFile, read_files
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store, once
 
-LISTED = re.compile(r"nodelist\.node\[\d+\]\.name")
 REMOVAL = re.compile(
     r"^(?:crm_node\b.* (?:-R ?|--remove[= ])|crm (?:-\S+ )*node delete |pcs cluster node clear )([\w.-]+)"
 )
 
 
 class RetiredNode(NamedTuple):
-    """A node that Pacemaker no longer has; `line` is where the `file` of a remaining node still lists it."""
+    """A node that Pacemaker no longer has; `line` is where the `config` of a remaining node still lists it."""
 
     name: str
-    file: ConfigFile
+    config: CorosyncConfig
     remaining: tuple[str, ...]
     line: Line | None
     removal: Activity | None
@@ -34,8 +32,8 @@ class RetiredNode(NamedTuple):
 @once
 def find_retired_nodes(store: Store) -> dict[str, RetiredNode]:
     """Return the nodes that are out when the logs end, and were removed by a command or are not in the newest CIB."""
-    files = [one for one in read_files(store, "corosync.conf") if any(list_node_names(one))]
-    newest = find_input(store) if files else None
+    configs = [config for config in read_corosync_configs(store) if config.names]
+    newest = find_input(store) if configs else None
     cib = load_cib(store, newest.source) if newest else None
     known = {name for name, node in cib.nodes.items() if node.kind == "cluster"} if cib else set()
     last = {one.node: one for one in read_absences(store)}
@@ -48,24 +46,17 @@ def find_retired_nodes(store: Store) -> dict[str, RetiredNode]:
     }
     removals = {
         found[1]: one
-        for one in (read_administration(store) if files else ())
+        for one in (read_administration(store) if configs else ())
         if (found := REMOVAL.search(one.subject)) and one.ts >= gone.get(found[1], inf)
     }
-    file = next((one for one in files if one.node not in {*unknown, *removals}), None)
-    if file is None:
+    config = next((config for config in configs if config.file.node not in {*unknown, *removals}), None)
+    if config is None:
         return {}
-    listed = dict(list_node_names(file))
+    listed = config.names
     if not known <= listed.keys() | removals.keys():  # the two name their nodes differently
         return {}
     logged = {row.name for row in store.table("node") if row.has_logs}
     unseen = {name for name in listed if known and name not in {*known, *logged, *last}}
     names = unknown | unseen | removals.keys()
     remaining = tuple(name for name in listed if name not in names)
-    return {name: RetiredNode(name, file, remaining, listed.get(name), removals.get(name)) for name in sorted(names)}
-
-
-def list_node_names(file: ConfigFile) -> Iterator[tuple[str, Line]]:
-    """Yield the names in the nodelist of a corosync.conf, with their lines."""
-    return (
-        (file.get(path), Line(file.source, row.line)) for path, row in file.values.items() if LISTED.fullmatch(path)
-    )
+    return {name: RetiredNode(name, config, remaining, listed.get(name), removals.get(name)) for name in sorted(names)}

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import make_row
+from pcmklog.state.config.config_files import parse_number
+from pcmklog.state.config.corosync import CorosyncConfig, Quorum, count_majority, read_corosync_configs
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.store import Row, Store
 
 STEADY_S = 5.0  # seconds: what is shorter is a change under way
-FILES = {"corosync.conf": "%", "cluster.conf": "%", "cib.xml": "property.expected-quorum-votes"}
-NAMED = re.compile(r"(nodelist\.node|cluster\.clusternodes\.clusternode)\[.*\]\.name")
-VOTES = re.compile(r"(\.quorum_votes|clusternode\[.*\]\.votes)$")
-NUMBER = re.compile(r" *[-+]?[0-9]{1,9} *")
+MOVING_VOTES = ("last_man_standing", "auto_tie_breaker", "allow_downscale")
 
 
 class QuorumMismatch(NamedTuple):
@@ -33,29 +31,31 @@ class QuorumMismatch(NamedTuple):
 
 def check_quorum_votes(store: Store) -> tuple[list[QuorumMismatch], int, str]:
     """Return the mismatches, the number of intervals compared, and why there were none to compare."""
-    nodes = {node.name: _read_vote_settings(store, node) for node in store.table("node")}
+    stacks = {node.name: node.stack or "" for node in store.table("node")}
+    configs = {config.file.node: config for config in read_corosync_configs(store, with_cman=True)}
     found: list[QuorumMismatch] = []
     compared = 0
     lacks: set[str] = set()
     for interval in _list_steady_intervals(store):
-        node = nodes.get(interval.node)
-        expected, why = _count_expected_votes(node)
-        if node is None or expected is None:
-            lacks.add(why)
+        config, has_plugin = configs.get(interval.node), stacks.get(interval.node, "").startswith("plugin")
+        if interval.node not in stacks:
+            lacks.add("no configuration of the node")
             continue
-        votes = len(interval.members.split(", "))
-        needed = 1 if node.two_node else expected // 2 + 1
+        count = _count_plugin_votes(store, interval) if has_plugin else _count_votes(config, interval)
+        if isinstance(count, str):
+            lacks.add(count)
+            continue
         # wait_for_all holds quorum back, and a member without the plugin has no vote: then `no` contradicts nothing
-        waits = node.wait_for_all or node.two_node or (node.stack or "").startswith("plugin")
+        waits = has_plugin or (config and config.is_on("wait_for_all", "two_node"))
         compared += 1
-        if (interval.logged == "yes") != (votes >= needed) and not (interval.logged == "no" and waits):
+        if (interval.logged == "yes") != count.is_quorate and not (interval.logged == "no" and waits):
             found.append(
                 QuorumMismatch(
                     interval.node,
                     interval.logged,
-                    votes,
-                    max(expected, votes),
-                    needed,
+                    count.votes,
+                    count.expected,
+                    count.needed,
                     interval.ts,
                     interval.proof,
                     interval.members_proof,
@@ -64,20 +64,23 @@ def check_quorum_votes(store: Store) -> tuple[list[QuorumMismatch], int, str]:
     return found, compared, "; ".join(sorted(lacks)) or "no node logged quorum and members for the same time"
 
 
-def _count_expected_votes(node: Row | None) -> tuple[int | None, str]:
-    """Return the votes that the configuration of a node expects, or why they are not known."""
-    if node is None:
-        return None, "no configuration of the node"
-    if node.device:
-        return None, "a quorum device votes too, and its vote is not in every log"
-    if node.moving or node.weighted:
-        return None, "the configuration lets the votes change (last_man_standing, auto_tie_breaker or unequal votes)"
-    if node.stack and node.stack.startswith("plugin"):
-        return node.plugin, "no cib.xml with expected-quorum-votes"
-    expected = node.expected if node.expected is not None and not node.two_node else node.named
-    return (
-        expected or None
-    ), "no corosync.conf or cluster.conf with expected votes (collect /etc/corosync/corosync.conf)"
+def _count_votes(config: CorosyncConfig | None, interval: Row) -> Quorum | str:
+    """Return the count for the members of an interval, or why there is none."""
+    if config and config.has_device:
+        return "a quorum device votes too, and its vote is not in every log"
+    if config and (config.is_on(*MOVING_VOTES) or config.is_weighted):
+        return "the configuration lets the votes change (last_man_standing, auto_tie_breaker or unequal votes)"
+    if config and (config.names or (config.read_option("expected_votes") and not config.is_on("two_node"))):
+        return config.has_quorum(interval.members, were_all_up=False)
+    return "no corosync.conf or cluster.conf with expected votes (collect /etc/corosync/corosync.conf)"
+
+
+def _count_plugin_votes(store: Store, interval: Row) -> Quorum | str:
+    """Pacemaker's plugin counts by itself, and keeps the expected votes in the CIB."""
+    rows = store.settings("cib.xml", "property.expected-quorum-votes", interval.node)
+    if not rows or (expected := parse_number(rows[0])) is None:
+        return "no cib.xml with expected-quorum-votes"
+    return count_majority(len(interval.members), expected)
 
 
 def _list_steady_intervals(store: Store) -> Iterator[Row]:
@@ -91,30 +94,8 @@ def _list_steady_intervals(store: Store) -> Iterator[Row]:
                     yield make_row(
                         node=node,
                         logged=quorum.value,
-                        members=one.value,
+                        members=one.value.split(", "),
                         ts=ts,
                         proof=quorum.proof,
                         members_proof=one.proof,
                     )
-
-
-def _read_vote_settings(store: Store, node: Row) -> Row:
-    """Return what the files of a node say about votes; the first of each kind counts."""
-    kinds = (store.settings(file, pattern, node.name) for file, pattern in FILES.items())
-    rows = [row for own in kinds for row in own if row.source == own[0].source]
-    on = {row.path for row in rows if row.value == "1"}
-
-    def most(*paths: str) -> int | None:
-        return max((int(row.value) for row in rows if row.path in paths and NUMBER.fullmatch(row.value)), default=None)
-
-    return make_row(
-        stack=node.stack,
-        expected=most("quorum.expected_votes", "cluster.cman.expected_votes"),
-        named=sum(1 for row in rows if NAMED.fullmatch(row.path) and ".fence." not in row.path),
-        plugin=most(FILES["cib.xml"]),
-        two_node=on & {"quorum.two_node", "cluster.cman.two_node"},
-        wait_for_all="quorum.wait_for_all" in on,
-        device=any(row.path.startswith(("quorum.device.", "cluster.quorumd.")) for row in rows),
-        moving=on & {"quorum.last_man_standing", "quorum.auto_tie_breaker", "quorum.allow_downscale"},
-        weighted=any(VOTES.search(row.path) and row.value != "1" for row in rows),
-    )

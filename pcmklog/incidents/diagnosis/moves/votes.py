@@ -8,7 +8,7 @@ from functools import partial
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Support, cite
+from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import (
     BothVotesNeeded,
     DeviceVoteMissing,
@@ -20,19 +20,17 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.model import Event
-from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
-from pcmklog.state.config.token_timeout import parse_number
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes, list_node_names
+from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes
 from pcmklog.state.nodes.away import Away, find_last_run
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.words import listing
 
-PLAIN_QUORUM = ("quorum.provider", "quorum.expected_votes", "quorum.wait_for_all")
-MOVING_VOTES = ("quorum.device.", "quorum.last_man_standing", "quorum.allow_downscale", "quorum.votes")
-"""Settings with which the votes do not follow from the nodelist."""
+MOVING_VOTES = ("last_man_standing", "allow_downscale")
+"""Options with which the votes do not follow from the nodelist."""
 QDEVICE = "corosync-qdevice"
 COROSYNC_UNIT = ("corosync.service", "Corosync Cluster Engine")
 CONNECT_FAILED = "qdevice.connect_failed"
@@ -74,10 +72,10 @@ def blame_retired_nodes(retired: Sequence[RetiredNode], absent: Sequence[str]) -
             )
         )
         claims += [cite_activity(one.removal, "before", "inferred")] if one.removal else []
-    file, remaining = retired[0].file, retired[0].remaining
-    has_tie_breaker = any(path.startswith(("quorum.device.", "quorum.auto_tie_breaker")) for path in file.values)
+    config, remaining = retired[0].config, retired[0].remaining
+    has_tie_breaker = config.has_device or config.is_on("auto_tie_breaker")
     settings = ['put "two_node: 1" into its section quorum'] if len(remaining) == 2 and not has_tie_breaker else []
-    settings += ["remove expected_votes"] if file.get("quorum.expected_votes") else []
+    settings += ["remove expected_votes"] if config.read_option("expected_votes") else []
     values = {
         "retired": listing(one.name for one in retired),
         "remaining": listing(remaining),
@@ -89,35 +87,41 @@ def blame_retired_nodes(retired: Sequence[RetiredNode], absent: Sequence[str]) -
 
 def blame_pair(case: Case, left: Sequence[Away]) -> Link | None:
     """Return that a cluster of two cannot spare a node; after a shutdown, only if a service stopped for that."""
-    files = read_files(case.store, "corosync.conf")
+    configs = read_corosync_configs(case.store)
     stopped = [one for one in left if one.how == "stopped"]
-    if not files or len(stopped) > 1 or (stopped and not case.incident.outages):
+    if not configs or len(stopped) > 1 or (stopped and not case.incident.outages):
         return None
-    if not _may_change_votes(case):
+    if not all(map(_needs_both_votes, configs)) or not _may_change_votes(case):
         return None
-    for file in files:
-        settings = {path for path in file.values if path.startswith("quorum.") and file.get(path) != "0"}
-        is_plain = settings <= set(PLAIN_QUORUM) and file.get("quorum.expected_votes", "2") == "2"
-        is_weighted = any(path.endswith(".quorum_votes") and file.get(path) != "1" for path in file.values)
-        if not settings or not is_plain or is_weighted or len([*list_node_names(file)]) != 2:
-            return None
-    nodes = tuple(name for name, _ in list_node_names(files[0]))
-    support = cite("inferred", next(files[0].locate("quorum.provider"), None))
+    nodes = tuple(configs[0].names)
+    support = cite("inferred", configs[0].locate_option("provider"))
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in stopped if one.is_lasting)
     remedy = make_remedy("allow-one-of-two", "nodelist", {"remaining": listing(nodes)})
     return Link((BothVotesNeeded(role="cause", nodes=nodes, **support),), remedies=(*starts, remedy))
 
 
+def _needs_both_votes(config: CorosyncConfig) -> bool:
+    """Return whether a file has two nodes, and nothing but the majority decides that neither has quorum alone."""
+    if len(config.names) != 2 or not config.locate_option("provider") or not _has_fixed_votes(config):
+        return False
+    counts = (config.has_quorum([name]) for name in config.names)
+    return all(count.is_quorate is False and count.expected == 2 and not count.setting for count in counts)
+
+
+def _has_fixed_votes(config: CorosyncConfig) -> bool:
+    return not config.has_device and not config.is_on(*MOVING_VOTES)
+
+
 def blame_vote_setting(case: Case, left: Sequence[Away]) -> Link | None:
     """Return the setting without which the nodes that stayed could have kept the quorum, and their services."""
-    files = read_files(case.store, "corosync.conf")
-    if not files or not case.incident.outages or any(one.how not in ("stopped", "lost") for one in left):
+    configs = read_corosync_configs(case.store)
+    if not configs or not case.incident.outages or any(one.how not in ("stopped", "lost") for one in left):
         return None
     gone = {one.node for one in left}
-    file = next((one for one in files if one.node not in gone), files[0])
-    if (claim := explain_votes(file, gone)) is None or not _may_change_votes(case):
+    config = next((config for config in configs if config.file.node not in gone), configs[0])
+    if (claim := explain_votes(config, gone)) is None or not _may_change_votes(case):
         return None
-    nodes = [one.name for one in list_nodes(file)]
+    nodes = [node.name for node in config.nodes]
     entry = "replace-tie-breaker" if len(nodes) == 2 else "add-deciding-vote"
     entry = entry if claim.setting == "auto_tie_breaker" else "correct-votes"
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in left if one.is_lasting)
@@ -128,10 +132,10 @@ def blame_vote_setting(case: Case, left: Sequence[Away]) -> Link | None:
 def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | None:
     """Return why the quorum device did not vote for a node that lost its quorum when others `left`."""
     store, gone = case.store, {one.node for one in left}
-    file = next((one for one in read_files(store, "corosync.conf") if one.get("quorum.device.model")), None)
-    if file is None or not gone:
+    config = next((config for config in read_corosync_configs(store) if config.has_device), None)
+    if config is None or not gone:
         return None
-    if 2 * len(gone) > len(list_nodes(file)) and file.get("quorum.device.net.algorithm") != "lms":
+    if 2 * len(gone) > len(config.nodes) and config.file.get("quorum.device.net.algorithm") != "lms":
         return None  # its vote would not have sufficed
     cited = store.known({proof for one in case.findings for proof in one.evidence if isinstance(proof, int)}).values()
     if any(one.kind.startswith("qdevice.") or one.fields.get("unit", "").startswith(QDEVICE) for one in cited):
@@ -175,38 +179,24 @@ def _is_device(change: UnitChange) -> bool:
     return change.name.lower().replace(" ", "-").startswith(QDEVICE)
 
 
-def explain_votes(file: ConfigFile, gone: AbstractSet[str]) -> VotesFellShort | None:
-    """Return the setting of a file by which the votes do not suffice without some nodes.  Source: votequorum(5)."""
-    entries = list_nodes(file)
-    ids = {one.name: int(one.nodeid) for one in entries if one.nodeid.isdecimal()}
-    is_moving = any(path.startswith(MOVING_VOTES) and file.get(path) != "0" for path in file.values)
-    if is_moving or not gone or len(ids) != len(entries) or not gone < ids.keys():
+def explain_votes(config: CorosyncConfig, gone: AbstractSet[str]) -> VotesFellShort | None:
+    """Return the setting of a file by which the votes do not suffice without some nodes."""
+    names = {node.name for node in config.nodes}
+    if not _has_fixed_votes(config) or not gone or len(names) != len(config.nodes) or not gone < names:
         return None
-    paths = {path.removesuffix("nodeid"): file.get(path) for path in file.values if path.endswith("].nodeid")}
-    weights = {int(number): f"{section}quorum_votes" for section, number in paths.items() if number.isdecimal()}
-    stated = {name: parse_number(file.values.get(weights.get(number, ""))) for name, number in ids.items()}
-    votes = {name: 1 if count is None else count for name, count in stated.items()}
-    total, stayed = sum(votes.values()), sum(count for name, count in votes.items() if name not in gone)
-    expected = max(total, parse_number(file.values.get("quorum.expected_votes")) or 0)
-    if 2 * stayed > expected:
+    count = config.has_quorum(names - gone)
+    if count.is_quorate or count.setting is None or count.setting == "two_node":
         return None
-    shortfall = partial(VotesFellShort, role="cause", votes=stayed, expected=expected)
-
-    def locate(path: str) -> Support:
-        return cite("inferred", next(file.locate(path), None))
-
-    if 2 * stayed == expected and file.get("quorum.auto_tie_breaker") == "1":
-        choice = file.get("quorum.auto_tie_breaker_node", "lowest")
-        winner = str({"lowest": min(ids.values()), "highest": max(ids.values())}.get(choice, choice))
-        favored = next((name for name in gone if str(ids[name]) == winner), "")
-        support = locate("quorum.auto_tie_breaker")
-        return shortfall(setting="auto_tie_breaker", favored=favored, **support) if favored else None
-    if 2 * stayed > total:
-        return shortfall(setting="expected_votes", **locate("quorum.expected_votes"))
-    heaviest = max(sorted(gone), key=votes.__getitem__)
-    if expected == total and votes[heaviest] > 1 and 2 * len(gone) < len(ids):
-        return shortfall(setting="quorum_votes", favored=heaviest, **locate(weights[ids[heaviest]]))
-    return None
+    if count.setting == "auto_tie_breaker" and not count.favored:
+        return None
+    return VotesFellShort(
+        role="cause",
+        votes=count.votes,
+        expected=count.expected,
+        setting=count.setting,
+        favored=count.favored,
+        **cite("inferred", count.line),
+    )
 
 
 def _may_change_votes(case: Case) -> bool:

@@ -6,6 +6,7 @@ import pytest
 
 from pcmklog.incidents.diagnosis.moves.votes import blame_pair, explain_votes
 from pcmklog.state.config.config_files import ConfigFile
+from pcmklog.state.config.corosync import CorosyncConfig
 from pcmklog.state.nodes.away import Away
 from tests.incidents.diagnosis.moves.scenes import write_corosync_conf
 from tests.support.logs import loaded
@@ -55,5 +56,5 @@ def test_the_setting_that_cost_the_votes(count, settings, gone, blamed):
     for place in range(count):
         values |= {f"nodelist.node[{place}].name": f"n{place + 1}", f"nodelist.node[{place}].nodeid": str(place + 1)}
     file = ConfigFile(None, 1, {path: SimpleNamespace(value=value, line=1) for path, value in values.items()})
-    claim = explain_votes(file, gone)
+    claim = explain_votes(CorosyncConfig(file), gone)
     assert (claim and claim.setting) == blamed

@@ -12,8 +12,8 @@ from pcmklog.incidents.diagnosis.moves.network.changes import list_network_chang
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.model import Event, Line
-from pcmklog.state.config.config_files import ConfigFile, read_files
-from pcmklog.state.config.token_timeout import compute_token_ms, parse_number
+from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files
+from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.commands.effects import read_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution
