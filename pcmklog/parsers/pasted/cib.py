@@ -123,8 +123,12 @@ def describe_limit() -> str:
 
 
 def _goes_on(text: bytes) -> bool:
-    """Return whether a text ends within a CIB."""
-    return b'="' in text[-NEAR_BYTES * 32 :] and any(not last.is_closed for last in _list_documents(text)[-1:])
+    """Return whether a text ends within a CIB, and not in a log behind one that is cut."""
+    if not any(not last.is_closed for last in _list_documents(text)[-1:]):
+        return False
+    is_in_comment = text.rfind(b"<!--") > text.rfind(b"-->")
+    is_in_markup = text[text.rfind(b">") + 1 :].lstrip()[:1] in (b"", b"<")
+    return is_in_comment or is_in_markup or b'="' in text[-NEAR_BYTES * 32 :]
 
 
 def _find_part(text: bytes) -> CibText | None:
