@@ -1,5 +1,6 @@
 create view settings as
-select t.node, t.file as kind, t.path, t.value, s.path as file, t.line + s.first_line - 1 as line
+select t.node, replace(t.file, ' backup', '') as kind, t.path, t.value, s.path as file,
+  t.line + s.first_line - 1 as line
 from main.setting t join main.source s on s.id = t.source;
 
 comment on view settings is 'The values of all configuration and inventory files';

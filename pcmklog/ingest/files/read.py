@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import gc
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
+from io import BytesIO
+from itertools import islice
 from typing import IO, cast
 
 from pcmklog.bundle import LEFT_OUT, Bundle
@@ -24,6 +26,8 @@ from pcmklog.parsers.pasted import cib
 from pcmklog.store import Store
 
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log
+LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
+MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
 SCHEDULER_ATTRIBUTES = {
     "execution_date": re.compile(r' execution-date="(\d{9,10})"'),
@@ -79,6 +83,7 @@ def read_bundle(
             by_hand = bundle.kind == "logs"
             reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
             tick()
+        reader.read_linked_configs(bundle.links)
     reader.finish(bundle)
 
 
@@ -103,6 +108,7 @@ class _Reader:
         self.notes: list[Note] = []
         self.cibs = CibCollector(store)
         self.rows: dict[str, list[object]] = {}
+        self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
         self.digests: dict[str, int] = {}
         self.count = 0  # also the id of the source that is being read
         self.reason = ""  # why there may be no log
@@ -115,6 +121,15 @@ class _Reader:
         else:
             stream, note = self._extract(member, head)
             self._read_source(Source(member, stream, self.scanner, by_hand, alone), note)
+
+    def read_linked_configs(self, links: Mapping[str, str]) -> None:
+        """Read corosync.conf and cluster.conf again for each link to them: collectors link the files that are equal."""
+        linked = {path: target for path, target in links.items() if path.endswith(LINKED_CONFIGS)}
+        places = {path: place for place, path in enumerate(self.rows.get("path", ()))} if linked else {}
+        for path, target in islice(linked.items(), MAX_LINKED_CONFIGS):
+            if path not in places and (text := self.config_texts.get(target)):
+                mtime = cast("float | None", self.rows["mtime"][places[target]])
+                self.read(Member(path, len(text), mtime, BytesIO(text)))
 
     def _read_journal(self, member: Member, head: bytes) -> None:
         """Read a binary journal through journalctl, or list it as a binary file if that gives nothing."""
@@ -145,6 +160,8 @@ class _Reader:
         self.cibs.add(self.count, source)
         if configuration is not None:
             self._store_settings(configuration)
+            if _name_format(source, kind, configuration) in LINKED_CONFIGS and len(source.head) < HEAD_BYTES:
+                self.config_texts[source.path] = source.head
         match kind:
             case SourceKind.LOG | SourceKind.QUOTED_MESSAGES:
                 self._store_log(source, summary)

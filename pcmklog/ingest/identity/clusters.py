@@ -52,7 +52,8 @@ order by all
 """
 NAMES = """
 select coalesce(s.node, '') as node, value as name from setting s
-where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') and value <> '' order by source, line
+where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') and value <> ''
+  and file not like '% backup' order by source, line
 """
 FILES = "select node, path from source where node is not null order by id"
 

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
+from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.time.rotation import (
     YEARLESS,
     Rotation,
@@ -165,6 +166,7 @@ class NodeNames(NamedTuple):
 
 def attribute_sources(store: Store) -> None:
     """Fill `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
+    config_files = set_named_backups_aside(store)
     sources = sort_rows(store.table("source"), "id")
     asked = [row for row in store.rows(STATUS_HOSTS) if not _is_address(row.host)]
     ran = {row.source: row.host for row in asked}
@@ -191,6 +193,7 @@ def attribute_sources(store: Store) -> None:
     found = find_rotations(sources)
     store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
     store.execute("update setting set node = source.node from source where source.id = setting.source")
+    set_outranked_files_aside(store, config_files)
     store.execute(
         Query(
             "update config_error set node = source.node from source where source.id = config_error.source",

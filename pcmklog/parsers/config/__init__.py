@@ -17,6 +17,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pcmklog.model import ConfigParser, ConfigResult
+from pcmklog.parsers.config._text import COPY
 
 MARKS = (b"totem", b"/cluster")  # no configuration without one of them
 BEFORE = b"\n\t\r\v\f "
@@ -53,6 +54,11 @@ def _list_modules() -> list[str]:
 def _load_parsers(name: str) -> tuple[ConfigParser, ...]:
     module = importlib.import_module(f"{__name__}.{name}")
     return getattr(module, "PARSERS", (module,))
+
+
+def is_backup_name(name: str) -> bool:
+    """Return whether a file is named as the copies are that editors and packages leave."""
+    return COPY.search(name) is not None
 
 
 def load_parsers() -> tuple[ConfigParser, ...]:

@@ -151,7 +151,7 @@ class Setup:
         """The nodes that run Corosync."""
         if self.placement and (names := [n.name for n in self.cib.nodes.values() if n.kind == "cluster"]):
             return names
-        return [entry.addresses[0] for entry in self.corosync.nodes if entry.addresses]
+        return [(*entry.addresses, entry.name)[0] for entry in self.corosync.nodes if entry.addresses or entry.name]
 
     @cached_property
     def node_names(self) -> list[str]:

@@ -64,9 +64,11 @@ MOST_ECHOES = 4
 BROKEN = Query(
     requires="config_error",
     sql="""
+with backup as (select source from setting where file like '% backup')
 select c.source, c.node, c.line, c.line + s.first_line - 1 as shown, c.text, s.path, n.corosync
 from config_error c join source s on s.id = c.source left join node n on n.name = c.node
-where regexp_matches(s.path, '(corosync|openais|cluster)\\.conf|/(service|uidgid)\\.d/') and s.same_as is null
+where regexp_matches(s.path, '(corosync|openais|cluster)\\.conf|/(service|uidgid)\\.d/')
+  and c.source not in (from backup) and (s.same_as is null or s.same_as in (from backup))
 order by c.node nulls first, c.source, c.line
 """,
 )

@@ -59,7 +59,7 @@ select unnest(addresses) as address, name from node
 union all
 select a.value, n.value from setting a join setting n on n.source = a.source
   and n.path = regexp_replace(a.path, '\\.ring\\d+_addr$', '.name')
-where a.path like 'nodelist.node[%].ring%!_addr' escape '!'
+where a.file = 'corosync.conf' and a.path like 'nodelist.node[%].ring%!_addr' escape '!'
 """
 Secauth = dict[str, tuple[bool, tuple[Line, ...]]]
 OFF = ("off", "no", "0")

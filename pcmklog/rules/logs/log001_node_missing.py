@@ -35,7 +35,7 @@ where not has_logs and exists (select 1 from node where has_logs)  -- a configur
     join setting br on br.value = ar.value and br.path like 'nodelist.node[%].ring0_addr'
     join setting b on b.source = br.source and b.path = replace(br.path, '.ring0_addr', '.name') and b.value <> a.value
     join node l on l.name = b.value and l.has_logs
-    where a.value = n.name and a.path like 'nodelist.node[%].name')
+    where a.file = 'corosync.conf' and br.file = a.file and a.value = n.name and a.path like 'nodelist.node[%].name')
   and not exists (  -- whom pacemakerd calls a member while its node is alone is that node, under a former name
     select 1 from event e
     join state s on s.node = e.node and s.aspect = 'members' and s.value = e.node

@@ -34,7 +34,8 @@ from pcmklog.words import listing
 @rule("QRM504", "expected-votes-differ", "error", reads=("quorum.provider", "cman.started", "quorum.waiting_for_all"))
 def expected_votes_differ(store: Store) -> Iterator[Finding]:
     """Report expected votes that differ between the nodes' files, or from a file's own node list."""
-    configs = [config for config in read_corosync_configs(store, with_cman=True) if config.file.node]
+    configs = read_corosync_configs(store, with_cman=True)
+    configs = [config for config in configs if config.file.node] or configs
     if all(config.read_option("expected_votes") is None for config in configs):
         return
     by_votes: dict[int, list[CorosyncConfig]] = {}
@@ -49,9 +50,9 @@ def expected_votes_differ(store: Store) -> Iterator[Finding]:
     plain = (config for config in configs if config.nodes and not config.is_on("two_node") and not config.has_device)
     if wrong := [config for config in plain if _get_expected(config) != config.node_votes]:
         expected, total = _get_expected(wrong[0]) or 0, wrong[0].node_votes
+        where = f" on {listing(_list_owners(wrong))}" if wrong[0].file.node else ""
         finding = _finding(
-            f"expected_votes is {expected} on {listing(_list_owners(wrong))}, but the configured nodes have "
-            f"{total} votes.",
+            f"expected_votes is {expected}{where}, but the configured nodes have {total} votes.",
             wrong,
             None if expected > total else "warning",
         )

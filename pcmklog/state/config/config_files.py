@@ -1,7 +1,7 @@
 """Read the configuration files of the nodes side by side, for the rules that compare them.
 
-A node may have its file twice in a bundle (in `/etc` and in a crm_report); the fullest one counts, and a backup
-only if there is no other.  A file that belongs to no node is that of the whole cluster.
+A node may have its file twice in a bundle (in `/etc` and in a crm_report); the one with the most likely path counts,
+and then the fullest.  A file that belongs to no node is that of the whole cluster.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.ingest.identity.backups import rank_path
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 
@@ -68,22 +69,13 @@ def read_files(store: Store, kind: str) -> list[ConfigFile]:
 
 
 def _read_files(store: Store, kind: str) -> list[ConfigFile]:
-    paths = {source.id: f"/{source.path}" for source in store.table("source")}
+    paths = {source.id: source.path for source in store.table("source")}
     found = []
     for node, rows in group_rows(store.settings(kind), "node").items():
         copies = group_rows(rows, "source").values()
         best = max(copies, key=lambda own: (*rank_path(paths[own[0].source], kind), len(own)))
         found.append(ConfigFile(node, best[0].source, {row.path: row for row in best}))
     return found
-
-
-def rank_path(path: str, kind: str) -> tuple[bool, bool]:
-    """Return how likely a file is the one in force; a backup has another name.
-
-    >>> rank_path("/a/corosync.conf", "corosync.conf") > rank_path("/a/etc/corosync.conf.rpmsave", "corosync.conf")
-    True
-    """
-    return path.endswith(f"/{kind}"), "/etc/" in path
 
 
 def list_nodes(file: ConfigFile) -> list[NodeEntry]:

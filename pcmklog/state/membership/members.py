@@ -47,7 +47,7 @@ update snapshot_fact set node = m.name from member_name m where node in (m.nodei
 NODELIST_ADDRESSES = r"""
 select a.value as address, n.value as name from setting a join setting n on n.source = a.source
   and n.path = regexp_replace(a.path, '\.ring\d+_addr$', '.name')
-where a.path like 'nodelist.node[%].ring%!_addr' escape '!'
+where a.file = 'corosync.conf' and a.path like 'nodelist.node[%].ring%!_addr' escape '!'
 """
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 

@@ -11,6 +11,7 @@ from pcmklog.incidents.claims.concluded import TokenLowered
 from pcmklog.incidents.diagnosis.moves.network.changes import list_network_changes
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files
 from pcmklog.state.config.token_timeout import compute_token_ms
@@ -80,7 +81,7 @@ def _find_lowering(store: Store, file: ConfigFile, token_ms: int, before: float)
             old, new = TOKEN.search(text.old), TOKEN.search(text.new)
             if old and new and int(old[1]) > int(new[1]) == token_ms:
                 return Lowering(int(old[1]), edit.activity.proof, edit.ts)
-    for row in store.settings("corosync.conf", "totem.token"):
+    for row in store.settings(f"corosync.conf{BACKUP}", "totem.token"):
         if row.node == file.node and (old_ms := parse_number(row)) and old_ms > token_ms:
             return Lowering(old_ms, Line(row.source, row.line))
     return None
