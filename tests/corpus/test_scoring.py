@@ -60,6 +60,12 @@ def test_what_is_neither_expected_nor_allowed_is_unlisted_once_a_node():
     assert judge(report({**FINDING, "severity": "info"}), truth).unlisted == 0
 
 
+def test_a_case_without_labelled_codes_counts_for_no_precision():
+    truth = {"answer": "The disk was full.", "expect": [], "allow": []}
+    assert judge(report({**FINDING, "confidence": 0.95}), truth | {"healthy": False}) == Score()
+    assert judge(report(FINDING), truth | {"healthy": True}) == Score(wrong=1)
+
+
 @pytest.mark.parametrize(("barred", "count"), [("ORD101", 1), ("ORD101@a", 1), ("ORD101@b", 0)])
 def test_what_is_forbidden_is_a_mistake_where_it_is_forbidden(barred, count):
     assert judge(report({**FINDING, "severity": "info"}), {"forbid": [barred]}).forbidden == count

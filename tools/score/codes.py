@@ -15,7 +15,9 @@ The keys of expect.json:
   "parsed_lines"  at least so many lines are recognised
   "hosts"         these nodes are named
 
-A finding of warning or above that is neither expected nor allowed is unlisted.
+A finding of warning or above that is neither expected nor allowed is unlisted.  A case with an "answer" that
+expects and allows nothing has no labelled codes, and counts for no precision; if it is "healthy", such a finding is
+still wrong.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -54,14 +56,17 @@ def judge(truth: Json, report: Json) -> Judgement:
     listed = {code for wanted in expected for code in as_list(wanted["code"])}.union(truth.get("allow", []))
     forbidden = set(truth.get("forbid", []))
     alarms = [one for one in findings if one["severity"] in WARNING_OR_ABOVE]
+    unlisted = sorted({name_finding(one) for one in alarms if not _is_among(one, listed)})
+    is_labelled = bool(listed) or "answer" not in truth
+    false_alarms = [f"{name} on a healthy cluster" for name in unlisted if not is_labelled and truth.get("healthy")]
     return Judgement(
         expected=len(expected),
         found=sum(bool(found) for _, found in matches),
         proved=sum(any(_is_proved(wanted, one) for one in found) for wanted, found in matches),
-        unlisted=sorted({name_finding(one) for one in alarms if not _is_among(one, listed)}),
+        unlisted=unlisted if is_labelled else [],
         forbidden=sorted({name_finding(one) for one in findings if _is_among(one, forbidden)}),
         missed=[name_finding(wanted) for wanted, found in matches if not found],
-        wrong=[*_check_facts(truth, report)],
+        wrong=[*_check_facts(truth, report), *false_alarms],
     )
 
 
