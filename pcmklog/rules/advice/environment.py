@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from pcmklog.ingest.files.records import list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
+from pcmklog.rules.advice.changes import Edit, Forecast, forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
@@ -81,13 +83,15 @@ PACKAGING = {
 class Environment:
     """The facts and releases of a node that decide which commands advice shows.
 
-    A missing fact or release is not known. `companions` fill the placeholder of that name.
+    A missing fact or release is not known. `companions` fill the placeholder of that name. `forecast` tries
+    a change on the configuration of the bundle.
     """
 
     facts: Mapping[str, str] = field(default_factory=dict)
     releases: Mapping[str, Bounds] = field(default_factory=dict)
     companions: tuple[str, ...] = ()
     nodes: frozenset[str] = field(default=frozenset(), compare=False)  # all that the bundle names
+    forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -147,7 +151,8 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     companions = (("clvmd",) if has_clustered_lvm(store) else ()) if stack in CMAN else list_companion_units(store)
     known = {"companions": "unknown" if companions is None else "some" if companions else "none"}
     nodes = frozenset(row.name for row in store.table("node"))
-    return Environment({**tools.facts, **init, **known, **base.facts}, releases, companions or (), nodes)
+    facts = {**tools.facts, **init, **known, **base.facts}
+    return Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store))
 
 
 @once

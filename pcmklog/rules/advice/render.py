@@ -9,6 +9,10 @@ A step is a sentence, followed by commands on lines of their own:
 place.  The result has the spelling for the node in backticks, the place above it, and a warning where the table
 has one.  A step whose commands all do not exist on the node is left out.
 
+What a command changes in the configuration is tried first.  If a check would then fail, the step ends before the
+sentence of that command, and says why.  Where the sentence has the reader edit corosync.conf, the reference below it
+states that edit: `sets="quorum.two_node=1 quorum.auto_tie_breaker="`, where an empty value removes a setting.
+
 A command that is written out in backticks stays as it is, but for its placeholders, unless the table has the same
 spelling and another one for the node.  Below it, a line `With CMAN:`, `With Corosync 1.x:` or `On SysV:` introduces the
 command that takes its place there.
@@ -19,12 +23,14 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from itertools import count
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
+from itertools import count, pairwise
 from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
+from pcmklog.rules.advice.changes import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
@@ -63,6 +69,8 @@ class _Step:
     commands: list[str] = field(default_factory=list)
     command_lines: list[str] = field(default_factory=list)
     is_safe: bool = True
+    edits: list[Edit] = field(default_factory=list)
+    refusal: str = ""  # why the last command is not advised
 
 
 def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
@@ -169,6 +177,40 @@ def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
         yield from (f"`{fill_command(command, lookup)}`" for command in spelling.run)
 
 
+def _split_parts(lines: Sequence[str]) -> Iterator[Sequence[str]]:
+    """Yield the lines of a step in parts, each with its sentences and the commands below them."""
+    is_command = [COMMAND.fullmatch(line.strip()) is not None for line in lines]
+    starts = [at for at in range(1, len(lines)) if is_command[at - 1] and not is_command[at]]
+    return (lines[start:stop] for start, stop in pairwise((0, *starts, len(lines))))
+
+
+def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
+    """Yield what a command changes in the CIB, and what its sentence has the reader change in corosync.conf."""
+    for verb, *words in spelling.edits:
+        arguments = tuple(PLACEHOLDER.sub(lambda found: lookup(found[1]) or found[0], word) for word in words)
+        is_known = all(map(lookup, PLACEHOLDER.findall(" ".join(words))))
+        yield Edit(verb, arguments, is_known, (verb, words[0]) == ("set-parameter", "<fence device>"))
+    for path, _, value in (pair.partition("=") for pair in (lookup("sets") or "").split()):
+        yield Edit(SET_COROSYNC, (path, value))
+
+
+def _write_refusal(spelling: Spelling, edit: Edit, failure: str) -> str:
+    """Return the sentences that stand in the place of a command after which a check would fail."""
+    action = spelling.purpose[0].lower() + spelling.purpose[1:]
+    if edit.verb.startswith("set-"):
+        *owner, name, value = edit.arguments
+        action = (f"set {name}={value}" if value else f"remove {name}") + (f" for {owner[0]}" if owner else "")
+    return _flatten(
+        f"The usual fix is to {action}. Do not do that on this cluster until you have dealt with what would follow: "
+        f"{failure}"
+    )
+
+
+def _flatten(text: str) -> str:
+    """Return a sentence with names from a bundle so that none of them can pass for a command."""
+    return " ".join(text.replace("`", "'").split())
+
+
 class _Renderer:
     """Renders the steps of one advice."""
 
@@ -177,24 +219,47 @@ class _Renderer:
         self.lookup: Lookup = lookup or (lambda _: None)
         self.unnamed_node = "the node" if lookup else "<node>"
         self.notes: set[str] = set()
+        self.forecast = environment.forecast
 
     def render_step(self, text: str) -> AdviceStep | None:
         """Return a step; None if all its commands are missing on the node."""
         step = _Step()
-        for line in self._choose_by_stack(text.removesuffix("\n").split("\n")):
-            code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
-            if code.startswith("@"):
-                self._add_reference(step, parse_reference(code))
-            elif code:
-                self._add_literal(step, code, line[: line.index("`")])
-            else:
-                step.place = None
-                step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
-                step.lines.append(self._fill_text(line, self.lookup))
-        if not step.lines or (step.references and not step.available):
+        for part in _split_parts(self._choose_by_stack(text.removesuffix("\n").split("\n"))):
+            before = deepcopy(step) if step.lines else _Step()
+            for line in part:
+                self._add_line(step, line)
+            if step.refusal:
+                before.notes.append(f"{INDENT * bool(before.lines)}{step.refusal}")
+                step = replace(before, references=0)
+                break
+        if not (step.lines or step.notes) or (step.references and not step.available):
             return None
         text = "\n".join((*step.lines, *step.notes))
         return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=tuple(step.command_lines))
+
+    def _add_line(self, step: _Step, line: str) -> None:
+        code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
+        if code.startswith("@"):
+            self._add_reference(step, parse_reference(code))
+        elif code:
+            self._add_literal(step, code, line[: line.index("`")])
+        else:
+            step.place = None
+            step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
+            step.lines.append(self._fill_text(line, self.lookup))
+
+    def _try_edits(self, step: _Step, spelling: Spelling, lookup: Lookup) -> Forecast:
+        """Return what a command would do after the earlier ones of its step, and note in the step if it is refused."""
+        if spelling.is_free_form:
+            self.forecast = None
+        edits = [*_list_edits(spelling, lookup)]
+        if not edits or self.forecast is None:
+            return Forecast()
+        step.edits += edits
+        forecast = self.forecast(tuple(step.edits))
+        if forecast.failure and not step.refusal:
+            step.refusal = _write_refusal(spelling, edits[0], forecast.failure)
+        return forecast
 
     def _add_reference(self, step: _Step, reference: Reference) -> None:
         step.references += 1
@@ -208,6 +273,11 @@ class _Renderer:
         place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
             return
+        forecast = self._try_edits(step, spelling, lookup)
+        if forecast.caution and not spelling.precondition:
+            consequence, precondition = map(_flatten, forecast.caution)
+            spelling = replace(spelling, consequence=consequence, precondition=precondition)
+        step.notes += [note for text in forecast.additions if (note := INDENT + _flatten(text)) not in step.notes]
         warning = self._render_warning(spelling, lookup)
         _introduce(step, warning, place, self.environment.describe_undecided(spelling.when))
         step.lines += commands

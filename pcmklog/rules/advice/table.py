@@ -10,6 +10,9 @@ An entry of `commands/*.toml` has these keys:
     note           a sentence to show below the command, unless the reference has `note=no`
     on             where it runs: node (that of the finding), any, each, other, or a place in words
     run            the command, or a list of commands; `<name>` is an argument, see arguments.py
+    edits          what it changes in the CIB: lists of a key of EDITS (parsers/cib/edits.py) and its arguments.  They
+                   are tried on the bundle's configuration before the command is advised, see trial.py
+    is_free_form   true if only the reader knows what it adds to the CIB; later commands of the advice are not tried
     needs          conditions under which `run` exists
     source         where the spelling and the effect were read
     checked        run (on a live cluster), read (in its source), or no
@@ -22,7 +25,7 @@ with ranges of releases (`pacemaker = "1.1.23-1.1.24, 2.0.4-"`).
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from importlib.resources import files
@@ -51,6 +54,8 @@ class Spelling:
     precondition: str = ""
     consequence: str = ""
     note: str = ""
+    is_free_form: bool = False
+    edits: Sequence[Sequence[str]] = ()
 
     @property
     def is_drastic(self) -> bool:

@@ -129,6 +129,12 @@ def has_watchdog_fencing(cib: Cib) -> bool:
     return parse_duration_ms(cib.properties.text("stonith-watchdog-timeout").strip().removeprefix("-")) > 0
 
 
+def uses_unfencing(cib: Cib) -> bool:
+    """Return whether a resource provides or requires unfencing, which then all services require by default."""
+    values = (resource.meta.text(name) for resource in cib.resources.values() for name in ("provides", "requires"))
+    return cib.is_fencing_enabled and "unfencing" in values
+
+
 def name_agent(resource: Resource) -> str:
     """Return the agent of a resource without class and provider."""
     return resource.agent.rpartition(":")[2]

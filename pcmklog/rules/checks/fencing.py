@@ -38,11 +38,11 @@ def check_fence_targets(setup: Setup) -> Traps:
         return [_report_fault(one, is_remark=one.is_minor) for one in faults]
     if not setup.cib.is_fencing_enabled or not _has_device(setup):
         return None
-    if not (answers := _judge_nodes(setup)):
+    if not (answers := judge_nodes(setup)):
         if setup.cib.nodes:
             return None
         raise UndecidedError("the CIB lists no nodes")
-    traps = [_report_answer(setup, node, answer) for node, answer in answers.items() if answer.is_bad]
+    traps = [report_answer(setup, node, answer) for node, answer in answers.items() if answer.is_bad]
     if not traps and (unknown := [answer.text for answer in answers.values() if answer.outcome == "unknown"]):
         raise UndecidedError(unknown[0])
     named = {fault for answer in answers.values() for fault in answer.faults}
@@ -51,14 +51,15 @@ def check_fence_targets(setup: Setup) -> Traps:
     return traps + [_report_fault(one, is_remark=True) for one in others]
 
 
-def _judge_nodes(setup: Setup) -> dict[str, Answer]:
+def judge_nodes(setup: Setup) -> dict[str, Answer]:
     """Return the answer for each node that has a peer."""
     members = [node.name for node in setup.cib.nodes.values() if node.kind == "cluster"]
     targets = [node.name for node in setup.cib.nodes.values() if node.kind in ("cluster", "remote")]
     return {node: judge_fencing(setup, node, members) for node in targets if members not in ([], [node])}
 
 
-def _report_answer(setup: Setup, node: str, answer: Answer) -> Trap:
+def report_answer(setup: Setup, node: str, answer: Answer) -> Trap:
+    """Return the trap for a node that cannot be fenced."""
     lead = {"unsafe": f"{node} would count as fenced while it may still run: ", "blocked": f"{node} cannot be fenced: "}
     text = ("" if answer.cause == "unlisted" else lead.get(answer.outcome, f"If {node} is lost, ")) + f"{answer.text}."
     if answer.faults:
@@ -104,7 +105,7 @@ def check_fence_race(setup: Setup) -> Traps:
         return None
     if setup.cib.no_quorum_policy != "ignore" and (setup.has_qdevice or not is_two_node(setup)):
         return None
-    answers = _judge_nodes(setup)
+    answers = judge_nodes(setup)
     nodes = [node for node in setup.cluster_nodes if node in answers and not answers[node].is_bad]
     if len(nodes) != 2:
         return None

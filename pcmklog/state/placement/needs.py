@@ -45,6 +45,15 @@ def map_predecessors(cib: Cib) -> Graph:
     return earlier
 
 
+def map_successors(cib: Cib) -> Graph:
+    """Return for each primitive those that a group or an order puts directly after it."""
+    later: dict[str, set[str]] = {}
+    for name, earlier in map_predecessors(cib).items():
+        for first in earlier:
+            later.setdefault(first, set()).add(name)
+    return later
+
+
 def map_primaries(cib: Cib) -> Graph:
     """Return for each primitive those that a group or a colocation places it with directly."""
     primaries = _map_group_members(cib, "collocated")

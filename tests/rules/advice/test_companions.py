@@ -17,7 +17,7 @@ def advise(tmp_path, log, conf=None):
     if conf:
         (tmp_path / "corosync.conf").write_text(conf)
     environment = detect_environment(examine([tmp_path], select=["LOG"]).store)
-    steps = ("@start-cluster", "@start-all-nodes", "@restart-cluster")
+    steps = ("@start-cluster", "@start-all-nodes", "@restart-cluster", "@enable-cluster")
     return [render_advice(f"1. Do it:\n   {step}", environment, {"node": "n1"}.get) for step in steps]
 
 
@@ -36,7 +36,7 @@ def advise(tmp_path, log, conf=None):
 def test_systemd_is_given_all_units(tmp_path, line, conf, units):
     log = STARTED + (f"Nov 22 07:00:03 n1 {line}\n" if line else "")
     for advice in advise(tmp_path, log, conf):
-        assert advice.endswith(f"start {units}`")
+        assert advice.endswith((f"start {units}`", f"enable {units}`"))
 
 
 def test_where_the_bundle_does_not_tell_the_quorum_device_is_mentioned(tmp_path):

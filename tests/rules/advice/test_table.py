@@ -89,7 +89,7 @@ def test_a_reference_gives_only_arguments_that_its_command_takes():
         reference = parse_reference(line)
         command = COMMANDS[reference.name]
         taken = {name for one in (command.default, *command.variants) for name in PLACEHOLDER.findall(str(one.run))}
-        assert {*reference.arguments} <= {*taken, "on"}, line
+        assert {*reference.arguments} <= {*taken, "on", "sets"}, line
 
 
 @pytest.mark.slow

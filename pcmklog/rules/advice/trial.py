@@ -1,0 +1,91 @@
+"""Try a change of the configuration on our model of the cluster, before it is advised."""
+
+from __future__ import annotations
+
+from collections import Counter
+from functools import cached_property
+
+from pcmklog import packaged
+from pcmklog.parsers.cib.edits import apply_edits
+from pcmklog.rules.advice.changes import SET_COROSYNC, Caution, Edit, Forecast
+from pcmklog.rules.checks.fence_devices import uses_unfencing
+from pcmklog.rules.checks.regressions import Defects, list_defects
+from pcmklog.rules.checks.setup import Setup
+from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.store import Store, once
+from pcmklog.words import listing
+
+MIN_TRIALS, MAX_TRIED_CELLS = 4, 20_000
+"""Each kind of edit is tried so often, and beyond that until resources times nodes add up to so many."""
+MAX_NAMED = 4
+
+
+class Model:
+    """The newest configuration of a bundle, and what each change that was tried would do to it."""
+
+    def __init__(self, store: Store) -> None:
+        self._setup = Setup(store)
+        self._words = packaged.table("pcmklog.rules.advice", "trial.toml")
+        self._forecasts: dict[tuple[Edit, ...], Forecast] = {}
+        self._trials: Counter[str] = Counter()
+
+    def forecast(self, edits: tuple[Edit, ...]) -> Forecast:
+        """Return what follows from the edits of a step, of which the last is that of the command in question."""
+        if edits not in self._forecasts:
+            self._forecasts[edits] = self._compare(edits)._replace(caution=self._warn_of_restarts(edits[-1]))
+        return self._forecasts[edits]
+
+    @cached_property
+    def _defects(self) -> Defects:
+        return list_defects(self._setup)
+
+    def _compare(self, edits: tuple[Edit, ...]) -> Forecast:
+        if not all(edit.is_known for edit in edits):
+            return Forecast()
+        if not self._take_trial(edits[-1].verb):
+            return Forecast(additions=(self._words["untried"],))
+        if (changed := self._apply(edits)) is None:
+            return Forecast()
+        new = [(key[0], trap) for key, trap in list_defects(changed).items() if key not in self._defects]
+        completions = self._words["completion"]
+        failures = (trap.text for check, trap in new if check not in completions)
+        additions = (completions[check].format_map(trap.values) for check, trap in new if check in completions)
+        return Forecast(next(failures, ""), tuple(additions)[:MAX_NAMED])
+
+    def _take_trial(self, verb: str) -> bool:
+        """Count a trial, and return whether it is within the limit: each takes as long as the CIB is large."""
+        self._trials[verb] += 1
+        cells = len(self._setup.cib.resources) * len(self._setup.cib.nodes) if self._setup.placement else 0
+        return self._trials[verb] <= MIN_TRIALS or self._trials[verb] * cells <= MAX_TRIED_CELLS
+
+    def _apply(self, edits: tuple[Edit, ...]) -> Setup | None:
+        """Return the changed setup; None if the bundle lacks what is changed."""
+        settings = {edit.arguments[0]: edit.arguments[1] or None for edit in edits if edit.verb == SET_COROSYNC}
+        of_cib = [(edit.verb, *edit.arguments) for edit in edits if edit.verb != SET_COROSYNC]
+        cib = apply_edits(self._setup.cib, of_cib) if of_cib and self._setup.placement else None
+        return None if of_cib and cib is None else self._setup.with_changes(cib, settings)
+
+    def _warn_of_restarts(self, edit: Edit) -> Caution | None:
+        """Return the caution for a changed definition that restarts other services than its own."""
+        placement = self._setup.placement
+        if placement is None or edit.verb not in ("set-parameter", "modify"):
+            return None
+        cib, subject = placement.cib, edit.arguments[0]
+        owners = (
+            rsc for rsc in cib.resources.values() if subject in (op.id for op in rsc.operations if op.interval_ms)
+        )
+        resource = cib.resources.get(subject) or next(owners, None)
+        if (resource.is_fence_device if resource else edit.is_of_fence_device) and uses_unfencing(cib):
+            return Caution(**self._words["unfencing"])
+        later = collect_reachable(map_successors(cib), subject) if edit.verb == "set-parameter" else set()
+        up = [name for name, state in placement.resources.items() if name in later and state.running_on]
+        if subject not in up or len(up) == 1:
+            return None
+        up[MAX_NAMED:] = ["others"] * (len(up) > MAX_NAMED)
+        return Caution(**{key: text.format(resources=listing(up)) for key, text in self._words["dependents"].items()})
+
+
+@once
+def load_model(store: Store) -> Model:
+    """Return the model of a bundle's cluster."""
+    return Model(store)
