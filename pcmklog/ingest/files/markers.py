@@ -20,6 +20,7 @@ class Marker(IntFlag):
     COMMAND = 4
     STATUS = 8  # output of a command between the lines of a log
     CONFIG = 16  # configuration between them
+    RESET = 1024  # a run of NUL bytes
 
 
 ALL_MARKERS = Marker.SECRET | Marker.EDIT | Marker.COMMAND

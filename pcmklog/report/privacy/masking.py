@@ -19,27 +19,36 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, lru_cache, reduce
 from itertools import accumulate
+from typing import TYPE_CHECKING
 
 import ahocorasick_rs
 
-from pcmklog.report.privacy import encodings, patterns
+from pcmklog.report.privacy import encodings, patterns, stack_traces, unnamed
 from pcmklog.report.privacy.commands import PROGRAMS
 from pcmklog.report.privacy.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
 from pcmklog.report.privacy.web import COOKIES, WEB
 
-__all__ = ["HIDDEN", "Masker", "extract_secrets", "is_secret", "masked"]
+if TYPE_CHECKING:
+    from pcmklog.store import Store
+
+__all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "is_secret", "masked"]
 
 MAX_LAYERS = 6  # of encodings within each other
 COVERED = "*" * len(HIDDEN)
 SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
+CALL = re.compile(stack_traces.CALL)
 SETTING_PARTS = re.compile(r"[.\[\]]")
 
 
 class Masker:
-    """Masks secrets that are recognised by their context, and the values in `known` wherever they occur."""
+    """Masks secrets that are recognised by their context, and the values in `known` wherever they occur.
 
-    def __init__(self, known: Iterable[str] = ()) -> None:
+    The `store` is asked only about a text that has an edit, a line of a file or a change of the CIB.
+    """
+
+    def __init__(self, known: Iterable[str] = (), store: Store | None = None) -> None:
+        self._store = store
         values = frozenset(known)
         self._known = ValueMatcher(values) if values else None
         self.hide = lru_cache(4096)(self._hide)
@@ -58,9 +67,11 @@ class Masker:
 
     def _hide(self, text: str) -> str:
         low = fold_case(text)
-        if not _finder()[2].find_matches_as_indexes(low):  # as for most texts
-            return _hide_spans(text, self._known.find(low)) if self._known else text
-        return encodings.rewrite_audit_fields(text, lambda plain: _hide_spans(plain, _find_spans(plain, self._known)))
+        if not (_finder()[2].find_matches_as_indexes(low) or CALL.search(low)):  # as for most texts
+            return hide_spans(text, self._known.find(low)) if self._known else text
+        return encodings.rewrite_audit_fields(
+            text, lambda plain: hide_spans(plain, _find_spans(plain, self._known, self._store))
+        )
 
 
 masked = Masker().hide
@@ -85,6 +96,11 @@ def is_secret(name: str) -> bool:
     if not SETTING_HINT.search(name.lower()):
         return False
     return name.lower() == "totem.key" or any(map(_is_secret_part, SETTING_PARTS.split(name)))
+
+
+def _is_secret_parameter(name: str) -> bool:
+    """Return whether the value of an nvpair is hidden where this name stands beside it."""
+    return compile_pattern(patterns.NAMED).match(f'name="{name}"') is not None
 
 
 @lru_cache(1 << 14)
@@ -115,14 +131,15 @@ def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.DecodedText, ...]]]:
         yield text, layers
 
 
-def _find_spans(text: str, known: ValueMatcher | None) -> Iterator[tuple[int, int]]:
+def _find_spans(text: str, known: ValueMatcher | None, store: Store | None) -> Iterator[tuple[int, int]]:
     for plain, layers in _peel(text):
         by_place = ((span.begin, span.end) for span in _match_places(plain))
-        for span in (*by_place, *(known.find(fold_case(plain)) if known else ())):
+        by_default = unnamed.find_unnamed_values(plain, text, store, _is_secret_parameter)
+        for span in (*by_place, *by_default, *(known.find(fold_case(plain)) if known else ())):
             yield reduce(lambda inner, layer: layer.locate(*inner), layers, span)
 
 
-def _hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
+def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
     """Return the text with HIDDEN in place of the spans; those that overlap are one."""
     parts: list[str] = []
     done = 0
@@ -141,8 +158,9 @@ def _find_words(low: str) -> list[int]:
     if b"op-secure-params" in data:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
     found = [begin for _, begin, _ in _quick_finder().find_matches_as_indexes(data)]
+    found += (call.start() for call in CALL.finditer(low))
     if not low.isascii():
-        foreign = (word for word in patterns.IN_OTHER_LANGUAGES if not word.isascii() and word in low)
+        foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
         found += (each.start() for word in foreign for each in re.finditer(word, low))
     return found
 
@@ -158,7 +176,7 @@ PLACES = (*PROGRAMS, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
 @cache
 def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasick]:
     """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
-    others = ("value=", HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS)
+    others = ("value=", HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
     needing: dict[str, list[int]] = {word: [] for word in others}
     for number, (_, way) in enumerate(PLACES):
         for word in way.needs:

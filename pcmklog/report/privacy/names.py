@@ -24,8 +24,8 @@ union select node from event union select node from state union select node from
 union select node from operation
 union select node from snapshot union select dc from snapshot
 union select name from snapshot_fact where subject = 'node' union select node from snapshot_fact
-union select value from setting where file = 'corosync.conf' and path like 'nodelist.node[%].name'
-union select value from setting where file = 'cluster.conf' and path like '%clusternode[%].name'
+union select value from setting where file like 'corosync.conf%' and path like 'nodelist.node[%].name'
+union select value from setting where file like 'cluster.conf%' and path like '%clusternode[%].name'
 """
 HOSTS = """
 select host as name from foreign_host union select distinct host from raw_event union select host from source

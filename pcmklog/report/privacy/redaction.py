@@ -70,7 +70,7 @@ class Redaction:
             kind: {old.lower() for old in standins.known[kind]} for kind in ("node", "resource", "cluster", "user")
         }
         known |= self._map_node_ids(store, names.node_ids)
-        self.masker = Masker(collect_secrets(store))
+        self.masker = Masker(collect_secrets(store), store)
         self._names = WordReplacer(known, spelled=_match_case)
         domains = sorted(standins.known["domain"], key=len, reverse=True)
         ends = b"|".join(re.escape(domain.encode()) for domain in domains)

@@ -7,8 +7,9 @@ from dataclasses import fields, is_dataclass, replace
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
+from pcmklog.model import Evidence
 from pcmklog.report.privacy.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.masking import HIDDEN, Masker, is_secret
+from pcmklog.report.privacy.masking import HIDDEN, Masker, hide_spans, is_secret
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -23,8 +24,8 @@ class Redactor:
     """Masks the secrets of a bundle in texts, and in any structure that holds texts."""
 
     def __init__(self, store: Store, redaction: Redaction | None = None) -> None:
-        self._redaction = redaction
-        self._masker = redaction.masker if redaction else Masker(collect_secrets(store))
+        self._store, self._redaction = store, redaction
+        self._masker = redaction.masker if redaction else Masker(collect_secrets(store), store)
 
     def text(self, text: str) -> str:
         """The text without secrets."""
@@ -52,7 +53,7 @@ class Redactor:
             return self.text(told) if isinstance(told, str) else told
         if isinstance(told, dict):
             secret = VALUES if "file" in told and is_secret(str(told.get("path", ""))) else ()
-            clean = told
+            clean = told = self._hide_file_lines(told) if "text" in told or "marked" in told else told
             for key, value in told.items():
                 if (kind := type(value)) not in NO_TEXT:
                     shown = self._hidden(value) if key in secret else self.text(value) if kind is str else self(value)
@@ -63,11 +64,28 @@ class Redactor:
         if isinstance(told, list):
             return self._list(told)
         if isinstance(told, tuple):
-            values = [self(value) for value in told]
+            values = self(told._asdict()).values() if isinstance(told, Evidence) else [*map(self, told)]
             return told._make(values) if hasattr(told, "_make") else tuple(values)
         if is_dataclass(told) and not isinstance(told, type):
             return replace(told, **{each.name: self(getattr(told, each.name)) for each in fields(told) if each.init})
         return told
+
+    def _hide_file_lines(self, row: dict[str, Any]) -> dict[str, Any]:
+        """Hide the values in a line of evidence or an excerpt that is from another program's configuration."""
+        file, text = str(row.get("file")), str(row.get("text"))
+        if "etc/" not in file:
+            return row
+        from pcmklog.state.host import quoted_lines  # noqa: PLC0415 - few reports quote such a file
+
+        if (path := quoted_lines.name_foreign_file(self._store, file)) is None:
+            return row
+
+        def hide(line: str) -> str:
+            return hide_spans(line, quoted_lines.find_hidden_in_line(self._store, path, line))
+
+        if "marked" in row:
+            return row | {"lines": [*map(hide, row["lines"])]}
+        return row | {"text": hide(text)} if quoted_lines.has_line(self._store, path, text) else row
 
     def _list(self, told: list[Any]) -> list[Any]:
         kinds = {*map(type, told)} if len(told) > MANY else {object}

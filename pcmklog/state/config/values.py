@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from pcmklog.state.config.updates.edit import Edit
+from pcmklog.state.host.plain_values import is_plain_value
 
 Kind = Literal[
     "parameter",
@@ -96,9 +97,26 @@ def read_values(edit: Edit, nodes: Mapping[str, str]) -> Iterator[ValueChange]:
             continue
         name, operation = (label, "") if edit.tag == "nvpair" else (attribute, label)
         is_added = before is None and not is_gone and (edit.how == "added" or "id" in old)
-        if SECRET.search(name):
+        if SECRET.search(name) or (kind == "parameter" and _may_be_secret(edit, before, now)):
             before, now = (None if value is None else HIDDEN for value in (before, now))
         yield ValueChange(find_owner(edit, nodes), name, before, now, edit.id, is_meta, kind, operation, is_added)
+
+
+def is_named_by_id(element: str, parent: str) -> bool:
+    """Return whether the id of an nvpair is that of its set and a name, as the tools make it.
+
+    >>> [is_named_by_id(element, "db-params") for element in ("db-params-user", "db-params-2", "nv0")]
+    [True, False, False]
+    """
+    name = element.removeprefix(f"{parent}-")
+    return name != element and re.match(r"(?!(?:nv|nvpair|param|attr|p)[-_]?\d)[A-Za-z]", name) is not None
+
+
+def _may_be_secret(edit: Edit, *values: str | None) -> bool:
+    """Return whether nothing tells the name of a parameter, and a value of it is not plainly harmless."""
+    parent = edit.steps[-2][1] if len(edit.steps) > 1 else ""
+    is_named = "name" in edit.values or "name" in (edit.old or {}) or is_named_by_id(edit.id, parent)
+    return not is_named and not all(is_plain_value(value) for value in values if value)
 
 
 def name_element(edit: Edit) -> str:

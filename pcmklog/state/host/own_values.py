@@ -101,9 +101,13 @@ def list_own_values(text: str, source: Identity, target: Identity, path: str = "
     return [value for value in _drop_overlapping([*known, *_find_likely(text, source)]) if value not in listed]
 
 
-def differ_in_own_values(line: str, here: Identity, peer_line: str, there: Identity, path: str = "") -> bool:
-    """Return whether the lines of two nodes are the same but for what each has of its own."""
-    return _generalize_line(line, here, there, path) == _generalize_line(peer_line, there, here, path)
+def generalize_line(text: str, owner: Identity, other: Identity, path: str = "") -> tuple[str, ...]:
+    """Return the parts of a line, with the role of each own value in its place: the same on both nodes."""
+    roles, parts, done = {owner.node: "own", other.node: "peer's", "": "some"}, [], 0
+    for value in list_own_values(text, owner, other, path):
+        parts += [text[done : value.begin], f"{roles[value.node]} {value.kind}"]
+        done = value.end
+    return (*parts, text[done:])
 
 
 def identify_node(store: Store, node: str) -> Identity:
@@ -182,12 +186,3 @@ def _drop_overlapping(values: Sequence[OwnValue]) -> list[OwnValue]:
 
 def _is_list(text: str, first: OwnValue, second: OwnValue) -> bool:
     return first.node != second.node and LIST_GAP.fullmatch(text, first.end, second.begin) is not None
-
-
-def _generalize_line(text: str, owner: Identity, other: Identity, path: str) -> list[str]:
-    """Return the parts of a line, with the role of each own value in its place."""
-    roles, parts, done = {owner.node: "own", other.node: "peer's", "": "some"}, [], 0
-    for value in list_own_values(text, owner, other, path):
-        parts += [text[done : value.begin], f"{roles[value.node]} {value.kind}"]
-        done = value.end
-    return [*parts, text[done:]]

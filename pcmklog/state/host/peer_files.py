@@ -47,7 +47,7 @@ class FileDifference(NamedTuple):
 def compare_peer_files(store: Store, node: str | None) -> list[FileDifference]:
     """Return the differences by path; comments, blanks and the order of lines do not count.
 
-    Files of keys and passwords are left out.  Secrets in other files are hidden by the report, like those in logs.
+    Files of keys and passwords are left out.  The report hides the values of other files: see `quoted_lines`.
     """
     known = _get_cache(store)
     if node not in known:
@@ -67,7 +67,7 @@ def read_etc_files(store: Store, node: str | None, is_wanted: Callable[[str], bo
     wanted = [
         path for path in files if is_wanted(path) and not (SECRET_PATH.search(path) or MAY_BE_SECRET.search(path))
     ]
-    return {path: [*_read_lines(store, files[path]).values()] for path in wanted[:MAX_FILES]}
+    return {path: [*read_file_lines(store, files[path]).values()] for path in wanted[:MAX_FILES]}
 
 
 @once
@@ -93,7 +93,7 @@ def _list_differing_files(store: Store) -> list[tuple[str, dict[str | None, Row]
 
 
 def _compare(store: Store, path: str, own: Row, peers: Sequence[Row]) -> FileDifference:
-    here, others = _read_lines(store, own), [_read_lines(store, peer) for peer in peers]
+    here, others = read_file_lines(store, own), [read_file_lines(store, peer) for peer in peers]
     if any("PRIVATE KEY" in text for lines in (here, *others) for text in lines):
         here, others = {}, [{}]
     return FileDifference(
@@ -105,7 +105,8 @@ def _compare(store: Store, path: str, own: Row, peers: Sequence[Row]) -> FileDif
     )
 
 
-def _read_lines(store: Store, source: Row) -> dict[str, FileLine]:
+def read_file_lines(store: Store, source: Row) -> dict[str, FileLine]:
+    """Return the lines of a file by their text, without comments."""
     lines: dict[str, FileLine] = {}
     for number, raw in enumerate(store.raw_lines(source.id, 1, source.lines), 1):
         if (text := " ".join(raw.split())) and not text.startswith(COMMENTS):

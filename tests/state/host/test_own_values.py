@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.state.host.own_values import Identity, differ_in_own_values, list_own_values
+from pcmklog.state.host.own_values import Identity, generalize_line, list_own_values
 
 FLOATING = frozenset({"192.0.2.50"})
 OAK = Identity("oak", frozenset({"192.0.2.1", "2001:db8::1"}), frozenset({"db-1"}), FLOATING)
@@ -64,4 +64,4 @@ def test_an_entry_of_hosts_is_for_all_nodes_unless_it_is_loopback():
     ],
 )
 def test_lines_may_differ_in_own_values_alone(on_oak, on_elm, expected):
-    assert differ_in_own_values(on_oak, OAK, on_elm, ELM) == expected
+    assert (generalize_line(on_oak, OAK, ELM) == generalize_line(on_elm, ELM, OAK)) == expected

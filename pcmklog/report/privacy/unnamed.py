@@ -1,0 +1,78 @@
+"""Places where nothing says whether a value is secret: edits, lines of files, and parameters known only by an id."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.report.privacy import stack_traces
+from pcmklog.state.config.values import is_named_by_id
+from pcmklog.state.host.commands import written_texts
+from pcmklog.state.host.plain_values import Span, is_plain_value
+
+if TYPE_CHECKING:
+    from pcmklog.store import Store
+
+# ruff: noqa: PLC0415 - few bundles need what reads the store
+
+MARKS = (*written_texts.MARKS, *stack_traces.MARKS, "/etc/")
+"""A text in lower case with such a place has one of these, `value=` or `stack_traces.CALL`."""
+ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
+"""A command of our advice, which has to stay as it is."""
+CHANGED_PAIR = compile_lazily(
+    r"/instance_attributes\[@id='(?P<set>[^']{1,300})'\]/nvpair\[@id='(?P<id>[^']{1,300})'\]: +"
+    r"(?:@(?!value)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
+)
+NAMELESS_PAIR = compile_lazily(
+    r"""<nvpair (?P<set>)id=(?P<quote>\\?["']?)(?P<id>[\w.:-]+)(?P=quote)"""
+    r""" value=(?P=quote)(?P<value>[^<>"]+?)(?P=quote) ?/?>"""
+)
+
+
+def find_unnamed_values(
+    text: str, original: str, store: Store | None, is_secret: Callable[[str], bool]
+) -> Iterator[Span]:
+    """Yield the values in such places that are not plainly harmless.
+
+    `text` is the `original`, perhaps decoded.  `is_secret` judges the name of a parameter.
+    """
+    logged = ADVISED.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
+    low = logged.lower()
+    has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
+    if any(mark in low for mark in written_texts.MARKS) and not has_lost_escapes:
+        yield from written_texts.find_hidden_values(logged, partial(_is_public, store))
+    yield from stack_traces.find_trace_values(logged)
+    if "nvpair" in text and "/cib/status" not in text:
+        yield from _find_parameters(logged, store, is_secret)
+    if store and "/etc/" in text and " " in text:
+        from pcmklog.state.host.quoted_lines import find_hidden_in_quotes
+
+        yield from find_hidden_in_quotes(store, text)
+
+
+def _is_public(store: Store | None, value: str) -> bool:
+    if store is None:
+        return False
+    from pcmklog.state.host.named_values import is_public_value
+
+    return is_public_value(store, value)
+
+
+def _find_parameters(text: str, store: Store | None, is_secret: Callable[[str], bool]) -> Iterator[Span]:
+    for pair in (*CHANGED_PAIR.finditer(text), *NAMELESS_PAIR.finditer(text)):
+        if names := _list_names(store, pair["id"]):
+            is_hidden = any(map(is_secret, names))
+        else:
+            is_hidden = not (is_named_by_id(pair["id"], pair["set"]) or is_plain_value(pair["value"]))
+        if is_hidden and pair["value"].strip("*"):
+            yield pair.span("value")
+
+
+def _list_names(store: Store | None, element: str) -> set[str]:
+    if store is None:
+        return set()
+    from pcmklog.state.config.pair_names import map_pair_names
+
+    return map_pair_names(store).get(element, set())

@@ -1,0 +1,155 @@
+"""Find the texts that a command writes into a file or takes out of it, in any line or sentence that quotes it.
+
+    sed -i s/OLD/NEW/ FILE      sed -i '$ a TEXT' FILE      sed -i /TEXT/d FILE      perl -pi -e s/OLD/NEW/ FILE
+    echo TEXT >> FILE           printf TEXT | tee FILE      tee FILE <<< TEXT        cat > FILE <<EOF ... EOF
+    crudini --set FILE SECTION NAME VALUE, and other programs that set one value
+
+A log may have the command without its quotes, or cut, so it cannot be split as a shell would.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.plain_values import IsPublic, Span, classify_files, list_hidden_spans
+
+MARKS = (
+    *(f"sed{rest}" for rest in (" -", "#040", " s/", " s|", " s#", " '", ' "', " \\", '"', "'")),
+    *(
+        "perl",
+        "echo",
+        "printf",
+        "<<",
+        "crudini",
+        "augtool",
+        "postconf",
+        "lineinfile",
+        "yq ",
+        "config set",
+        "system set",
+    ),
+)
+"""A text in lower case that has such a command has one of these."""
+BLANK = r"(?:\s|#040)"
+PROGRAM = compile_lazily(
+    rf"(?<![\w.-])(?:(?P<script>sed|perl)|(?P<printer>echo|printf)(?:{BLANK}-[neE]+)*|(?P<reader>cat|tee)"
+    r"|crudini(?: --\w+)* --set (?P<file>\S+) \S+|augtool(?: -\w+)* set|postconf -e|yq(?: e| eval)? -i"
+    rf"|(?i:alter system set)|redis-cli(?: \S+){{0,8}}? (?i:config set)){BLANK}+"
+    r"|lineinfile (?:\S+ ){0,20}?line="
+)
+IN_PLACE = compile_lazily(rf"(?:^|{BLANK})(?:-[a-zA-Z0]{{0,5}}i|--in-place)|>|\|\s*(?:sudo )?tee")
+BETWEEN_STEPS = compile_lazily(rf"""(?:{BLANK}|[;{{}}'"\\]|--expression=|--?[a-zA-Z0][\w.=~-]*)*""")
+ADDRESS = compile_lazily(r"(?:\d+|\$|/(?P<text>(?:\\.|[^/\\])+)/I?)[,! ]*")
+PART = r"(?>(?:\\+.|#0[14]\d|(?!(?P=mark))[^\\])*)"
+SUBSTITUTION = compile_lazily(
+    rf"(?s)s(?P<mark>[^\w\s\\.-])(?P<old>{PART})(?:(?P=mark)(?P<new>{PART})(?:(?P=mark)\w*)?)?"
+)
+INSERTION = compile_lazily(rf"[aic](?:\\|{BLANK})*")
+DELETION = compile_lazily(r"[dp](?![\w./-])|\{")
+INSERTION_END = compile_lazily(r"""["']?(?: -e |(?: /[^\s"']+){1,9}["']?(?:$|[.;] | &&| \w+=)| \S+$|$)""")
+REDIRECTION = compile_lazily(
+    rf"""(?:(?<![\d=-])>>?|(?<=\w\d)>>?|\|{BLANK}*(?:sudo{BLANK})?(?:/\w+/(?:bin/)?)?(?:tee|sponge|dd|base64)(?:{BLANK}-[\w-]+)*)"""
+    rf"""{BLANK}*(?!&|/dev/null)(?P<file>[^\s;|&]+)"""
+)
+HERE_TEXT = compile_lazily(
+    r"""(?s)<<(?:<\s*(?P<word>\\?'[^']*|\\?"[^"]*|[^>|]+)"""
+    r"""|-? ?\\?["']?(?P<end>\w+).{0,200}?(?:\n|#012|\\n)(?P<lines>.*?)(?:(?:\n|#012|\\n)(?P=end)|$))"""
+)
+SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path)=|&&|[.;] ).)*")
+FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
+LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")
+MAX_COMMAND_CHARS = 4000
+
+
+class WrittenText(NamedTuple):
+    """Where a command has a text; `counterpart` is the other side of a substitution."""
+
+    span: Span
+    counterpart: str = ""
+
+
+class FileEdit(NamedTuple):
+    """The texts of one command, and the files that it names."""
+
+    texts: list[WrittenText]
+    files: list[str]
+
+
+def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
+    """Yield where the edits in a text have values that are not shown."""
+    done = 0
+    while program := PROGRAM.search(text, done):
+        done = program.end()
+        rest = text[done : done + MAX_COMMAND_CHARS]
+        if program["script"]:
+            edit = _parse_script(rest)
+        elif program["printer"]:
+            edit = _parse_printed(rest)
+        elif program["reader"]:
+            edit = _parse_here_text(rest)
+        else:
+            edit = FileEdit([WrittenText((0, _skip(SETTING, rest, 0)))], [program["file"] or ""])
+        secrecy = classify_files(path.strip(".,'\"") for path in edit.files)
+        for written in edit.texts:
+            for line in (found for found in LINE.finditer(rest, *written.span) if found["line"]):
+                spans = list_hidden_spans(line[0], secrecy, is_public, written.counterpart)
+                yield from ((done + line.start() + begin, done + line.start() + end) for begin, end in spans)
+        done += max((written.span[1] for written in edit.texts), default=0)
+
+
+def _parse_script(rest: str) -> FileEdit:
+    texts: list[WrittenText] = []
+    place = _skip(BETWEEN_STEPS, rest, 0)
+    if IN_PLACE.search(rest):
+        while step := _parse_step(rest, place, is_first=not texts):
+            texts += step[0]
+            place = _skip(BETWEEN_STEPS, rest, step[1])
+    return FileEdit(texts, rest[place : _skip(FILES, rest, place)].replace(">", "").split())
+
+
+def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenText], int] | None:
+    """Return the texts of the command of sed that begins at a place, and its end; None where the files begin."""
+    if not (is_first or rest[:place].rstrip("\\'\" ").endswith(("-e", ";", "{", "="))):
+        return None
+    texts = []
+    while address := ADDRESS.match(rest, place):
+        # A name alone selects the line of that setting.
+        is_name = not address["text"] or (address["text"][0] == "^" and address["text"][1:].replace("_", "").isalpha())
+        texts += [] if is_name else [WrittenText(address.span("text"))]
+        place = address.end()
+    if found := SUBSTITUTION.match(rest, place):
+        texts.append(WrittenText(found.span("old"), found["new"] or ""))
+        return texts + [WrittenText(found.span("new"), found["old"])] * bool(found["new"]), found.end()
+    if (found := INSERTION.match(rest, place)) and (end := INSERTION_END.search(rest, found.end())):
+        return [*texts, WrittenText((found.end(), end.start()))], end.start()
+    found = DELETION.match(rest, place)
+    return ([*texts, WrittenText((place, place))], found.end()) if found else None
+
+
+def _parse_printed(rest: str) -> FileEdit:
+    begin, closed = _measure_quoted(rest)
+    target = REDIRECTION.search(rest, closed)
+    return FileEdit([WrittenText((begin, target.start()))], [target["file"]]) if target else FileEdit([], [])
+
+
+def _measure_quoted(text: str) -> Span:
+    """Return the inside of the quotes with which a text begins; nothing at its begin if it has none."""
+    begin = len(text) - len(text.lstrip("\\")) + 1
+    quote = text[begin - 1 : begin]
+    return (begin, max(text.find(quote, begin), begin)) if quote in ("'", '"') else (0, 0)
+
+
+def _parse_here_text(rest: str) -> FileEdit:
+    found = HERE_TEXT.match(rest, max(rest.find("<<"), 0))
+    if found is None:
+        return FileEdit([], [])
+    begin, end = found.span("word" if found["word"] else "lines")
+    files = [word.lstrip(">") for word in rest[:begin].split() if "/" in word]
+    return FileEdit([WrittenText((begin + _measure_quoted(rest[begin:end])[0], end))], files)
+
+
+def _skip(pattern: re.Pattern[str], text: str, place: int) -> int:
+    return found.end() if (found := pattern.match(text, place)) else place

@@ -1,0 +1,55 @@
+"""Tell whether a value is public: the name of a host of the bundle, or named by the error of a failed operation."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.commands.written_texts import PROGRAM, find_hidden_values
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.store import Store, once
+
+FAILURES = """
+select node, min(ts) as since, max(ts) as until from resource_operation
+where stage in ('exit', 'result', 'confirmation') and ts is not null
+  and (result in ('failed', 'timed out', 'not installed') or (result = 'not running' and task <> 'probe'))
+group by node, floor(ts / 60) order by since desc, node limit ?
+"""
+MAX_FAILURES = 12  # minutes with failures, the latest
+BEFORE_S, AFTER_S = 60.0, 2.0
+ERROR = compile_lazily(
+    r"(?i)error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
+    r"|\bnot\b|denied|refused"
+)
+ABOUT_SECRET = compile_lazily(r"(?i)passw|secret|credential|COMMAND=|\bcmd\b")
+WORD = compile_lazily(r"[\w.@/+-]+")
+
+
+def is_public_value(store: Store, value: str) -> bool:
+    """Return whether a report shows a value anyway."""
+    return value in _list_hosts(store) or value in _list_error_words(store)
+
+
+def is_edit_shown(store: Store, command: str) -> bool:
+    """Return whether a report shows all that a command wrote or replaced; else no sentence or step may repeat it."""
+    return not any(find_hidden_values(command, partial(is_public_value, store)))
+
+
+@once
+def _list_hosts(store: Store) -> frozenset[str]:
+    return frozenset([*(row.name for row in store.table("node")), *(row.path for row in store.settings("hosts"))])
+
+
+@once
+def _list_error_words(store: Store) -> frozenset[str]:
+    failures = store.rows(FAILURES, MAX_FAILURES)
+    lines = (
+        line for row in failures for line in read_lines(store, row.node, row.since - BEFORE_S, row.until + AFTER_S)
+    )
+    return frozenset(word.rstrip(".") for line in filter(_is_error, lines) for word in WORD.findall(line.message))
+
+
+def _is_error(line: LogLine) -> bool:
+    """Return whether a line reports trouble; a command that failed does not name its own values."""
+    is_trouble = line.level in ("error", "crit", "alert", "emerg") or ERROR.search(line.message)
+    return bool(is_trouble) and not (ABOUT_SECRET.search(line.message) or PROGRAM.search(line.message))

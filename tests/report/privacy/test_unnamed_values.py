@@ -1,0 +1,128 @@
+"""Values that nothing marks as secret: in edits, in lines of other programs' files, in stack traces, behind an id."""
+
+import pytest
+
+from pcmklog.report.privacy.masking import HIDDEN, Masker, hide_spans, masked
+from pcmklog.state.host.plain_values import list_hidden_spans
+
+SECRETS = ("marzipan", "Zq7+wv!x9", "Winter2026", "83920174")
+SUDO = "Nov  2 10:00:00 n1 sudo:  ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/"
+EDITS = r"""
+sed -i s/@@/x@@/ /etc/shop/db.inc
+sed -i.bak -e 's|a 1|a 2|' -e 's|link .*|link app @@|g' /etc/shop/db.inc
+sed -i 's/a 1/a 2/;s#dsn=.*#dsn=app/@@#' db.inc
+sed --in-place --expression=s,x,@@, /etc/shop/db.inc
+sed -Ei '/^link/s/(app) .*/\\1 @@/' /etc/shop/db.inc
+sed -i '2,4{s/x/@@/}' /etc/shop/db.inc
+sed -i s/link#040x/link#040@@/ /etc/shop/db.inc
+sed -i $ a link app @@ /etc/shop/db.inc
+sed -i '/^link/c\\link /srv/a @@' /etc/shop/db.inc
+sed -i '3i @@' db.inc
+sed -i /@@/d /etc/shop/db.inc
+sed -i 's/key: .*/key: @@/' /etc/corosync/corosync.conf
+sed -i s/x/@@
+sed s/x/@@/ -i /etc/shop/db.inc
+sh -c 'sed s/x/@@/ /etc/shop/db.in > /etc/shop/db.inc'
+sh -c 'sed -i \'s/x/@@/\' /etc/shop/db.inc && sed -i s/a/b/ /etc/hosts'
+perl -pi -e 's/x/@@/' /etc/shop/db.inc
+sh -c 'echo @@ > /etc/shop/db.inc'
+sh -c echo -n app:@@>>/etc/shop/users
+sh -c echo#040@@#040>#040/etc/shop/users
+sh -c 'echo "<link>@@</link>" >> /etc/shop/db.xml'
+sh -c 'echo "link app @@" | sudo tee -a /etc/shop/db.inc'
+sh -c 'echo @@ | base64 -d > /etc/shop/db.inc'
+sh -c 'printf "%s\\n" "LINK=@@" > /etc/default/shop'
+sh -c 'printf "port 1\\n@@\\n" > /etc/default/shop'
+bash -c 'tee /etc/shop/db.inc <<< "link @@"'
+bash -c 'cat > /etc/shop/db.inc <<EOF#012port 1#012link @@#012EOF'
+crudini --set /etc/shop/shop.ini db link @@
+augtool -s set /files/etc/shop/link @@
+postconf -e relay_map=static:app:@@
+yq -i '.db.link = "@@"' /etc/shop/shop.yml
+psql -c 'alter system set shop.link = \'@@\''
+""".strip().splitlines()
+LINES = r"""
+type=EXECVE msg=audit(1.1:2): argc=4 a0="sed" a1="-i" a2="s/x/@@/" a3="/etc/shop/db.inc"
+CRON[7]: (root) CMD (echo @@ > /run/shop/link)
+ansible-lineinfile Invoked with path=/etc/shop/db.inc line=link @@ state=present
+#1 /srv/shop/db.php(12): PDO->__construct('mysql:host=db', 'app', '@@')
+PHP message: Stack trace:\n#0 /srv/shop/db.php(12): unlock('@@...')\n#1 {main}
+PHP   2. unlock($phrase = '@@') /srv/shop/db.php:3
+#3  0x00007f12 in open_link (name=0x55d0 "app", word=0x55e0 "@@") at link.c:7
+Shop::unlock("@@") called at shop.pl line 3
+    link = connect(host, "@@", 5)
+Nov  2 10:00:00 n1 shopd[7]:     return vault.open(b'@@')
+link = connect("db", "app", "@@")
+{"trace": "Traceback:\n  File \"a.py\", line 1\n    unlock(\"@@\")\n"}
+    phrase = '@@'
+    args = ('app', '@@')
+    options = {'word': '@@'}
+        "app", "@@",
+    │       └ '@@'
+undefined method 'open' for #<Shop::Link:0x0055 @name="app", @word="@@">
+[{link,open,[<<"app">>,<<"@@">>],[{file,"link.erl"},{line,7}]}]
+java.lang.NumberFormatException: For input string: "@@"
++  /cib/configuration/resources/primitive[@id='f']/instance_attributes[@id='i']/nvpair[@id='nv0']:  @value=@@
+cibadmin --modify -X '<nvpair id="nv0" value="@@"/>'
+""".strip().splitlines()
+
+
+@pytest.mark.parametrize("form", [*(SUDO + edit for edit in EDITS), *LINES])
+def test_a_value_is_hidden_by_its_place(form):
+    texts = [form.replace("@@", secret) for secret in SECRETS]
+    shown = Masker().hide_all(texts)
+    assert not [text for text, secret in zip(shown, SECRETS, strict=True) if secret[:4] in text or secret[-4:] in text]
+    assert shown == [*map(masked, texts)]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "sed -i s/Require local/Require ip 192.0.2.7/ /etc/apache2/status.conf",
+        "sed -i 's/^timeout client .*/timeout client 60s/' /etc/haproxy/haproxy.cfg",
+        r"sed -i 's/\/srv\/a/\/srv\/b/' /etc/a/b.conf",
+        "sed -i $ a maxmemory 128mb /etc/redis/redis.conf",
+        "sed -i /^maxmemory/d /etc/redis/redis.conf",
+        "sed -i -e 's/token: 5000/token: 1000/' -e s/knet/kent/ /etc/corosync/corosync.conf",
+        "sed -n /shop/p /var/log/messages",
+        '"echo 0 > /proc/sys/kernel/hung_task_timeout_secs" disables this message.',
+        "echo c > /proc/sysrq-trigger",
+        "echo finished >&2",
+        "no echo reply from gateway -> giving up",
+        'Do this:\n`echo "After=shop" > /etc/shop/order.conf`',
+        'getpwnam("shop") failed in /etc/nginx/nginx.conf:1',
+        """OperationalError(2003, "Can't connect to the server")""",
+        '  File "shop.py", line 3, in main',
+        '    config = open("/etc/shop.conf")',
+        "/instance_attributes[@id='db-a']/nvpair[@id='db-a-user']:  @value=shop",
+        "/instance_attributes[@id='i']/nvpair[@id='nv0']:  @value=30s",
+    ],
+)
+def test_what_is_plainly_harmless_stays(text):
+    assert masked(text) == text
+
+
+def test_a_number_in_a_file_of_passwords_is_hidden():
+    assert masked("sed -i s/1234/5678/ /etc/db-password.inc") == f"sed -i s/{HIDDEN}/{HIDDEN}/ /etc/db-password.inc"
+
+
+@pytest.mark.parametrize(
+    ("line", "counterpart", "shown"),
+    [
+        ("cache_peer 192.0.2.9 parent 3128 0 login=svc:marzipan", "", "cache_peer 192.0.2.9 parent 3128 0 login=?"),
+        ('link = "correct horse battery";', "", 'link = "?";'),
+        ("app:marzipan", "", "?"),
+        ("bWFyemlwYW4=", "", "?"),
+        ("pin 1234", "", "pin ?"),
+        ("auth_pass turbo", "", "auth_pass ?"),
+        ("hook https://example.com/T0A1/x9Yz", "", "hook ?"),
+        ("seed /k9Xw2+Lq0/Zz", "", "seed ?"),
+        ("SSLCertificateKeyFile /srv/a.key", "", "SSLCertificateKeyFile /srv/a.key"),
+        ("engine turbo", "", "engine turbo"),
+        ("engine diesel", "engine turbo", "engine diesel"),
+        ("engine diesel marzipan", "engine turbo nougat", "engine diesel ?"),
+    ],
+)
+def test_a_line_keeps_its_names_and_what_an_error_names(line, counterpart, shown):
+    spans = list_hidden_spans(line, "unknown", "turbo".__eq__, counterpart)
+    assert hide_spans(line, spans).replace(HIDDEN, "?") == shown
