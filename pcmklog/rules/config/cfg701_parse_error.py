@@ -10,7 +10,7 @@ its next startup. Names are CFG702, node ids CFG703, permissions CFG706, an old 
 The node runs no resources: Corosync does not start, and Pacemaker needs it.
 
 ## What to do
-1. Correct what the error names in the configuration of <node>, or copy the file from a node where Corosync starts.
+1. Correct what the error names in the configuration of <node>.
    Then check it, and start the cluster on <node>:
    @check-corosync-conf
    @start-cluster
