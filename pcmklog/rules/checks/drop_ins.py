@@ -1,25 +1,19 @@
-"""Find the unit files and drop-ins that order a unit before the stack."""
+"""Decide whether a unit still needs the drop-in that orders it before the stack, and whether that is safe."""
 
 from __future__ import annotations
 
-import re
-
-from pcmklog.model import Line
+from pcmklog.rules.checks.setup import Trap
+from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.store import Store
 
-COROSYNC = r"corosync\.service"
-STACK = rf"(?:resource-agents-deps\.target|pacemaker\.service|{COROSYNC})"  # Pacemaker starts after all of these
-MAX_UNIT_LINES = 500
+
+def is_ordered(store: Store, node: str, name: str, daemon: str = PACEMAKER) -> bool:
+    """Return whether a daemon waits for a unit, given by its name or its description."""
+    order = get_unit_order(store, node)
+    return order.enforces(order.find_name(name) or name, daemon)
 
 
-def find_drop_in(store: Store, node: str, unit: str, later: str = STACK) -> Line | None:
-    """Return the line that orders a unit before one that the pattern `later` names."""
-    after = re.compile(rf"\s*After\s*=(?:.*\s)?{re.escape(unit)}(?:\s|$)")
-    before, later_file = re.compile(rf"\s*Before\s*=.*\b{later}"), re.compile(rf"systemd/system/{later}(?:\.d/|$)")
-    for source in (row for row in store.table("source") if row.node in (node, None)):
-        is_own = f"systemd/system/{unit}" in source.path
-        if is_own or later_file.search(source.path):
-            for number, text in enumerate(store.raw_lines(source.id, 1, MAX_UNIT_LINES), 1):
-                if (before if is_own else after).match(text):
-                    return Line(source.id, number)
-    return None
+def avoid_cycle(store: Store, trap: Trap, node: str, name: str, daemon: str = PACEMAKER) -> Trap:
+    """Return a trap with other advice if the drop-in for a unit would close an ordering cycle."""
+    opposite = find_opposite_order(store, node, name, daemon)
+    return trap._replace(cause="cycle", values={**trap.values, **opposite.values}) if opposite else trap

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Resource
-from pcmklog.rules.checks.drop_ins import find_drop_in
+from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.missed_orders import list_missed_orders
 from pcmklog.rules.checks.orders import list_named_things
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
@@ -60,7 +60,8 @@ def check_lucky_orders(setup: Setup) -> Traps:
                 f"{race.text}; the bundle shows no drop-in that orders the two."
             )
             values = {"unit": step.unit, "resource": resource.id}
-            traps.setdefault(("", step.name), Trap(text, (step.proof,), (resource.id,), values, is_remark=True))
+            trap = Trap(text, (step.proof,), (resource.id,), values, is_remark=True)
+            traps.setdefault(("", step.name), avoid_cycle(store, trap, node, step.name))
     if not traps and not any(boots.values()):
         raise UndecidedError("the log of a boot, with the lines of systemd, is not in the bundle")
     return list(traps.values())
@@ -100,14 +101,19 @@ def _list_races(setup: Setup, node: str, boot: BootSpan | None) -> Iterator[tupl
     spans = (boot.began, boot.ended) if boot else None, (shutdown.began - SLACK_S, shutdown.until) if shutdown else None
     races = {name: _find_race_of(name, others, pacemaker, spans) for name in {name for _, _, name in ties}}
     for resource, parameter, name in ties:
-        if (race := races[name]) and not find_drop_in(store, node, race.step.unit or f"{name}.service"):
+        if (race := races[name]) and not _is_settled(store, race.step, name):
             yield resource, f"{resource.id} refers to {race.step.name} in {parameter}", race
     for resource in setup.primitives if units and others and any(spans) else ():
         for name in sorted(find_start_programs(store, changes, units.get(resource.id, ()))):
             race = _find_race_of(name, others, pacemaker, spans)
-            if race and not find_drop_in(store, node, race.step.unit or f"{name}.service"):
+            if race and not _is_settled(store, race.step, name):
                 tie = f"{resource.id} seems to use {race.step.name}: the program {name} logs during its starts"
                 yield resource, tie, race
+
+
+def _is_settled(store: Store, step: UnitChange, program: str) -> bool:
+    """Return whether Pacemaker now waits for a unit; one that the log only describes may be named like its program."""
+    return any(is_ordered(store, step.node, name) for name in (step.name, step.unit or f"{program}.service"))
 
 
 def _find_race_of(

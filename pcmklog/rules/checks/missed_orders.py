@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.rules.checks.drop_ins import COROSYNC, STACK, find_drop_in
+from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap
 from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
 from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.outside.units import map_units
@@ -22,9 +23,10 @@ def list_missed_orders(setup: Setup) -> Iterator[tuple[str, Trap]]:
     managed = {unit for units in map_units(store).values() for unit in units} if last else set()
     for one in last.values():
         is_removed = setup.placement and not one.is_of_corosync and one.resource not in setup.cib.resources
-        later = COROSYNC if one.is_of_corosync else STACK
-        if not (is_removed or one.unit in managed or find_drop_in(store, one.node, one.unit, later)):
-            yield one.unit, _make_trap(one, has_held=_has_held_since(store, one))
+        later = COROSYNC if one.is_of_corosync else PACEMAKER
+        if not (is_removed or one.unit in managed or is_ordered(store, one.node, one.unit, later)):
+            trap = _make_trap(one, has_held=_has_held_since(store, one))
+            yield one.unit, avoid_cycle(store, trap, one.node, one.unit, later)
 
 
 def _make_trap(missed: MissedOrder, *, has_held: bool) -> Trap:

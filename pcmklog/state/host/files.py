@@ -6,9 +6,9 @@ from math import inf
 
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host import machine_history
-from pcmklog.state.host.logs.search import find_outputs
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.measurements import chrony, counters, sar
+from pcmklog.state.host.outputs import find_outputs
 from pcmklog.store import Store
 
 OUTPUTS = (

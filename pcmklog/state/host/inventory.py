@@ -1,21 +1,16 @@
 """What a node had and ran when the bundle was collected.
 
-crm_report and `crm report` write the output of `ps`, `ip` and `mount` into sysstats.txt.  sosreport has a file for each
-command, and the sections of supportconfig are named in the same way.
-
 Source: the plugins networking, process, filesys and systemd of sos; bin/supportconfig of supportutils.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import chain
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple, TypeVar
 
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory import network, system
 from pcmklog.parsers.inventory.network import Address, Interface, Lines, Listener
@@ -25,6 +20,7 @@ from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.logs.records import split_known_header
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks
+from pcmklog.state.host.outputs import MAX_LINE_LENGTH, SYSSTATS, CommandOutput, read_node_outputs
 from pcmklog.store import Store, once
 
 __all__ = [
@@ -40,14 +36,10 @@ __all__ = [
     "read_interfaces",
 ]
 
-# Not what went through grep, or is of another network namespace.
-FILE = r"(?:^|[/!])(?![^/!]*(?:grep|netns))(?:sysstats\.txt|{})(?:[_. -][^/!]*)?$"
-IP = compile_lazily(FILE.format(r"ip(?:[_ -]+[a-z0-9]+)*?[_ -]+(?:a|addr|address|link)"))
-SOCKETS = compile_lazily(FILE.format("ss|netstat"))
-PROCESSES = compile_lazily(FILE.format("ps"))
-MOUNTS = compile_lazily(FILE.format("mounts?"))
-MAX_LINES = 20_000  # of one output
-MAX_LINE_LENGTH = 2000
+IP = CommandOutput.named(SYSSTATS, "ip(?: [a-z0-9]+)*? (?:a|addr|address|link)")
+SOCKETS = CommandOutput.named(SYSSTATS, "ss", "netstat")
+PROCESSES = CommandOutput.named(SYSSTATS, "ps")
+MOUNTS = CommandOutput.named(SYSSTATS, "mounts?")
 LISTENING = (b"istening on", b"istening at")
 MAX_LISTENING_CHUNKS = 4  # of each log
 Item = TypeVar("Item")
@@ -107,18 +99,14 @@ def read_interfaces(store: Store, node: str) -> tuple[tuple[Interface, ...], tup
 
 
 def _parse_outputs(
-    store: Store, node: str, path: re.Pattern[str], parser: Callable[[Lines], Iterable[Item]]
+    store: Store, node: str, output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]
 ) -> list[list[Item]]:
-    sources = (row for row in store.table("source") if row.node == node and path.search(row.path))
-    return [
-        [*parser((Line(source, number), text[:MAX_LINE_LENGTH]) for number, text in enumerate(lines, 1))]
-        for source, lines in ((row.id, store.raw_lines(row.id, 1, MAX_LINES)) for row in sources)
-    ]
+    return [[*parser(lines)] for lines in read_node_outputs(store, node, output)]
 
 
 def _read_outputs(store: Store, node: str) -> Inventory:
-    def parse(path: re.Pattern[str], parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
-        return _parse_outputs(store, node, path, parser)
+    def parse(output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
+        return _parse_outputs(store, node, output, parser)
 
     interfaces, addresses = read_interfaces(store, node)
     processes = sorted(

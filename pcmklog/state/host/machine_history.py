@@ -8,7 +8,7 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.logs.search import CommandOutput, read_outputs
+from pcmklog.state.host.outputs import CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
 
 LAST = CommandOutput(compile_lazily(r"(?:^|[/!])last[^/!]*$"), b" system boot ")

@@ -230,6 +230,7 @@ def test_a_race_is_a_wrong_order_or_a_short_lead_that_no_shutdown_explains(own, 
 
 
 DROP_IN = {"b/etc/systemd/system/resource-agents-deps.target.d/q.conf": "[Unit]\nAfter=x.service queued.service\n"}
+IN_FORCE = {"b/systemctl_show_service_--all": "Id=pacemaker.service\nAfter=queued.service\n"}
 SOCKETS = {"b/ss_-lntp": 'tcp LISTEN 0 128 127.0.0.1:7000 0.0.0.0:* users:(("queued",pid=7,fd=3))\n'}
 
 
@@ -239,6 +240,7 @@ SOCKETS = {"b/ss_-lntp": 'tcp LISTEN 0 128 127.0.0.1:7000 0.0.0.0:* users:(("que
     [
         ({"socket": "/run/queued/api.sock"}, {}, "remark"),
         ({"socket": "/run/queued/api.sock"}, DROP_IN, "passed"),
+        ({"socket": "/run/queued/api.sock"}, IN_FORCE, "passed"),
         ({"url": "http://localhost:7000/"}, SOCKETS, "remark"),
         ({"host": "127.0.0.1", "port": "7000"}, SOCKETS, "remark"),
         ({"host": "192.0.2.7", "port": "7000"}, SOCKETS, "passed"),
@@ -318,6 +320,15 @@ def test_the_drop_in_is_advised_before_the_next_reboot_of_a_real_cluster(sample,
     checks = check([ROOT / f"sample_logs/ordering/{sample}.tar.xz"])["clusters"][0]["checks"]
     (trap,) = next(one for one in checks if one["name"] == "lucky-order")[kind]
     assert f"After={unit}" in trap["advice"]
+
+
+@pytest.mark.slow
+def test_no_drop_in_is_advised_for_a_unit_that_starts_after_pacemaker(tmp_path):
+    files = {"b/messages": AT_BOOT, "b/etc/systemd/system/queued.service": "[Unit]\nAfter=multi-user.target\n"}
+    folder = bundle(tmp_path, cluster(files, primitive("app", params={"socket": "/run/queued/api.sock"})))
+    (trap,) = next(row for row in check([folder])["clusters"][0]["checks"] if row["name"] == "lucky-order")["remarks"]
+    assert "would close a cycle" in trap["advice"]
+    assert "After=" not in trap["advice"]
 
 
 def packages(pacemaker="2.1.7", corosync="3.1.9"):

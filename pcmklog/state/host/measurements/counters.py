@@ -12,9 +12,9 @@ from pcmklog import words
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.logs.search import CommandOutput, read_outputs
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.measurements.measurement import Measurement
+from pcmklog.state.host.outputs import CommandOutput, read_outputs
 from pcmklog.store import Row, Store
 
 STATISTICS = CommandOutput(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")

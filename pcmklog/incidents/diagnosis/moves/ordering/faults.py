@@ -22,6 +22,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.inventory import find_inventory
 from pcmklog.state.host.logs.lines import read_lines
@@ -56,7 +57,7 @@ def find_missing_unit(case: Case, question: WhyFailed) -> Link | None:
         missing = _select_foreign(store, subject, needs.list_missing(failed))
         need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
         if need.jobs:
-            return _make_link(need, phase, finding, error.resource, lack)
+            return _make_link(store, need, phase, finding, error.resource, lack)
         if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
             return None
     return _suspect_shutdown(store, error, phase) if lack == "unknown" else None
@@ -202,7 +203,7 @@ def find_late_network(case: Case, question: WhyFound) -> Link | None:
     if not services or _misses_address_later(store, phase, max(one.done for one in services)):
         return None
     need = needs.select_by_order(services, failed, good, "network")
-    return _make_link(need, phase, finding, "Corosync", "network") if need.jobs else None
+    return _make_link(store, need, phase, finding, "Corosync", "network") if need.jobs else None
 
 
 def misses_address(event: Event) -> bool:
@@ -222,7 +223,7 @@ def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
 # ---------------------------------------------------------------------- claims and steps
 
 
-def _make_link(need: Need, phase: Phase, finding: Finding, name: str, lack: Lack | None) -> Link:
+def _make_link(store: Store, need: Need, phase: Phase, finding: Finding, name: str, lack: Lack | None) -> Link:
     kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
     claims = tuple(
         kind(
@@ -234,11 +235,11 @@ def _make_link(need: Need, phase: Phase, finding: Finding, name: str, lack: Lack
         )
         for place, job in enumerate(need.jobs)
     )
-    return Link(claims, remedies=(_choose_remedy(need, phase, finding, lack),))
+    return Link(claims, remedies=(_choose_remedy(store, need, phase, finding, lack),))
 
 
-def _choose_remedy(need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:
-    """Return the drop-in for a proven unit; else what tells the candidates apart."""
+def _choose_remedy(store: Store, need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:
+    """Return the drop-in for a proven unit, unless it closes a cycle; else what tells the candidates apart."""
     first = need.jobs[0]
     if not finding.resources:
         entry = "order-corosync" if need.is_proven else "try-corosync-order"
@@ -248,10 +249,14 @@ def _choose_remedy(need: Need, phase: Phase, finding: Finding, lack: Lack | None
         entry = "wait-for-mount" if first.mount_point else "wait-for-unit"
     else:
         entry = "order-mount" if first.mount_point else "order-unit"
-    remedy = make_remedy(entry, finding, {"unit": first.step.unit, "name": first.step.name})
+    unit = first.step.unit or get_unit_order(store, phase.node).find_name(first.step.name)
+    remedy = make_remedy(entry, finding, {"unit": unit, "name": first.step.name})
+    daemon = PACEMAKER if finding.resources else COROSYNC
+    if entry != "which-unit" and (opposite := find_opposite_order(store, phase.node, unit or first.step.name, daemon)):
+        remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
     if lack == "unknown" and not (need.is_proven or need.good):
         remedy = _put_beside(remedy, phase.node)
-    if first.step.unit or entry == "which-unit":
+    if remedy.values["unit"] or entry == "which-unit":
         return remedy
     return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
 

@@ -1,0 +1,72 @@
+"""Find the output of a command on a node, whichever collector saved it.
+
+sos names a file after the command, with `_` for blanks and `.` for slashes, and appends `.tailed` if it kept only the
+end.  The sections of supportconfig get such names when they are read.  crm_report and `crm report` write several
+outputs into sysstats.txt.  An output shows the time of its collection, not that of a fault.
+
+Source: sos 4.12.0 sos/report/plugins/__init__.py; pacemaker 3.0.2 tools/report.collector.in; crmsh 5.0.0
+crmsh/report/collect.py.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.state.host.logs.search import get_chunks
+from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
+from pcmklog.store import Row, Store
+
+# Not what went through grep, or is of another network namespace.
+FILE_NAME = r"(?:^|[/!])(?![^/!]*(?:grep|netns))(?:{})(?:[_. -][^/!]*)?$"
+SYSSTATS = r"sysstats\.txt"
+MAX_LINES = 300_000  # of one output; `systemctl show` has some hundred for each unit
+MAX_LINE_LENGTH = 2000
+
+NumberedLines = list[tuple[Line, str]]
+
+
+class CommandOutput(NamedTuple):
+    """How to recognise a saved output: by its path.  One with a `mark` must have that in its first megabyte."""
+
+    path: re.Pattern[str]
+    mark: bytes = b""
+
+    @classmethod
+    def named(cls, *commands: str) -> CommandOutput:
+        """Create it from expressions for how the command line begins; a blank stands for any separator."""
+        return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))))
+
+
+def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
+    """Yield the files that hold an output; in a small bundle, one with a mark may have any name."""
+    if not output.mark:
+        return (row for row in store.table("source") if row.role != "binary" and output.path.search(row.path))
+    files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
+    candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
+    return (row for row in candidates if output.mark in _read_head(store, row))
+
+
+def read_outputs(store: Store, output: CommandOutput) -> Iterator[tuple[Row, list[str]]]:
+    """Yield the files of all nodes that hold an output, each with its lines."""
+    return ((row, store.raw_lines(row.id, 1, row.lines)) for row in find_outputs(store, output))
+
+
+def read_node_outputs(store: Store, node: str | None, output: CommandOutput) -> Iterator[NumberedLines]:
+    """Yield the lines of each file of a node that holds an output."""
+    return (number_lines(store, row) for row in find_outputs(store, output) if row.node == node)
+
+
+def number_lines(store: Store, source: Row, max_length: int | None = MAX_LINE_LENGTH) -> NumberedLines:
+    """Return the lines of a file with their addresses."""
+    lines = store.raw_lines(source.id, 1, min(source.lines, MAX_LINES))
+    return [(Line(source.id, number), text[:max_length]) for number, text in enumerate(lines, 1)]
+
+
+def _read_head(store: Store, source: Row) -> bytes:
+    chunk = get_chunks(store, source.id)[0]
+    return decompress_frame(store.frames.read(chunk.place, chunk.size))
