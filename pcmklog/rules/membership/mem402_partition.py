@@ -19,8 +19,8 @@ In a two-node cluster both keep quorum, so only fencing decides.
    @show-status
 3. If a node came back with its old state, restart the cluster there (CMAN stops such a node itself):
    @restart-cluster on='that node'
-4. Add a second knet link over other hardware, and a quorum device or a third vote. In a two-node cluster give the
-   fence devices a random delay (`pcmk_delay_max`), so that the nodes do not fence each other.
+4. Add a second knet link over other hardware, and a quorum device or a third node in the place of `two_node`. In a
+   two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not fence each other.
 """
 
 from __future__ import annotations

@@ -334,7 +334,9 @@ def _explain_absent_nodes(case: Case) -> Link:
         older = [one for one in older if one.node != source and one.node in named]
         stops = [WhoStopped(one.node, one.since, "trigger") for one in recent if is_quorum and one.how == "stopped"]
         if voting := [one for one in retired.values() if one.line and is_quorum]:
-            stale = blame_retired_nodes(voting, [one.node for one in recent if one.is_lasting and one.how == "stopped"])
+            stale = blame_retired_nodes(
+                case, voting, [one.node for one in recent if one.is_lasting and one.how == "stopped"]
+            )
             real = _blame_nodes(case, older[:MAX_NODES], (), is_quorum=True) if older else Link()
             return Link(
                 (*stale.claims, *real.claims), (*stops[-1:], *real.questions), (*real.remedies, *stale.remedies)

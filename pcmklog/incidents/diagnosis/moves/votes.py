@@ -17,6 +17,7 @@ from pcmklog.incidents.claims.concluded import (
     WaitsForAll,
 )
 from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.model import Event
@@ -59,7 +60,7 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     return Link((claim,), remedies=(make_remedy("start-awaited-node", missing[0], values),))
 
 
-def blame_retired_nodes(retired: Sequence[RetiredNode], absent: Sequence[str]) -> Link:
+def blame_retired_nodes(case: Case, retired: Sequence[RetiredNode], absent: Sequence[str]) -> Link:
     """Return that removed nodes still count; the real ones that are `absent` bring the quorum back."""
     claims: list[AnyClaim] = []
     for one in retired:
@@ -72,17 +73,8 @@ def blame_retired_nodes(retired: Sequence[RetiredNode], absent: Sequence[str]) -
             )
         )
         claims += [cite_activity(one.removal, "before", "inferred")] if one.removal else []
-    config, remaining = retired[0].config, retired[0].remaining
-    has_tie_breaker = config.has_device or config.is_on("auto_tie_breaker")
-    settings = ['put "two_node: 1" into its section quorum'] if len(remaining) == 2 and not has_tie_breaker else []
-    settings += ["remove expected_votes"] if config.read_option("expected_votes") else []
-    values = {
-        "retired": listing(one.name for one in retired),
-        "remaining": listing(remaining),
-        "settings": f"; also {listing(settings)}" if settings else "; they need the same file",
-    }
     starts = (make_remedy("start-real-node", node, {"node": node}) for node in absent)
-    return Link(tuple(claims), remedies=(*starts, make_remedy("remove-retired-vote", "nodelist", values)))
+    return Link(tuple(claims), remedies=(*starts, *advise_removal(case.store, retired)))
 
 
 def blame_pair(case: Case, left: Sequence[Away]) -> Link | None:
@@ -96,7 +88,7 @@ def blame_pair(case: Case, left: Sequence[Away]) -> Link | None:
     nodes = tuple(configs[0].names)
     support = cite("inferred", configs[0].locate_option("provider"))
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in stopped if one.is_lasting)
-    remedy = make_remedy("allow-one-of-two", "nodelist", {"remaining": listing(nodes)})
+    remedy = advise_pair(case.store, nodes, "allow-one-of-two")
     return Link((BothVotesNeeded(role="cause", nodes=nodes, **support),), remedies=(*starts, remedy))
 
 
@@ -121,11 +113,8 @@ def blame_vote_setting(case: Case, left: Sequence[Away]) -> Link | None:
     config = next((config for config in configs if config.file.node not in gone), configs[0])
     if (claim := explain_votes(config, gone)) is None or not _may_change_votes(case):
         return None
-    nodes = [node.name for node in config.nodes]
-    entry = "replace-tie-breaker" if len(nodes) == 2 else "add-deciding-vote"
-    entry = entry if claim.setting == "auto_tie_breaker" else "correct-votes"
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in left if one.is_lasting)
-    remedy = make_remedy(entry, "nodelist", {"remaining": listing(nodes), "name": claim.setting})
+    remedy = advise_setting(case.store, config, claim.setting)
     return Link((claim,), remedies=(*starts, remedy))
 
 
