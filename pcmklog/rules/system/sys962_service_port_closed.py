@@ -13,7 +13,7 @@ Clients on other hosts do not reach the service, although the cluster shows it a
 itself, and passes the firewall.
 
 ## What to do
-1. Accept TCP port <port> in <path> on <node>: add the rule of <peer>, "<rule>", at the same place. Then load it:
+1. Accept TCP port <port> in <path> on <node>: at the same place as on <peer>, add <new line>. Then load it:
    @load-nftables
 """
 
@@ -29,7 +29,9 @@ from pcmklog.rule import rule
 from pcmklog.state.host.firewalls import find_closed_port, find_load, is_in_force
 from pcmklog.state.host.listeners import OtherListener, find_last_write, find_other_listener
 from pcmklog.state.host.logs.programs import list_other_names
-from pcmklog.state.host.peer_files import MAY_BE_SECRET, compare_peer_files
+from pcmklog.state.host.own_values import find_own_values
+from pcmklog.state.host.peer_files import compare_peer_files
+from pcmklog.state.host.peer_lines import word_peer_line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_outages, list_runs
 from pcmklog.store import Store
@@ -78,7 +80,13 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
             evidence=(closed.drop.proof, closed.peer_rule.proof, *filter(None, (load and load.proof, run.since_event))),
             severity=None if is_loaded else "warning",
             variant=closed.kind.removeprefix("nft-rule"),
-            extra={"port": str(closed.port), "path": closed.path, "peer": peer, "rule": closed.peer_rule.text},
+            extra={
+                "port": str(closed.port),
+                "path": closed.path,
+                "peer": peer,
+                "rule": closed.peer_rule.text,
+                "new line": word_peer_line(store, closed.path, closed.peer_rule, run.node),
+            },
             resources=(name,),
         )
 
@@ -90,8 +98,16 @@ def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterato
     if last and last.ts > run.first_seen:
         return
     missing = (row for one in compare_peer_files(store, run.node) if one.path == path for row in one.only_on_peers)
-    others = [f'"{one.text}"' for one in missing if one != peer_line and not MAY_BE_SECRET.search(one.text)]
-    also = f" Unless it is meant for that node, also set {join_first(others, MAX_LINES, ', ')}." if others else " "
+    others = [
+        word_peer_line(store, path, other, run.node)
+        for other in missing
+        if other != peer_line and not find_own_values(store, other.text, other.node, run.node, path)
+    ]
+    also = (
+        f" Unless it is meant for {peer_line.node} alone, also set {join_first(others, MAX_LINES, ', ')}."
+        if others
+        else " "
+    )
     proofs = (line.proof, peer_line.proof, *([last.proof] if last else []))
     where = "only on the loopback address" if kind == "loopback" else "on another port"
     yield Finding(
@@ -107,6 +123,7 @@ def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterato
             "line": line.text,
             "peer": peer_line.node,
             "rule": peer_line.text,
+            "new line": word_peer_line(store, path, peer_line, run.node),
             "others": also,
             "written": f". At {clock(last.ts)} {last.text}" if last else "",
         },

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
 
 from pcmklog.state.host.own_values import OwnValue, find_own_values
 from pcmklog.state.host.peer_files import FileLine
@@ -12,23 +12,25 @@ from pcmklog.words import listing
 
 
 def word_peer_line(store: Store, path: str, line: FileLine, node: str) -> str:
-    """Return the object of "add" or "replace by": the line in quotes if `node` can take it as it is."""
+    """Return the object of "add" or "replace by": the line in quotes, or else its place and what to change in it.
+
+    It is not quoted if it has a node's own value, a hidden one, or backticks, which mark a command in a step.
+    """
     own_values = find_own_values(store, line.text, line.node, node, path)
-    return word_line(line, node, own_values, is_secret=bool(find_hidden_in_line(store, path, line.text)))
-
-
-def word_line(line: FileLine, node: str, own_values: Sequence[OwnValue], *, is_secret: bool) -> str:
-    """Return the line in quotes, or its place and what to change in it.  In a step, backticks would mark a command."""
-    if not (own_values or is_secret or "`" in line.text):
+    withheld = [value.begin for value in own_values] + [
+        begin for begin, _ in find_hidden_in_line(store, path, line.text)
+    ]
+    if not withheld and "`" not in line.text:
         return f'"{line.text}"'
-    changes = dict.fromkeys(_word_change(value, line.node, node, is_secret=is_secret) for value in own_values)
-    return f"line {line.proof.line} of {line.node}'s file" + (f", but with {listing(changes)}" if changes else "")
+    name = re.match(r"[A-Za-z][\w.-]*(?=[ =:])", line.text[: min(withheld, default=None)])
+    place = f"line {line.proof.line} of {line.node}'s file" + (f" ({name[0]})" if name else "")
+    changes = dict.fromkeys(_word_change(value, line.node, node) for value in own_values)
+    return f"{place}, but with {listing(changes)}" if changes else place
 
 
-def _word_change(value: OwnValue, peer: str, node: str, *, is_secret: bool) -> str:
+def _word_change(value: OwnValue, peer: str, node: str) -> str:
     if not value.node:
-        old = f"{peer}'s" if is_secret else value.text
-        return f"the {value.kind} that is right for {node} in place of {old}"
+        return f"the {value.kind} that is right for {node}, since that one may be {peer}'s own"
     owner = f"{peer}'s" if value.node == node else f"{node}'s own"
     known = f" {value.counterpart}" if value.counterpart and value.kind != "name" else ""
     return f"{owner} {value.kind}{known} in place of {value.node}'s"

@@ -1,9 +1,18 @@
 """Values that nothing marks as secret: in edits, in lines of other programs' files, in stack traces, behind an id."""
 
+import json
+
 import pytest
 
+from pcmklog.analyze import build_report
+from pcmklog.pipeline import examine
+from pcmklog.report.privacy.archive import write_redacted_copy
 from pcmklog.report.privacy.masking import HIDDEN, Masker, hide_spans, masked
+from pcmklog.report.privacy.redaction import Redaction
+from pcmklog.report.privacy.standins import StandIns
 from pcmklog.state.host.plain_values import list_hidden_spans
+from tests.support import diagnosis
+from tests.support.logs import bundle
 
 SECRETS = ("marzipan", "Zq7+wv!x9", "Winter2026", "83920174")
 SUDO = "Nov  2 10:00:00 n1 sudo:  ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/"
@@ -126,3 +135,36 @@ def test_a_number_in_a_file_of_passwords_is_hidden():
 def test_a_line_keeps_its_names_and_what_an_error_names(line, counterpart, shown):
     spans = list_hidden_spans(line, "unknown", "turbo".__eq__, counterpart)
     assert hide_spans(line, spans).replace(HIDDEN, "?") == shown
+
+
+@pytest.mark.slow
+def test_no_report_or_copy_has_them_unless_secrets_are_asked_for(tmp_path):
+    pairs = "/cib/configuration/resources/primitive[@id='f']/instance_attributes[@id='f-a']"
+    changes = (
+        "Diff: +++ 0.2.0 (null)",
+        f'++ {pairs}:  <nvpair id="f-a-first" name="snmp_priv_passwd" value="old"/>',
+        f'++ {pairs}:  <nvpair id="nv1" name="action" value="old"/>',
+        "Diff: +++ 0.3.0 (null)",
+        f"+  {pairs}/nvpair[@id='f-a-first']:  @value=praline",
+        f"+  {pairs}/nvpair[@id='nv1']:  @value=cycle",
+        f"+  {pairs}/nvpair[@id='nv2']:  @value=truffle",
+    )
+    edit = "sudo:  ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/sed -i s/toffee/caramel/ /etc/mailer/db.inc"
+    lines = [diagnosis.line(second, "cron[1]: job ran") for second in range(70)]
+    lines += [diagnosis.line(1990, f"pacemaker-based[9]:  info: {text}") for text in changes]
+    files = {
+        "n1/messages": "".join(diagnosis.start(100, "ok", node="n1")),
+        "n2/messages": "".join([*lines, diagnosis.line(1995, edit), *diagnosis.start(2000, "error")]),
+        "n1/cib.xml": diagnosis.CIB,
+        "n1/etc/widgetd.conf": "relay parent 3128 via=svc:marzipan\n",
+        "n2/etc/widgetd.conf": "  relay\tparent  3128 via=svc:nougat\n",
+    }
+    secrets = ["praline", "truffle", "toffee", "caramel", "marzipan", "nougat"]
+    paths = [bundle(tmp_path / "in", files)]
+    done = examine(paths)
+    write_redacted_copy(paths, tmp_path / "copy.tar", Redaction(done.store, StandIns()))
+    hidden, shown = (json.dumps(build_report(done, secrets=wanted, redact=None)) for wanted in (False, True))
+    assert [secret for secret in secrets if secret in shown] == secrets
+    assert not [secret for secret in secrets if secret in hidden + (tmp_path / "copy.tar").read_text()]
+    assert f"n1 has: relay parent 3128 via={HIDDEN}" in hidden
+    assert "@value=cycle" in hidden

@@ -1,10 +1,14 @@
 """Only a difference in where a service listens that shuts its clients out counts."""
 
+import shutil
+
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.model import Line
 from pcmklog.state.host.listeners import compare_listeners
 from pcmklog.state.host.peer_files import FileLine
+from tests.support.paths import SAMPLES
 
 
 @pytest.mark.parametrize(
@@ -24,3 +28,15 @@ from pcmklog.state.host.peer_files import FileLine
 def test_two_settings_are_compared(here, there, kind):
     found = compare_listeners("/etc/x", [FileLine("n1", here, Line(1, 1))], [FileLine("n2", there, Line(2, 1))])
     assert (found and found.kind) == kind
+
+
+def test_the_advice_has_nothing_that_is_the_peers_own_or_secret(tmp_path):
+    shutil.copytree(SAMPLES / "rules/SYS962/good", tmp_path, dirs_exist_ok=True)
+    (tmp_path / "node1/etc/hosts").write_text("192.0.2.1 node1\n192.0.2.2 node2\n")
+    (tmp_path / "node1/etc/redis.conf").write_text("bind 127.0.0.1 192.0.2.1\nnode-id 1\nlink marzipan\n# or nougat\n")
+    (tmp_path / "node2/etc/redis.conf").write_text("bind 127.0.0.1\nnode-id 2\n")
+    report = analyze([tmp_path])
+    (advice,) = (finding["advice"] for finding in report["findings"] if finding["code"] == "SYS962")
+    assert "line 1 of node1's file (bind), but with node2's own address 192.0.2.2 in place of node1's" in advice
+    assert not [value for value in ("192.0.2.1", "node-id") if value in advice]
+    assert not [value for value in ("marzipan", "nougat") if value in str(report)]

@@ -6,7 +6,8 @@ A difference is the cause if it lies on the failing path and a second source exp
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
@@ -18,13 +19,14 @@ from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.subjects import Subject, find_stems
 from pcmklog.incidents.diagnosis.ties import names_any, unwrap
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.config.values import HIDDEN, SECRET
 from pcmklog.state.host.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
 from pcmklog.state.host.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import list_other_names
+from pcmklog.state.host.own_values import Identity, generalize_line, identify_node
 from pcmklog.state.host.packages import Version, read_versions
 from pcmklog.state.host.peer_files import FileDifference, FileLine, compare_peer_files
+from pcmklog.state.host.peer_lines import word_peer_line
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
@@ -37,8 +39,6 @@ WORD = re.compile(r"[\w./-]+")
 MIN_WORD_CHARS = 4
 AGENT_PACKAGES = {"ocf:heartbeat:": "resource-agents", "stonith:fence_": "fence-agents"}
 OF_VERSIONS = ("syntax", "missing module")  # the classes of errors that another version may lead to
-SECRET_SETTING = re.compile(r"(?i)^([\w.-]*(?:passw(?:or)?d|passphrase|secret|credentials?|key|token):? )[^\s/]+$")
-"""The report hides such a value by its place at the begin of a line, which it does not have in a sentence."""
 FIRST_CLIENT_PORT = 32768  # Linux gives those from here on to the clients' ends
 
 
@@ -232,27 +232,50 @@ def compare_files(case: Case, question: WhyFailed) -> Link | None:
     if peer is None or not (files := compare_peer_files(store, finding.node)):
         return None
     errors = [one.line.message for one in question.lines]
-    found = select_file(
-        [one for one in files if peer in one.peers_modified], subject, errors, _identify(store, subject)
-    )
+    node = finding.node or ""
+    here = identify_node(store, node)
+    compared = [
+        drop_own_differences(file, partial(identify_node, store)) for file in files if peer in file.peers_modified
+    ]
+    found = select_file(compared, subject, errors, {node, *here.addresses})
     if found is None or (question.has_cause and not found[2]):
         return None
     file, line, is_proven = found
-    is_missing, is_secret = line.node != finding.node, bool(SECRET.search(line.text))
-    other = None if is_missing or is_secret else find_counterpart(line, file.only_on_peers)
+    is_missing = line.node != node
+    other = None if is_missing else find_counterpart(line, file.only_on_peers)
     claim = FileDiffers(
         role="cause" if is_proven else "clue",
         path=file.path,
-        quote=SECRET_SETTING.sub(rf"\1{HIDDEN}", line.text),
+        quote=_quote_line(line),
         is_missing=is_missing,
         peer=peer,
-        peer_quote=other.text if other else "",
+        peer_quote=_quote_line(other) if other else "",
         **cite("inferred", line.proof, None, finding.node),
     )
-    entry = "replace-line" if other else "add-line" if is_missing and not is_secret else "align-file"
-    values = {"path": file.path, "peer": peer, "node": finding.node or "", "line": (other or line).text}
-    remedy = make_remedy(entry, finding, values | {"line": ""} if is_secret else values)
-    return Link((claim,), remedies=(remedy,) if is_proven else ())
+    values = {"path": file.path, "peer": peer, "node": node}
+    if other or is_missing:
+        values["line"] = word_peer_line(store, file.path, other or line, node)
+    entry = "take-peer-line" if other else "add-peer-line" if is_missing else "review-line"
+    return Link((claim,), remedies=(make_remedy(entry, finding, values),) if is_proven else ())
+
+
+def drop_own_differences(file: FileDifference, identify: Callable[[str], Identity]) -> FileDifference:
+    """Return a difference without the lines that both nodes have, each with its own address, name, device or id."""
+    if not (file.only_here and file.only_on_peers):
+        return file
+    here, there = identify(file.only_here[0].node), identify(file.only_on_peers[0].node)
+    forms = {line: generalize_line(line.text, here, there, file.path) for line in file.only_here}
+    peer_forms = {line: generalize_line(line.text, there, here, file.path) for line in file.only_on_peers}
+    common = {*forms.values()} & {*peer_forms.values()}
+    return file._replace(
+        only_here=tuple(line for line, form in forms.items() if form not in common),
+        only_on_peers=tuple(line for line, form in peer_forms.items() if form not in common),
+    )
+
+
+def _quote_line(line: FileLine) -> str:
+    """Return a line, or its place if it has backticks, which mark a command in our sentences."""
+    return f"what is in line {line.proof.line} on {line.node}" if "`" in line.text else line.text
 
 
 def find_good_peer(store: Store, subject: Subject) -> str | None:
@@ -263,15 +286,6 @@ def find_good_peer(store: Store, subject: Subject) -> str | None:
     undated = (run.node for run in list_runs(store) if run.resource == resource and run.since is None)
     nodes = (*(run[0] for run in subject.good_runs), *undated)
     return next((node for node in nodes if node != subject.finding.node), None)
-
-
-def _identify(store: Store, subject: Subject) -> set[str]:
-    """Return the name and the addresses of the node of a failure."""
-    node = subject.finding.node or ""
-    inventory = find_inventory(store, node, subject.until)
-    addresses = {one.address for one in inventory.addresses or () if one.interface != "lo"}
-    addresses |= {one.address for one in inventory.hosts or () if one.name == node}
-    return {node, *addresses, *(one.address for one in list_bound_addresses(store, node))}
 
 
 def select_package(

@@ -187,8 +187,8 @@ def test_the_report_quotes_the_line_that_differs(tmp_path):
 @pytest.mark.parametrize(
     ("text", "shown"),
     [
-        ("password cluster", "password (hidden)"),
-        ("key: storage", "key: (hidden)"),
+        ("password cluster", "password [hidden by pcmklog]"),
+        ("key: storage", "key: [hidden by pcmklog]"),
         ("tls_key /srv/a.key", "tls_key /srv/a.key"),
     ],
 )
@@ -196,6 +196,26 @@ def test_a_secret_that_only_its_place_in_a_line_shows_is_not_quoted(tmp_path, te
     files = {"n1/etc/widgetd.conf": "workers 2\n", "n2/etc/widgetd.conf": f"workers 2\n{text}\n"}
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
     assert told.said("clue") == [f"the file /etc/widgetd.conf on n2, unlike that of n1, has: {shown}"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("on_peer", "step"),
+    [
+        ("cache /var/n1/slow", "by line 1 of n1's file (cache), but with n2's own name in place of n1's;"),
+        ("cache /var/`hostname -s`", "by line 1 of n1's file (cache);"),
+    ],
+)
+def test_a_line_that_cannot_be_copied_is_named_by_its_place(tmp_path, on_peer, step):
+    files = {"n1/etc/widgetd.conf": f"{on_peer}\n", "n2/etc/widgetd.conf": "cache /var/fast\n"}
+    failed = operate(2000, "start", "error", "widgetd[700]: cannot open /var/fast: No such file or directory")
+    assert step in tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).steps
+
+
+def test_lines_that_differ_only_in_own_values_are_not_named(tmp_path):
+    files = {f"n{n}/etc/widgetd.conf": f"server-id {n}\ndisk /dev/sdb{n}\nlog /var/log_n{n}\n" for n in (1, 2)}
+    failed = operate(2000, "start", "error", "widgetd[700]: cannot open /dev/sdb2: No such file or directory")
+    assert "unlike that of" not in str(tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).statements)
 
 
 def test_a_missing_line_without_an_error_is_a_clue(tmp_path):
