@@ -84,3 +84,27 @@ def test_no_word_of_a_problem_is_taken_for_a_secret():
     steps = (write_step(one, {}, has_rivals=rivals) for one in PROBLEMS for rivals in (True, False))
     texts = [*steps, *(f"{one.title}. {one.what} {one.remedy}" for one in PROBLEMS)]
     assert [text for text in texts if extract_secrets(text)] == []
+
+
+@pytest.mark.parametrize(
+    ("older", "newer"),
+    [
+        ("Scheduling Node beta for STONITH", "Scheduling node beta for fencing"),
+        ("since no STONITH resources have been defined", "since no fencing resources have been defined"),
+        ("Resource web is active on 2 nodes", "ocf resource web might be active on 2 nodes"),
+        ("ipmi can fence beta: static-list", "ipmi can fence (reboot) beta: static-list"),
+        ("ipmi can fence beta: dynamic-list", "ipmi is eligible to fence (reboot) beta: dynamic-list"),
+        ("Could not map uname=beta to a UUID", "Could not map name=beta to a UUID"),
+        ("share the same cluster node id '2'!", "share the same cluster nodeid 2"),
+    ],
+)
+def test_a_condition_holds_in_the_wording_of_each_release(older, newer):
+    def list_deciding(line):
+        return {
+            problem.id
+            for problem in PROBLEMS
+            for condition in (*problem.requires, *problem.confirm, *problem.rule_out)
+            if condition.line and search_wording(condition.line.text, line) is not None
+        }
+
+    assert list_deciding(older) == list_deciding(newer) != set()
