@@ -14,9 +14,9 @@ have quorum (votes). Corosync does not compare the files itself.
 ## What to do
 1. Give all nodes the same file. Compare the files first, and decide which one is right:
    @hash-corosync-conf
-   Copy the right one to all nodes:
+   Copy the right one to all nodes, unless it has a node's own `bindnetaddr`, `totem.nodeid` or `cman.nodename`:
    @copy-corosync-conf
-   Load it:
+   Load it, unless encryption, transport or addresses change:
    @reload-corosync-conf
 2. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
    @stop-all-nodes
@@ -51,6 +51,7 @@ MATTERS = re.compile(
     r"|cluster\.(?:name|config_version|cman\.(?!nodename)\w+|totem\.\w+|multicast\.addr|quorumd\.\w+)"
     r"|cluster\.clusternodes\.clusternode\[\d+\]\.(?:name|nodeid|votes)"
 )
+OWN_SETTING = re.compile(r"totem\.nodeid|cman\.nodename|totem\.interface\[\d+\]\.bindnetaddr")
 PARTS_NODES = re.compile(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
 # What Corosync takes where the key is missing: 3.x has no encryption, `secauth` is on in 1.x and 2.x.
 DEFAULTS = {
@@ -109,7 +110,7 @@ Facts = dict[str, tuple[str, tuple[Line, ...]]]
 def config_differs(store: Store) -> Iterator[Finding]:
     """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
     for kind in ("corosync.conf", "cluster.conf"):
-        files = (file for file in config_files.read_files(store, kind) if not _is_refused(store, file))
+        files = [file for file in config_files.read_files(store, kind) if not _is_refused(store, file)]
         own = {file.node: _facts(file) for file in files if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
         different = [key for key in keys if len({_value(facts, key) for facts in own.values()}) > 1]
@@ -118,6 +119,7 @@ def config_differs(store: Store) -> Iterator[Finding]:
             if kind == "corosync.conf":
                 finding = _tie_to_exit(store, finding, own, different)
                 finding = finding if finding.at else _tie_to_isolation(store, finding, own, different)
+                finding = _keep_own_settings(finding, files)
             yield finding
             return
     yield from _said(store)
@@ -229,6 +231,19 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], dif
                 extra={"working node": peer, "name": entry.name if entry else ""},
             )
     return finding
+
+
+def _keep_own_settings(finding: Finding, files: list[config_files.ConfigFile]) -> Finding:
+    """Advise an edit in place of a copy, if the right file has an address, id or name that may be its node's own."""
+    if not finding.variant or "working node" not in finding.extra:
+        return finding
+    by_node = {file.node: file for file in files}
+    right, wrong = by_node[finding.extra["working node"]], by_node[finding.node]
+    paths = [path for path in right.values if OWN_SETTING.fullmatch(path) and right.get(path) != wrong.get(path)]
+    if not paths:
+        return finding
+    names = listing(dict.fromkeys(path.rpartition("].")[2] for path in paths))
+    return replace(finding, variant="own-settings", extra={**finding.extra, "own settings": names})
 
 
 def _is_about_plugin(store: Store, different: list[str]) -> bool:

@@ -45,6 +45,7 @@ NO_DEVICE = """
 1. See which devices can fence <node>:
    @list-fence-devices
 2. If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
+   With unfencing, that restarts running resources.
 3. If no device can do it, power the node off yourself, and confirm this to the cluster:
    @confirm-fencing
 """.strip()

@@ -15,6 +15,7 @@ fencing is decided on outdated information.
 2. Compare the totem settings; `token`, `consensus` and encryption must be equal:
    @show-totem-settings
 3. Give each cluster in the same network its own multicast address, port and `cluster_name`.
+   Stop the whole cluster for that. The keys of fence_scsi depend on the name.
 """
 
 from __future__ import annotations

@@ -16,6 +16,7 @@ cluster.
 2. Test the MTU between the nodes (1472 for an MTU of 1500):
    @test-mtu
 3. With multicast, check IGMP snooping on the switch, or change to `transport: knet` or `udpu`.
+   Stop the whole cluster for that change.
 4. If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
 """
 

@@ -19,7 +19,8 @@ become read-only, and services on it hang or stop. Without its local disk a node
    @connect-drbd
 3. After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
-4. When the disk is replaced, attach it again:
+4. When the disk works again, attach it. For a new disk, create the metadata first; if that is external, also invalidate
+   this copy afterwards, because DRBD does not notice the swap:
    @attach-drbd
 """
 

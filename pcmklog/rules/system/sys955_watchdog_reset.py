@@ -19,6 +19,7 @@ The machine is reset without stopping its resources as soon as the watchdog time
 2. Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
    warnings of sbd).
 3. Make the timeout longer than the longest pause of the machine, backups and live migration included.
+   With sbd, first raise what must stay longer: the timeout of fencing, and msgwait or `stonith-watchdog-timeout`.
 """
 
 from __future__ import annotations
