@@ -21,7 +21,7 @@ DIRECTIVE = compile_lazily(r'[^\s=";.]{0,200}')
 def name_foreign_file(store: Store, file: str) -> str | None:
     """Return the path on its node of a file of the bundle, if it configures another program."""
     found = UNDER_ETC.search(file)
-    return f"/{found[1]}" if found and f"/{found[1]}" in _map_files(store) else None
+    return f"/{found[1]}" if found and _is_foreign(store, f"/{found[1]}") else None
 
 
 def has_line(store: Store, path: str, line: str) -> bool:
@@ -32,7 +32,7 @@ def has_line(store: Store, path: str, line: str) -> bool:
 
 def find_hidden_in_line(store: Store, path: str, line: str) -> list[Span]:
     """Return what is not shown of a line of a file.  A comment may be a former setting, or a note of a password."""
-    text, secrecy = " ".join(line.split()), classify_files([path])
+    text, secrecy = " ".join(line.split()), classify_files([path]) if _is_foreign(store, path) else "open"
     if text.startswith(COMMENTS) and secrecy != "open":
         return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
     others = [other for other in _make_reader(store)(path).get(DIRECTIVE.findall(text)[0], ()) if other != text]
@@ -50,12 +50,17 @@ def find_hidden_in_quotes(store: Store, text: str) -> Iterator[Span]:
                 yield from ((at + begin, at + end) for begin, end in find_hidden_in_line(store, path, line))
 
 
+def _is_foreign(store: Store, path: str) -> bool:
+    """Return whether no parser knows a file; the cluster's own files have their secrets behind known names."""
+    return any(row.role == "text" for row in _map_files(store).get(path, ()))
+
+
 @once
 def _map_files(store: Store) -> dict[str, list[Row]]:
     """Return the copies of each file by its path on the nodes."""
     files = defaultdict(list)
     for row in store.table("source"):
-        found = UNDER_ETC.search(row.path) if row.role == "text" and row.bytes <= MAX_FILE_BYTES else None
+        found = UNDER_ETC.search(row.path) if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES else None
         if found and not LOG.search(found[1]):
             files[f"/{found[1]}"].append(row)
     return dict(files)

@@ -131,7 +131,7 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
 
 def _parse_printed(rest: str) -> FileEdit:
     begin, closed = _measure_quoted(rest)
-    target = REDIRECTION.search(rest, closed)
+    target = REDIRECTION.search(rest, closed) if ">" in rest or "|" in rest else None
     return FileEdit([WrittenText((begin, target.start()))], [target["file"]]) if target else FileEdit([], [])
 
 
