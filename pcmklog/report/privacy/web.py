@@ -65,6 +65,10 @@ WEB = (
         r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+)["']?[\w.-]{1,64}:(?!//)""",
         NO_QUOTES + r"(?P<bare>\S{1,200})(?=@\w)",
     ),
+    # A connection string of Oracle, which the message of an exception may repeat.
+    make_secret_pattern(
+        "@// :1521", r"(?<![\w./:-])\w{1,64}/", NO_QUOTES + r"(?P<bare>[^\s@]{1,200})(?=@(?://|[\w.-]{1,99}:1521))"
+    ),
     make_secret_pattern(
         "@tcp( @unix(", r"(?<![\w.-])[\w.-]{1,64}:(?!//)", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?:tcp|unix)\()"
     ),

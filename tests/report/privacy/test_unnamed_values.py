@@ -70,6 +70,7 @@ link = connect("db", "app", "@@")
     │       └ '@@'
 undefined method 'open' for #<Shop::Link:0x0055 @name="app", @word="@@">
 [{link,open,[<<"app">>,<<"@@">>],[{file,"link.erl"},{line,7}]}]
+java.sql.SQLException: no session for app/@@@//db:1521/shop
 java.lang.NumberFormatException: For input string: "@@"
 +  /cib/configuration/resources/primitive[@id='f']/instance_attributes[@id='i']/nvpair[@id='nv0']:  @value=@@
 cibadmin --modify -X '<nvpair id="nv0" value="@@"/>'
