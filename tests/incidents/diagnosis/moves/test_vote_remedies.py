@@ -20,7 +20,7 @@ def fence(agent, hosts="a b"):
 
 
 def render(*remedies):
-    return " ".join(render_advice(remedy.step, Environment(), remedy.values.get) for remedy in remedies)
+    return " ".join(render_advice(f"1. {remedy.step}", Environment(), remedy.values.get) for remedy in remedies)
 
 
 def render_removal(store):
@@ -60,5 +60,5 @@ def test_expected_votes_go_with_the_weights(tmp_path):
 
 
 def test_all_nodes_stop_before_one_starts():
-    advice = render_advice(get_step("replace-tie-breaker"), Environment())
-    assert advice.index("stops every resource") < advice.index("stopped on all nodes") < advice.rindex("`")
+    advice = render_advice("1. " + get_step("replace-tie-breaker"), Environment())
+    assert advice.index("systemctl stop") < advice.index("stopped on all nodes") < advice.index("systemctl start")
