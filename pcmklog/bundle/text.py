@@ -22,3 +22,14 @@ def is_text(head: bytes) -> bool:
         return True
     text = re.sub(rb"\0\0\0\0+", b"", head).decode("utf-8", "replace")
     return len(CONTROL.findall(text)) <= MOST * len(text)
+
+
+def is_text_file(head: bytes) -> bool:
+    r"""Return whether the first bytes are text with few NULs, apart from runs that are fewer than its lines.
+
+    >>> is_text_file(b"up\n" + bytes(4096) + b"up\n"), is_text_file(b"pts/0" + bytes(4096) + b"pts/1")
+    (True, False)
+    """
+    rest, runs = re.subn(rb"\0{4,}", b"", head) if b"\0" in head else (head, 0)
+    judged = rest if runs and runs < rest.count(b"\n") and b"\0" not in rest else head
+    return judged.count(b"\0") * 20 <= len(judged) and is_text(judged)

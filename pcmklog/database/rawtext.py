@@ -16,6 +16,7 @@ import zstandard
 
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.cleanup import nul_bytes
 
 PAGE = 1 << 13
 """Bytes of a page; those of a row group are written, and read, together, and make up 16 MB."""
@@ -103,6 +104,11 @@ def read_texts(frames: FrameSource, chunks: Sequence[Any]) -> Iterator[tuple[Any
 
 
 def decompress_frame(frame: bytes) -> bytes:
+    """Return the text of a frame for reading and quoting, that is, without runs of NUL."""
+    return nul_bytes.replace_runs(decompress_original(frame))
+
+
+def decompress_original(frame: bytes) -> bytes:
     """Decompress a zstd frame; raise zstandard.ZstdError if it is damaged or implausibly large."""
     if not 0 <= zstandard.frame_content_size(frame) <= LARGEST_FRAME:
         raise zstandard.ZstdError("frame of an unlikely size")

@@ -23,7 +23,7 @@ import duckdb
 from pcmklog import __version__
 from pcmklog.database import atomic_write, fingerprints, layout, views
 from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
-from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_frame, split_into_pages
+from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_original, split_into_pages
 from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
 from pcmklog.database.upgrade import BACKUP, TableAdditions
@@ -431,7 +431,7 @@ class _Text:
 
     def __init__(self, bundle: Bundle, frames: FrameSource, chunks: Sequence[Row], role: str) -> None:
         self._bundle = bundle
-        self._parts: Iterator[bytes] = (decompress_frame(frames.read(chunk.place, chunk.size)) for chunk in chunks)
+        self._parts: Iterator[bytes] = (decompress_original(frames.read(chunk.place, chunk.size)) for chunk in chunks)
         self._rest = b"\0" if role == "binary" else b""
 
     def read(self, size: int = -1) -> bytes:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import IO, Protocol
 
+from pcmklog.parsers.cleanup import nul_bytes
+
 BLOCK_BYTES = 1 << 20
 MAX_LINE_BYTES = 1 << 20
 
@@ -22,6 +24,7 @@ def read_blocks(stream: IO[bytes], summary: StreamCounts) -> Iterator[bytes]:
     skipping = False
     while data := stream.read(BLOCK_BYTES):
         summary.bytes += len(data)
+        data = nul_bytes.shorten_runs(data)
         if skipping:
             newline = data.find(b"\n")
             if newline < 0:

@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib
-from pcmklog.bundle.text import is_text
+from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
@@ -89,7 +89,7 @@ class Source:
 
     @cached_property
     def is_text(self) -> bool:
-        return self.head.count(b"\0") * 20 <= len(self.head) and is_text(self.head)
+        return is_text_file(self.head)
 
     @cached_property
     def known_type(self) -> str:

@@ -27,6 +27,7 @@ from pcmklog.ingest.files.other_logs import only_resembles_syslog
 from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
 from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, MessageCompleter
+from pcmklog.ingest.scanner.cut_records import read_divided
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
@@ -35,6 +36,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.sorting import LineClassification, classify_lines
 from pcmklog.parsers.transform import Context
@@ -159,7 +161,9 @@ class Scanner:
             lines, frame = block.count(b"\n"), self.compress(block)
             digest.update(frame)
             markers = self.reader.find_markers(block, self.reader.matcher.find_hits(block))
-            yield Block(summary.lines + 1, lines, frame, {}, combine_markers(markers, 0, len(block)))
+            yield Block(
+                summary.lines + 1, lines, frame, {}, combine_markers(markers, 0, len(block)) | _mark_reset(block)
+            )
             summary.lines += lines
         summary.digest = digest.hexdigest()
 
@@ -186,7 +190,10 @@ class Scanner:
         starts = np.concatenate(([0], ends[:-1] + 1))
         self.reader.heads.reset_order()
         sorts = classify_lines(block, starts, ends, self.reader.heads.has_header, begun=begun)
-        found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
+        if reset := _mark_reset(raw):
+            found = read_divided(self.reader, block, excerpt=not begun)
+        else:
+            found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
         def join_headerless(first: int, stop: int) -> bytes:
@@ -197,7 +204,7 @@ class Scanner:
             others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK_BYTES // 2 else b""
             pasted = _find_pasted(join_headerless(0, len(ends)) + others)
             return _TaskResult(
-                [_Part(len(ends), self.compress(raw), int(ALL_MARKERS) | pasted, found.last)], sorts, found
+                [_Part(len(ends), self.compress(raw), int(ALL_MARKERS) | pasted | reset, found.last)], sorts, found
             )
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, view, begin, before = [], memoryview(raw), 0, 0
@@ -205,7 +212,7 @@ class Scanner:
             end = int(stops[line - 1]) + 1
             last = self.reader.heads.find_last_time(block, starts[before:line], ends[before:line])
             part_signs = combine_markers(markers, begin, end) | _find_pasted(join_headerless(before, line))
-            parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs, last))
+            parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs | reset, last))
             begin, before = end, line
         return _TaskResult(parts, sorts, found)
 
@@ -324,6 +331,10 @@ def _join_other_lines(raw: bytes, emptied: np.ndarray, headerless: list[int]) ->
     wanted = emptied.copy()
     wanted[headerless] = True
     return b"".join(line + b"\n" for line in NO_FIELD.findall(b"\n" + data[wanted.repeat(lengths)].tobytes()))
+
+
+def _mark_reset(raw: bytes) -> int:
+    return int(Marker.RESET) if nul_bytes.has_run(raw) else 0
 
 
 def _find_pasted(lines: bytes) -> int:

@@ -20,7 +20,9 @@ from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes, measure_clock_spread, read_line_hosts
+from pcmklog.model import Line
 from pcmklog.parsers import formats
+from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.timestamps.columns import BlockStart, read_timestamps
 from pcmklog.store import Row, Store, once
@@ -67,7 +69,8 @@ class ChunkLines:
     """An unpacked chunk: where each line begins and ends, and its time.
 
     In a log of several nodes, `owners` has for each line the place of its own in `nodes`.  `readable` is the text as
-    the scanner saw it, line for line: without colours and wrappers, each record on one line.
+    the scanner saw it, line for line: without colours and wrappers, each record on one line.  `indices` are
+    the places of the lines in the chunk, where some were divided.
     """
 
     chunk: Row
@@ -78,6 +81,11 @@ class ChunkLines:
     nodes: Sequence[str] = ()
     owners: np.ndarray | None = None
     readable: bytes = b""
+    indices: Sequence[int] = ()
+
+    def get_proof(self, index: int) -> Line:
+        """Return the address of the line with this index."""
+        return Line(self.chunk.source, self.chunk.first_line + (self.indices[index] if self.indices else index))
 
     def match_nodes(self, nodes: Sequence[str]) -> np.ndarray:
         """Return for each line whether it is of one of these nodes."""
@@ -236,7 +244,17 @@ def _is_usual(chunk: Row) -> bool:
     return chunk.format in COMMON_FORMATS or any(chunk.format == known.NAME for known in formats())
 
 
-def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = ()) -> ChunkLines:
+def unpack_records(store: Store, chunk: Row) -> ChunkLines:
+    """Return the lines of a chunk, with those divided that have a record on each side of a run of NUL."""
+    if not chunk.signs & Marker.RESET:
+        return unpack_chunk(store, chunk)
+    text, indices = nul_bytes.divide_lines(decompress_frame(store.frames.read(chunk.place, chunk.size)))
+    return unpack_chunk(store, chunk, text, indices=indices)
+
+
+def unpack_chunk(
+    store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[Span] = (), indices: Sequence[int] = ()
+) -> ChunkLines:
     """Return the lines of a chunk with their times; `text` is the part of it that is unpacked already.
 
     If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
@@ -248,19 +266,20 @@ def unpack_chunk(store: Store, chunk: Row, text: bytes = b"", wanted: Sequence[S
         shown = strip_terminal_codes(text)  # line for line the same
     grid = (starts, ends) if shown is text else _find_line_bounds(np.frombuffer(shown, np.uint8))
     written = Timestamps(
-        np.arange(len(ends)) + chunk.first_line, *read_timestamps(shown, *grid, _get_block_start(chunk))
+        (np.array(indices) if indices else np.arange(len(ends))) + chunk.first_line,
+        *read_timestamps(shown, *grid, _get_block_start(chunk)),
     )
     ts = get_own_clock(store, chunk.node).convert_lines(store, chunk.source, written)
     known = map_hosts_to_nodes(store).get(chunk.source)
     if known is None:
-        return ChunkLines(chunk, text, starts, ends, ts, readable=shown)
+        return ChunkLines(chunk, text, starts, ends, ts, readable=shown, indices=indices)
     names, owners = read_line_hosts(shown, *grid)
     for number, name in enumerate(names):
         if name in known:  # else its clock is not known
             mine = owners == number
             ts[mine] = get_own_clock(store, known[name]).convert_lines(store, chunk.source, written.select(mine))
     nodes = [known.get(name, name) for name in names]
-    return ChunkLines(chunk, text, starts, ends, ts, nodes, owners, shown)
+    return ChunkLines(chunk, text, starts, ends, ts, nodes, owners, shown, indices)
 
 
 def _find_line_bounds(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from math import inf, nextafter
+from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
 from pcmklog.database.stamps import load_event_times
+from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts
@@ -21,6 +24,7 @@ from pcmklog.words import clock
 OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
 PARENTS = ("messaging", "mcp", "remote")
 BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
+EARLY_LINES_S = 10.0  # by which syslog may have other lines of a boot before the kernel's first
 LONGEST_STOP = 1800.0  # seconds
 NEAR = 3.0  # seconds within which bounds are one time
 SAME_MOMENT_S = 2.0  # ... of a fencing
@@ -36,7 +40,7 @@ class UncleanStop(NamedTuple):
     at: float
     back: float | None
     how: str
-    proofs: tuple[int, ...]
+    proofs: tuple[int | Line, ...]
     when: str = ""  # `at` in words, which show whether it was seen or is assumed
     ended: str = UNASKED
     last: float | None = None  # the last line before it, where `at` is later
@@ -62,7 +66,16 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
         how = f"the other nodes lost it at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
         found.append(_date_break(store, UncleanStop(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
-    return found
+    return [_add_reset_mark(store, stop) for stop in found]
+
+
+def _add_reset_mark(store: Store, stop: UncleanStop) -> UncleanStop:
+    """Return a break with the run of NUL that it left, if any."""
+    mark = find_reset_mark(store, stop.node, stop.since, coalesce(stop.back, inf))
+    if mark is None:
+        return stop
+    how = stop.how or f"{PurePosixPath(mark.path).name} has the NUL bytes that a hard reset leaves"
+    return stop._replace(how=how, proofs=(*stop.proofs, mark.proof))
 
 
 @once
@@ -79,20 +92,47 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     loss = row.loss if row else None
     onset = loss.onset if loss else None
     if loss is None or onset is None:
-        return found._replace(
-            when=f"at {clock(last)}" if back - last <= NEAR else f"after {clock(last)}, its last log line"
-        )
+        at, line = _find_last_line(store, found, last, back)
+        return found._replace(at=at, when=f"at {clock(at)}" if back - last <= NEAR else f"after {clock(at)}, {line}")
     earliest = max(last, coalesce(loss.last_line, last))
     if onset.basis == "seen" or (onset.sign == "fencing" and onset.latest - max(earliest, loss.since) <= SAME_MOMENT_S):
         at = max(last, min(onset.ts, back))
         return found._replace(at=at, when=f"at {clock(at)}")
     if onset.sign == "no response":
-        return _mark_silence(store, found._replace(at=onset.ts), earliest, onset.latest)
+        last_line = _read_last_time(store, found.node, earliest, onset.ts)
+        return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
     if onset.earliest is not None and onset.earliest > earliest + NEAR:
         return found._replace(at=onset.earliest, when=f"between {clock(onset.earliest)} and {clock(onset.latest)}")
     if onset.latest - earliest <= NEAR and onset.sign != "fencing":
         return found._replace(at=earliest, when=f"at {clock(earliest)}")
-    return found._replace(at=earliest, when=f"between {clock(earliest)} (its last log line) and {clock(onset.latest)}")
+    at, line = _find_last_line(store, found, earliest, onset.latest)
+    return found._replace(at=at, when=f"between {clock(at)} ({line}) and {clock(onset.latest)}")
+
+
+def _find_last_line(store: Store, stop: UncleanStop, since: float, until: float) -> tuple[float, str]:
+    """Return the time of a node's last line of any program before it went down, and what to call that line.
+
+    If the node came back and no log shows when its boot began, lines of other programs may be from after that.
+    """
+    boot = _index_boots(store).first(stop.node, since, max(until, coalesce(stop.back, until)))
+    last = _read_last_time(store, stop.node, since, min(until, boot.ts - EARLY_LINES_S) if boot else until - NEAR)
+    is_back = (_last_word(store, stop.node) or since) > since
+    if last > since + NEAR and is_back and not boot:
+        return since, "its last recognised log line"
+    return last, "its last log line"
+
+
+@once
+def _index_boots(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("kernel.booted"))
+
+
+def _read_last_time(store: Store, node: str, since: float, until: float) -> float:
+    """Return the time of the last line of a node in a time range, or else the start of that."""
+    from pcmklog.state.host.logs.system_logs import read_system_logs  # noqa: PLC0415 - only where a node was lost
+
+    lines = read_system_logs(store, node, since, until, 1) if since < until else ()
+    return max((line.ts for line in lines), default=since)
 
 
 def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: float) -> UncleanStop:
@@ -135,7 +175,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             one = UncleanStop(row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when)
-            if coalesce(row.stopping, inf) > row.moment:
+            if _was_reset(store, row):
+                yield _add_reset_mark(store, one._replace(what=f"Node {row.node}", how=""))
+            elif coalesce(row.stopping, inf) > row.moment:
                 yield one
             else:  # a logged signal ended it, whatever came afterwards
                 yield one._replace(ended=IN_SHUTDOWN) if row.how == "killed" else _mark_shutdown(store, one)
@@ -147,6 +189,13 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             yield UncleanStop(
                 row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}"
             )
+
+
+def _was_reset(store: Store, lost: Row) -> bool:
+    """Return whether a pacemakerd vanished with its machine: a log has the mark of a reset, and no daemon ran on."""
+    mark = find_reset_mark(store, lost.node, lost.moment, lost.back) if lost.how == "lost" else None
+    older = (run for run in read_runs(store) if run.node == lost.node and coalesce(run.began, -inf) <= lost.moment)
+    return mark is not None and all(coalesce(run.last, -inf) <= lost.back for run in older)
 
 
 def _last_word(store: Store, node: str, before: float = inf) -> float | None:

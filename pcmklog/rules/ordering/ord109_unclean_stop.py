@@ -6,6 +6,7 @@ Corosync, or not at all although the other nodes lost or fenced it; and a pacema
 that only ends because the logs were collected then is not reported. A crash of Corosync alone is ORD101. The end of a
 quiet log is not the time of death: that is taken from the token timeout of the other nodes, or given as a range.
 A node that fell silent and was fenced before it booted may also have hung, or only its Corosync; the title says so.
+A run of NUL bytes that a log of the node has at that time is the mark of a hard reset.
 
 ## Why it matters
 All services of the node were cut off: file systems and databases have to recover. The other nodes could take over

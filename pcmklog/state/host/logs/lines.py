@@ -55,7 +55,7 @@ def add_earlier_lines(
     for log in find_service_logs(store):
         if log.lines > MAX_LINES and (node is None or log.source.node in (node, None)) and is_wanted(log.source.path):
             earlier += log.sift(store, since, until, MAX_LINES)
-    return _merge({line.proof: line for line in (*earlier, *lines)}.values()) if earlier else lines
+    return _merge({(line.proof, line.message): line for line in (*earlier, *lines)}.values()) if earlier else lines
 
 
 def _merge(lines: Iterable[LogLine]) -> list[LogLine]:

@@ -11,10 +11,11 @@ import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
-from pcmklog.ingest.files.markers import find_offsets
+from pcmklog.ingest.files.markers import Marker, find_offsets
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, read_parts, unpack_chunk
+from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, read_parts, unpack_chunk, unpack_records
 from pcmklog.model import Line
+from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
 from pcmklog.store import Row, Store, once
 
@@ -42,7 +43,11 @@ def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[byte
     for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
         text = _unpack(store, chunk)
         spans = [*_find_lines(marks, text)]
-        if len(spans) > FEW_PARTS:
+        if spans and chunk.signs & Marker.RESET:
+            lines = unpack_records(store, chunk)
+            starts = [start for start, _ in _find_lines(marks, lines.text)]
+            yield from _list_hits(lines, np.searchsorted(lines.ends, starts))
+        elif len(spans) > FEW_PARTS:
             lines = unpack_chunk(store, chunk, text, spans)
             yield from _list_hits(lines, np.searchsorted(lines.ends, [start for start, _ in spans]))
         elif spans:
@@ -51,9 +56,9 @@ def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[byte
 
 
 def _list_hits(lines: ChunkLines, indices: np.ndarray) -> Iterator[Hit]:
-    found, chunk = lines.select(indices), lines.chunk
+    found = lines.select(indices)
     for index, ts, node, text in zip(indices.tolist(), found.ts.tolist(), found.node, found.text, strict=True):
-        yield Hit(ts, node, text[:MAX_LINE_BYTES], Line(chunk.source, chunk.first_line + index))
+        yield Hit(ts, node, text[:MAX_LINE_BYTES], lines.get_proof(index))
 
 
 def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
@@ -65,8 +70,10 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
         for start, end in _find_lines(marks, text):
             number, counted = number + text.count(b"\n", counted, start), start
             line = text[start : min(end, start + MAX_LINE_BYTES)].decode(errors="replace").rstrip("\r")
-            if (ts := clock.read_time(line)) is not None:
-                yield Hit(ts, source.node, line, Line(source.id, number))
+            for record in nul_bytes.split_records(line):
+                is_marked = record == line or any(mark in record.encode() for mark in marks)
+                if is_marked and (ts := clock.read_time(record)) is not None:
+                    yield Hit(ts, source.node, record, Line(source.id, number))
 
 
 def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:

@@ -16,6 +16,7 @@ from pcmklog.ingest.files.other_logs import LOG_PATH
 from pcmklog.ingest.time.node_clock import NodeClock, get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import STATUS_FORMAT, Line
+from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
 from pcmklog.state.host.logs.programs import name_program
 from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, may_be_ambiguous
@@ -114,7 +115,8 @@ class ServiceLog:
         """Return the lines of a page, without empty ones and those above the first record."""
         source, lines = self.source, []
         last: tuple[float, Record] | None = None
-        for index, text in enumerate(self.read_text(store, page)):
+        texts = enumerate(self.read_text(store, page))
+        for index, text in ((index, part) for index, line in texts for part in nul_bytes.split_records(line)):
             if stamped := self.split(text):
                 ts, record = last = stamped
             elif text.strip() and (last := last or self._find_record_above(store, page)):

@@ -9,8 +9,7 @@ import numpy as np
 
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
-from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
-from pcmklog.model import Line
+from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_records
 from pcmklog.parsers import tidy
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.state.host.logs.records import (
@@ -79,7 +78,7 @@ class SplitChunk:
             node = chunk.node if owner < 0 else lines.nodes[owner]
             if node in EMPTY_HOSTS:  # no line of the cluster names the host
                 node = find_host(self._get_text(index)) or node
-            proof = Line(chunk.source, chunk.first_line + index)
+            proof = lines.get_proof(index)
             record = self._split_header(index) or self._find_record_above(index).continue_with(self._decode(index))
             self._split[index] = LogLine(float(lines.ts[index]), node, chunk.path, proof, *record)
         return self._split[index]
@@ -154,7 +153,7 @@ def _group_chunks(store: Store, node: str | None, since: float, until: float) ->
 
 def _load_chunk(store: Store, chunk: Row) -> SplitChunk:
     cache = _get_cache(store)
-    cache[chunk.place] = cache.pop(chunk.place) if chunk.place in cache else SplitChunk(unpack_chunk(store, chunk))
+    cache[chunk.place] = cache.pop(chunk.place) if chunk.place in cache else SplitChunk(unpack_records(store, chunk))
     if len(cache) > CACHED_CHUNKS:
         del cache[next(iter(cache))]
     return cache[chunk.place]
