@@ -22,6 +22,7 @@ NOBODY = "localhost"
 UNNAMED = re.compile(r"(,? according to | on |(?<![\w.-]))localhost(?![\w-]|\.\w)")
 QUOTE_CONTEXT_CHARS = 10
 MINUTES_FROM_S = 120  # a shorter duration is given in seconds
+DAYS_FROM_S = 2 * 86400
 UNDATED = re.compile(r",? (?:starting )?(?:at|since) an unknown time| \(an unknown time\)")
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)
@@ -71,6 +72,7 @@ IN_UTC = Zone(UTC, "UTC")
 NODE_TIME = Zone(UTC, "node time")
 """Where nothing tells the zone of any node: what their clocks showed, reckoned as if it were UTC."""
 _bound_zone: ContextVar[Zone] = ContextVar("display_zone", default=IN_UTC)
+_bound_day: ContextVar[float | None] = ContextVar("day_told", default=None)
 
 
 @contextmanager
@@ -85,6 +87,26 @@ def shown_in(zone: Zone) -> Iterator[None]:
         yield
     finally:
         _bound_zone.reset(before)
+
+
+@contextmanager
+def told_on(ts: float | None) -> Iterator[None]:
+    """Bind the day of which the sentences of a block speak: `clock` adds the date to a time of any other.
+
+    >>> with told_on(0):
+    ...     clock(60), clock(90000)
+    ('00:01:00', '1970-01-02 01:00:00')
+    """
+    before = _bound_day.set(ts)
+    try:
+        yield
+    finally:
+        _bound_day.reset(before)
+
+
+def is_other_day(ts: float, zone: Zone | None = None) -> bool:
+    """Return whether `told_on` has bound a day, and a time is not of it."""
+    return (told := _bound_day.get()) is not None and day(ts, zone) != day(told, zone)
 
 
 def display_zone() -> Zone:
@@ -104,7 +126,9 @@ def local(ts: float, zone: Zone | None = None) -> datetime:
 
 def clock(ts: float | None, zone: Zone | None = None) -> str:
     """Format the time of day, `14:03:22`, or `an unknown time`.  In a rule the zone is that of the analysis."""
-    return "an unknown time" if ts is None else local(ts, zone).strftime("%H:%M:%S")
+    if ts is None:
+        return "an unknown time"
+    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S" if is_other_day(ts, zone) else "%H:%M:%S")
 
 
 def dated(sentence: str, quoted: Sequence[str] = ()) -> str:
@@ -148,7 +172,7 @@ def day(ts: float, zone: Zone | None = None) -> str:
 
 
 def duration(seconds: float) -> str:
-    """Format seconds as a duration: `0.4 s`, `12 s`, `3 min 05 s`, `2 h 10 min`."""
+    """Format seconds as a duration: `0.4 s`, `12 s`, `3 min 05 s`, `2 h 10 min`, `3 days 4 h`, `21 days`."""
     if seconds < 10:
         return f"{seconds:.1f} s"
     whole = round(seconds)
@@ -156,7 +180,10 @@ def duration(seconds: float) -> str:
         return f"{whole} s"
     if whole < 7200:
         return f"{whole // 60} min {whole % 60:02d} s"
-    return f"{whole // 3600} h {whole % 3600 // 60:02d} min"
+    if whole < DAYS_FROM_S:
+        return f"{whole // 3600} h {whole % 3600 // 60:02d} min"
+    days, hours = divmod(round(whole / 3600), 24)
+    return f"{days} days {hours} h" if hours else f"{days} days"
 
 
 def listing(names: Iterable[str]) -> str:

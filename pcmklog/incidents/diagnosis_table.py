@@ -31,7 +31,10 @@ def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
     for existing in store.rows(EXISTING):
         store.execute(f"drop {existing.kind} diagnosis")
     store.execute(CREATE)
-    rows = [(report.incident.id, *row) for report in reports for row in _list_rows(report)]
+    rows: list[tuple[object, ...]] = []
+    for report in reports:
+        with report.bind_day():
+            rows += ((report.incident.id, *row) for row in _list_rows(report))
     for number, row in enumerate(rows):
         store.execute("insert into diagnosis values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", number, *row)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 
 from pcmklog.incidents.claims import AnyClaim
@@ -34,7 +35,7 @@ from pcmklog.model import AdviceStep, Evidence, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
-from pcmklog.words import natural
+from pcmklog.words import natural, told_on
 
 ReadLine = Callable[[int | Line], Evidence | None]
 """Gives the best log line of an event or an address."""
@@ -90,6 +91,10 @@ class IncidentReport:
     def is_answered(self) -> bool:
         """Whether the diagnosis names a cause, or a known problem that fits."""
         return any(isinstance(one, KnownProblem) or (one.role == "cause" and goes_deeper(one)) for one in self.cause)
+
+    def bind_day(self) -> AbstractContextManager[None]:
+        """Return the context in which to word its claims: times of other days than the headline's get their date."""
+        return told_on(self.headline.finding.at or self.incident.began)
 
     def find_line(self, claim: Claim) -> Evidence | None:
         """Return the log line that proves a claim best."""

@@ -19,7 +19,18 @@ from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
 from pcmklog.state.resources.places import Place
 from pcmklog.store import Row
-from pcmklog.words import MINUTES_FROM_S, NOBODY, clock, day, duration, full_stop, list_first, listing, times
+from pcmklog.words import (
+    MINUTES_FROM_S,
+    NOBODY,
+    clock,
+    day,
+    duration,
+    full_stop,
+    is_other_day,
+    list_first,
+    listing,
+    times,
+)
 
 MAX_EDITS = 2
 MAX_NODES = 3  # that are named in a headline
@@ -117,7 +128,13 @@ def _describe_finding(claim: observed.Found) -> str:
     if claim.also_on:
         group = [finding, *claim.also_on]
         return full_stop(describe_effect(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
-    return full_stop(finding.title)
+    return _date_title(claim, finding.title)
+
+
+def _date_title(claim: observed.Found, title: str) -> str:
+    """Return the sentence of a rule, behind its date if that is another than the incident's."""
+    at = claim.finding.at
+    return full_stop(f"{day(at)}: {title}" if at is not None and is_other_day(at) else title)
 
 
 def _describe_no_outage(claim: observed.NoOutage) -> str:
@@ -169,13 +186,14 @@ def state_claim(claim: AnyClaim) -> str:
     return full_stop(f"{capitalize_clause(place)}, {describe_claim(claim)}" if place else describe_claim(claim))
 
 
-def introduce_claim(claim: AnyClaim, began: float | None, line: Evidence | None = None, lead: str = "") -> Sentence:
-    """Return a claim as an entry of a post-mortem, above its `line`; times of other days than `began` get a date."""
-    time, text = _format_time(claim.at, began), describe_claim(claim)
+def introduce_claim(claim: AnyClaim, line: Evidence | None = None, lead: str = "") -> Sentence:
+    """Return a claim as an entry of a post-mortem, above its `line`."""
+    time, text = "" if claim.at is None else clock(claim.at), describe_claim(claim)
     if isinstance(claim, observed.Found):
-        return Sentence(f"{lead}{full_stop(claim.finding.lead) if claim.omits_quote and claim.finding.lead else text}")
+        short = claim.omits_quote and claim.finding.lead
+        return Sentence(f"{lead}{_date_title(claim, short) if short else text}")
     if isinstance(claim, concluded.Conclusion):
-        return Sentence(capitalize_clause(f"{lead}{full_stop(describe_conclusion(claim, began))}"))
+        return Sentence(capitalize_clause(f"{lead}{full_stop(describe_conclusion(claim))}"))
     if claim.role is None:
         return Sentence(full_stop(capitalize_clause(text)))
     if claim.role == "worse":
@@ -208,7 +226,7 @@ def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: st
 
 
 def introduce_causes(
-    entries: Iterable[tuple[AnyClaim, Evidence | None]], began: float | None, reason: str | None, *, is_nearby: bool
+    entries: Iterable[tuple[AnyClaim, Evidence | None]], reason: str | None, *, is_nearby: bool
 ) -> Iterator[Sentence]:
     """Yield the claims of a cause, each worded by how well it is known; `reason` is the class of the cause.
 
@@ -221,23 +239,23 @@ def introduce_causes(
     for claim, line in entries:
         if isinstance(claim, observed.Found):
             is_doubtful = claim.basis == "same time" and not is_nearby
-            yield introduce_claim(claim, began, line, "Not shown to have led to it: " * is_doubtful)
+            yield introduce_claim(claim, line, "Not shown to have led to it: " * is_doubtful)
         elif isinstance(claim, observed.NothingStandsOut):
             yield Sentence(f"The logs do not show why: {describe_claim(claim)}.")
         elif isinstance(claim, concluded.KnownProblem):
             yield _introduce_problem(claim, candidates)
         elif claim.role == "cause":
-            text, quote = introduce_claim(claim, began, line)
+            text, quote = introduce_claim(claim, line)
             is_classed = isinstance(claim, observed.ProgramLogged)
             yield Sentence("" if quote and text == previous else f"{opening * is_classed} {text}".strip(), quote)
             opening, previous = "" if is_classed else opening, text
         elif claim.role == "candidate":
             first = "Not proven. Either " if len(candidates) > 1 else "A candidate, not proven: "
-            yield introduce_claim(claim, began, line, first if claim is candidates[0] else "Or ")
+            yield introduce_claim(claim, line, first if claim is candidates[0] else "Or ")
         elif claim.role == "before":
-            yield introduce_claim(claim, began, line, "Earlier: ")
+            yield introduce_claim(claim, line, "Earlier: ")
         else:
-            yield introduce_claim(claim, began, line, "Another clue: " if has_clue else CLUE)
+            yield introduce_claim(claim, line, "Another clue: " if has_clue else CLUE)
             has_clue = True
 
 
@@ -256,12 +274,6 @@ def _introduce_problem(claim: concluded.KnownProblem, candidates: Sequence[AnyCl
 
 def _name_node(claim: AnyClaim) -> str:
     return f"on {claim.node}" if claim.node and claim.node != NOBODY else ""
-
-
-def _format_time(at: float | None, began: float | None) -> str:
-    if at is None:
-        return ""
-    return clock(at) if began is not None and day(at) == day(began) else f"{day(at)} {clock(at)}"
 
 
 def _append_place(text: str, claim: AnyClaim, time: str) -> str:

@@ -78,8 +78,13 @@ def _describe_open_lines(lines: Sequence[OpenLine]) -> Iterator[str]:
         yield f"{first.daemon}{where} at {clock(first.at)}: {full_stop(first.text)}"
 
 
-def narrate_incident(report: IncidentReport, *, with_effects: bool = True) -> Iterator[str]:
-    """Yield the headline with its date, what was down, trigger and cause, what else happened, and who came back."""
+def narrate_incident(report: IncidentReport, *, with_effects: bool = True) -> list[str]:
+    """Return the headline with its date, what was down, trigger and cause, what else happened, and who came back."""
+    with report.bind_day():
+        return [*_list_sentences(report, with_effects=with_effects)]
+
+
+def _list_sentences(report: IncidentReport, *, with_effects: bool) -> Iterator[str]:
     headline = report.headline
     yield f"{_format_date(headline.finding)}{describe_claim(headline)}"
     yield from describe_outages(report.outages)

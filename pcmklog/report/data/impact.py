@@ -38,7 +38,8 @@ def _list_impact(reports: Sequence[IncidentReport]) -> list[Section]:
         for claim in report.outages:
             row = claim.outage
             names = {"incident": report.incident.id, "service": row.resource, "resources": [*row.resources]}
-            words = {"text": describe_claim(claim), "parts_text": describe_parts(row)}
+            with report.bind_day():
+                words = {"text": describe_claim(claim), "parts_text": describe_parts(row)}
             rows.setdefault((row.resource, row.began), names | serialize_outage(row) | words)
     return sorted(rows.values(), key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
 

@@ -17,6 +17,8 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
     incident = report.incident
     title, *sentences = narrate_incident(report)
     _, *brief = narrate_incident(report, with_effects=False)
+    with report.bind_day():
+        diagnosis = _describe_diagnosis(report)
     return {
         "id": incident.id,
         "severity": incident.severity,
@@ -34,7 +36,7 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "findings": list(incident.findings),
         "services": list_outages(incident.outages),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
-        "diagnosis": _describe_diagnosis(report),
+        "diagnosis": diagnosis,
     }
 
 

@@ -165,7 +165,8 @@ def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: in
         headline = one.headline.finding
         date = "" if headline.at is None or wording.find_single_date(report) else f"{day(headline.at)}: "
         title = _count_alike(f"{date}{describe_claim(one.headline)}", len(alike))
-        text = " ".join((title, *map(describe_claim, one.outages[:1])))
+        with one.bind_day():
+            text = " ".join((title, *map(describe_claim, one.outages[:1])))
         notes.append({"severity": one.incident.severity, "text": text, "finding": headline.id, "incident": number})
     return _limit(notes, MAX_FURTHER, "incident")
 

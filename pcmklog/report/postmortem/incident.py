@@ -33,8 +33,13 @@ EARLIER = "Before this fault, "
 
 def write_incident(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
     """Return the post-mortem without its picture; `local_time` is that of the headline on its node."""
-    headline, began = report.headline, report.incident.began
-    event = _add_local_time(introduce_claim(headline, began).text, headline.at, local_time)
+    with report.bind_day():
+        return _write_parts(report, number, local_time, is_alone=is_alone)
+
+
+def _write_parts(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
+    headline = report.headline
+    event = _add_local_time(introduce_claim(headline).text, headline.at, local_time)
     title = f"{describe_harm(report.outages, report.state)} {event}".lstrip()
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
@@ -94,7 +99,7 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
 
 
 def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = False) -> Entry:
-    sentence = introduce_claim(claim, report.incident.began, report.find_line(claim) if has_line else None)
+    sentence = introduce_claim(claim, report.find_line(claim) if has_line else None)
     return _make_entry(report, claim, sentence, has_line=has_line)
 
 
@@ -118,7 +123,7 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
     lines = ((claim, report.find_line(claim)) for claim in claims)
     reason = diagnosis.reason if diagnosis else None
-    sentences = introduce_causes(lines, report.incident.began, reason, is_nearby=is_nearby)
+    sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, CommandRun)}
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rules.advice.arguments import EvidenceEvents
-from pcmklog.words import NOBODY, UNDATED, dated, hosted
+from pcmklog.words import NOBODY, UNDATED, clock, dated, day, hosted
 
 SECOND_END = re.compile(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
 QUOTE_MARK = "\ufffc"  # stands for the quotation while the words around it are changed
@@ -28,6 +28,7 @@ def complete_title(finding: Finding, proofs: EvidenceEvents) -> Finding:
         lines = _read_evidence(finding, proofs)
         title = _complete_sentence(title, finding.quote, lines, has_stand_in=has_stand_in)
         lead = _complete_sentence(lead, "", lines, has_stand_in=has_stand_in)
+    title, lead = _date_end(title, finding), _date_end(lead, finding)
     is_named = any(node and node in title for node in (finding.node, *finding.nodes))
     return replace(
         finding,
@@ -35,6 +36,16 @@ def complete_title(finding: Finding, proofs: EvidenceEvents) -> Finding:
         lead=lead,
         omits_node=finding.node not in (None, "", NOBODY) and not is_named,
     )
+
+
+def _date_end(sentence: str, finding: Finding) -> str:
+    """Add the date to the time at which a finding ended, if it began on another day."""
+    at, until = finding.at, finding.until
+    if at is None or until is None or day(at) == day(until) or day(until) in sentence:
+        return sentence
+    before, time, after = sentence.rpartition(clock(until))
+    is_begin = time == clock(at) and time not in before
+    return sentence if not time or is_begin or time in finding.quote else f"{before}{day(until)} {time}{after}"
 
 
 def _complete_sentence(sentence: str, quote: str, lines: Sequence[str], *, has_stand_in: bool) -> str:
