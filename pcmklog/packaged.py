@@ -23,6 +23,8 @@ from typing import Any
 from zlib import crc32
 
 CHECKSUM_BYTES = 4
+filled_caches: list[Path] = []
+"""The caches whose values this process had to build."""
 _find_folder = lru_cache(None)(files)
 
 
@@ -72,6 +74,7 @@ def read_cached(cache: Path, key: Any) -> Any:
 
 def write_cached(cache: Path, key: Any, values: Any) -> None:
     """Cache plain values under `key`, if there is a place for them."""
+    filled_caches.append(cache)
     content = marshal.dumps((key, values))
     _write_cache(cache, content + _checksum(content))
 

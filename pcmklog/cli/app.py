@@ -32,6 +32,7 @@ OUT_OF_MEMORY = (
 """Signs of it in the names and texts of errors, which come from many libraries."""
 LEAST_MEMORY = 390_000 << 10
 NO_MEMORY = "Not enough memory: raise the limit (`ulimit -v`), or use --jobs 1 and fewer logs."
+FIRST_RUN_CPU_S = 25.0  # for compiling modules, tables and templates on a slow machine
 SLOW_ANALYSIS_CPU_S = 5.0  # waiting for input, or for a busy machine, does not count
 DATABASE_HINT = (
     "To save this time in further commands, run `pcmklog analyze` with `--database FILE` and give them FILE."
@@ -82,7 +83,9 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
 
     If the block takes long for the `unsaved` inputs, the command ends with a hint at `--database`.
     """
-    began = time.process_time()
+    from pcmklog.packaged import filled_caches
+
+    began, filled = time.process_time(), len(filled_caches)
     limit = resource.getrlimit(resource.RLIMIT_AS)[0]
     if limit != resource.RLIM_INFINITY and limit < LEAST_MEMORY:  # the C library would end the process without a word
         raise PcmklogError(NO_MEMORY)
@@ -111,7 +114,8 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
             "redact": known,
         }
     save_name_map(reading, known)
-    if say and unsaved and time.process_time() - began >= SLOW_ANALYSIS_CPU_S:
+    allowance = FIRST_RUN_CPU_S if len(filled_caches) > filled else 0.0
+    if say and unsaved and time.process_time() - began >= SLOW_ANALYSIS_CPU_S + allowance:
         from pcmklog.database.saved import is_saved_database
 
         if not is_saved_database(unsaved[0]):

@@ -5,6 +5,7 @@ import importlib
 import pytest
 
 from pcmklog.cli.options import ReadOptions
+from pcmklog.packaged import load_cached
 
 app = importlib.import_module("pcmklog.cli.app")  # `pcmklog.cli.app` is also the name of the application
 
@@ -19,3 +20,11 @@ def test_only_a_slow_analysis_that_is_not_saved_gets_the_hint(monkeypatch, capsy
             pass
         assert capsys.readouterr().err == ""  # the answer comes first
     assert capsys.readouterr() == ("", f"pcmklog: {app.DATABASE_HINT}\n" if case == "slow" else "")
+
+
+def test_the_time_to_fill_the_caches_is_allowed_for(monkeypatch, capsys, tmp_path):
+    monkeypatch.setattr(app, "SLOW_ANALYSIS_CPU_S", 0)
+    (tmp_path / "input").write_text("a log")
+    with app.report_errors(debug=True), app.prepare_analysis(ReadOptions(), [tmp_path / "input"]):
+        load_cached(tmp_path / "cache", 1, lambda: "table")
+    assert capsys.readouterr().err == ""
