@@ -322,6 +322,8 @@ def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, d
         key=lambda f: (-SEVERITIES.index(f.severity or "info"), get_impact(f.code).rank, f.at or 0.0),
     )
     root = _choose_root(headline, by_id)
+    if root is headline and not outages and (fault := _find_fault_of_survivor(headline, group)):
+        root = headline = fault
     return Incident(
         id="",
         severity=SEVERITIES[_grave(group)],
@@ -335,6 +337,15 @@ def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, d
         recovered=None if is_open else recovered,
         is_open=is_open,
     )
+
+
+def _find_fault_of_survivor(fencing: Finding, group: Sequence[Finding]) -> Finding | None:
+    """Return the first fault of another machine after a fencing: that was the recovery, and this is what is wrong."""
+    if fencing.code != "FEN601" or fencing.caused_by or fencing.at is None:
+        return None
+    faults = (f for f in group if f.code in causes.load_graph().of_machine and f.severity in ("error", "critical"))
+    later = (f for f in faults if not f.caused_by and f.node not in (None, fencing.node) and (f.at or 0) > fencing.at)
+    return min(later, key=causes.make_sort_key, default=None)
 
 
 def _find_recovery(group: Sequence[Finding], disruptions: Disruptions) -> float | None:

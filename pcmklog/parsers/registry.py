@@ -12,7 +12,16 @@ from functools import cache
 from typing import Any
 
 from pcmklog.parsers import prechecks as check
-from pcmklog.parsers.cleanup import boots, escapes, markup, months, nul_bytes, stonith_plugins, typography
+from pcmklog.parsers.cleanup import (
+    boots,
+    escapes,
+    markup,
+    months,
+    nul_bytes,
+    planned_actions,
+    stonith_plugins,
+    typography,
+)
 from pcmklog.parsers.plugins import load_plugins
 from pcmklog.parsers.sampling import has_cluster_hint
 from pcmklog.parsers.transform import Context, Stage, Transform, make_cleaner
@@ -102,6 +111,7 @@ TRANSFORMS = (
     make_cleaner("local-months", 5, months.MARKS, months.clean),
     make_cleaner("stonith-plugins", 6, stonith_plugins.MARKS, stonith_plugins.clean),
     make_cleaner("typography", 7, typography.MARKS, typography.clean),
+    make_cleaner("planned-actions", 8, planned_actions.MARKS, planned_actions.clean),
 )  # fmt: skip
 
 

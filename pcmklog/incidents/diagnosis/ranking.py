@@ -28,8 +28,10 @@ from pcmklog.incidents.diagnosis.ties import (
 )
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
+from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
+from pcmklog.state.resources.agent_output import is_noise
 from pcmklog.state.resources.operations import ROUNDING_S
 from pcmklog.store import Store
 
@@ -47,6 +49,7 @@ QUIET_S = 900.0
 MIN_RUNS = 3  # of a daemon that end with the same error
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
+LAUNCHERS = ("su: ", "runuser: ")  # after a warning they run the command all the same
 VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 
 
@@ -166,7 +169,7 @@ def _rank(
 
 def _can_be_cause(line: LogLine, tie: Tie, subject: Subject, usual: Usual) -> bool:
     """Return whether a line of the run may be called the cause; a warning or an inferred process needs more."""
-    if _is_warning(line) and classify_reason(line.message) is None:
+    if _is_warning(line) and (classify_reason(line.message) is None or line.message.startswith(LAUNCHERS)):
         return False
     if subject.is_operation:
         return tie is not Tie.PROCESS or line.program in usual.programs
@@ -193,7 +196,9 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[Ties, list[tuple[L
     ties = find_ties(store, subject, lines)
     daemon = subject.finding.daemon
     foreign = (one for one in lines if not is_of_cluster(one) or (one.program == daemon and one.level in ERROR_LEVELS))
-    return ties, [(line, tie) for line in foreign if (tie := ties.find(line))]
+    tied = [(line, tie) for line in foreign if (tie := ties.find(line)) and not is_noise(line.message)]
+    messages = [line.message for line, _ in tied]
+    return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
 
 
 def _read_range(store: Store, subject: Subject) -> list[LogLine]:

@@ -12,12 +12,14 @@ COMMANDS = (
     r"pcs [a-z]+|crm (?:-\S+ )*(?:conf|status|res|node|cluster|ra\b)\w*|crm_[a-z]+|cibadmin|stonith_admin"
     r"|attrd_updater|corosync-[a-z-]+|fence_[a-z_]+|sbd -\w|drbd(?:adm|setup|meta)|dlm_tool|pvecm|ha-manager|ocf-tester"
 )
+DAEMONS = r"corosync|pacemakerd|pacemaker[-_][a-z]+d|sbd|dlm_controld|boothd?|pmxcfs"
 CLUSTER_THING = compile_lazily(
     rf"(?m)(?:^[ \t>]*|[#$>] |sudo |bin/|: |['`])(?:{COMMANDS})(?![\w-])"
+    rf"|(?:[#$] |sudo |bin/)(?:{DAEMONS})(?: -|:|$)|^(?:{DAEMONS}): "
     r"|/ocf/(?:resource\.d|lib)/|\bocf::?(?:heartbeat|pacemaker|linbit|suse):|\bcfs-lock\b"
 )
-"""A command of a cluster where it is typed or answers, an agent, or a lock of the cluster file system of Proxmox VE."""
-TROUBLE = compile_lazily(rf"(?i)(?<![\w=/-])(?:warning|{ERROR_WORDS})(?![\w=/-])")
+"""A command or daemon of a cluster where it is typed or answers, an agent, or a lock of pmxcfs."""
+TROUBLE = compile_lazily(rf"(?i)(?<![\w=/-])(?:warning|segmentation fault|core dumped|{ERROR_WORDS})(?![\w=/-])")
 
 
 def reports_trouble(line: str) -> bool:

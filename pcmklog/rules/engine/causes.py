@@ -87,6 +87,7 @@ class Graph(NamedTuple):
     of_any_age: tuple[str, ...]
     restating: tuple[str, ...]
     closing: tuple[str, ...]
+    of_machine: tuple[str, ...]
     deliberate: tuple[str, ...]
     from_outside: tuple[str, ...]
     lingering: tuple[str, ...]

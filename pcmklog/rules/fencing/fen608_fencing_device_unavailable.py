@@ -30,7 +30,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from pcmklog.model import ONLY_QUOTED, Finding
@@ -60,6 +60,19 @@ DISK_ADVICE = """
    @start-cluster
 3. Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
 """.strip()
+NO_DISK_ADVICE = """
+1. Bring the sbd disk back on <node>: see whether its iSCSI session is logged in and its paths are up:
+   @show-iscsi-sessions
+   @show-paths
+   When sbd can read the disk, start the cluster:
+   @list-sbd-slots
+   @start-cluster
+2. Let <node> connect to that storage at each boot.
+""".strip()
+NO_SBD = "Where sbd is enabled, systemd does not start Pacemaker without it, so the node runs no resources."
+SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
+FAILED_START = ("unit.start_failed", "unit.timed_out")
+SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
 WATCHDOG = "the watchdog of sbd"
 OLD_MESSAGE = """1. sbd does not start while the slot of <node> holds the message that fenced it.
    Clear that, then start the cluster:
@@ -143,7 +156,32 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             finding = _quote_output(group) if is_bare else _finding(store, group, failed)
             if group[0].what == WATCHDOG and _is_sbd_unused(store, group[0].node):
                 finding = replace(finding, severity="info", explanation=UNUSED_SBD, advice=UNUSED_SBD_ADVICE)
+            elif group[0].what in (DISK, WATCHDOG):
+                finding = _add_failed_start(store, finding, group)
             yield finding
+
+
+def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) -> Finding:
+    """Return a finding about sbd as an error if systemd then gave up the start during which it was logged."""
+    first, last = group[0], group[-1]
+    if first.ts is None or last.ts is None:
+        return finding
+    events = store.events("unit.starting", "unit.started", "unit.failed", *FAILED_START, node=first.node)
+    later = (event for event in events if first.ts <= (event.ts or 0.0) <= last.ts + SBD_START_S)
+    own = (event for event in later if event.id > first.event and any(name in event.text for name in SBD_UNIT))
+    ends = [*takewhile(lambda event: event.kind not in ("unit.starting", "unit.started"), own)]
+    if not any(event.kind in FAILED_START and "start" in event.text.lower() for event in ends):
+        return finding
+    return replace(
+        finding,
+        title=f"sbd did not start: {finding.title}",
+        severity="error",
+        until=max(last.ts, ends[-1].ts or 0.0),
+        evidence=(*finding.evidence, *(event.id for event in ends)),
+        explanation=NO_SBD,
+        advice=NO_DISK_ADVICE if finding.advice == DISK_ADVICE else finding.advice,
+        variant="",
+    )
 
 
 def _second_choice(known: list[FencingEpisode]) -> Iterator[Finding]:

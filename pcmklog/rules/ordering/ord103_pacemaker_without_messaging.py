@@ -32,6 +32,7 @@ from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration, times
@@ -83,6 +84,8 @@ LAYER_FAILURES = (
     "unit.start_failed", "unit.failed",
 )  # fmt: skip
 LAYER = re.compile("corosync|cman", re.IGNORECASE)
+# What the client libraries return if no Corosync listens: CS_ERR_LIBRARY (2), in Corosync 1 CS_ERR_TRY_AGAIN (6).
+NO_LISTENER = re.compile(r"(?i)library|try.again|^[26]$")
 LAYERS, DOWN = ("corosync", "cman"), ("inactive", "failed")
 
 
@@ -181,6 +184,21 @@ def _up(store: Store, node: str | None, begun: float, after: float) -> float | N
     return began if began is not None and began <= begun else None
 
 
+def _shows_absence(store: Store, tries: list[Event]) -> bool:
+    """Return whether the runs of Corosync on the node are known, or the error is that of an absent one."""
+    errors = (event.fields.get("reason") or event.fields.get("rc", "") for event in tries)
+    is_logged = any(run.node == tries[0].node and run.role == "messaging" for run in read_runs(store))
+    return is_logged or any(map(NO_LISTENER.search, errors))
+
+
+def _describe_tries(tries: list[Event]) -> str:
+    """Return how long pacemakerd tried, or how often: what it prints reaches the journal all at once, at its exit."""
+    if (seconds := (tries[-1].ts or 0.0) - (tries[0].ts or 0.0)) >= PATIENCE:
+        return f" after {duration(seconds)}"
+    count = len({event.fields["seconds"] for event in tries if "seconds" in event.fields})
+    return f" after {count} tries" if count > 1 else ""
+
+
 def _waited(store: Store, group: list[Event]) -> Finding | None:
     first, last = group[0], group[-1]
     node, begun, ended = first.node, first.ts or 0.0, last.ts or 0.0
@@ -192,12 +210,12 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
     if not ends and alone < (PATIENCE if up is not None else UNSEEN):
         return None
     variant = _choose_variant(store, node, begun) if ends else "waited"
-    if ends and up is not None and up <= begun:
+    if ends and ((up is not None and up <= begun) or not _shows_absence(store, group)):
         variant = ""
-        outcome = f"could not connect to Corosync and gave up after {duration(ended - begun)}"
+        outcome = f"could not connect to Corosync and gave up{_describe_tries(group)}"
     elif ends:
         again = f" ({times(len(ends))})" if len(ends) > 1 else ""
-        outcome = f"found no running Corosync and gave up after {duration(ended - begun)}{again}"
+        outcome = f"found no running Corosync and gave up{_describe_tries(group)}{again}"
     else:
         outcome = f"had to wait {duration(alone)} for Corosync"
     more = _told(store, node, begun - 1, begun + 1)

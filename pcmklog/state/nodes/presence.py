@@ -16,6 +16,7 @@ from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
 State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"]
+ONLINE = ("online", "standby", "maintenance")
 SLACK_S = 2.0
 
 
@@ -41,8 +42,11 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
         layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
         corosync, pacemaker = (own[-1] if own else None for own in layers)
         if absence and absence.rejoined is None:
-            is_online = fact is not None and fact.state in ("online", "standby", "maintenance") and fact.host != node
-            if is_online and fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S:
+            is_online = fact is not None and fact.state in ONLINE
+            is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S
+            if fact and is_online and is_later and _is_view_of_absent(store, fact.snapshot, absences):
+                found[node] = NodeState(node, "separated", absence)
+            elif fact and is_online and is_later and fact.host != node:
                 found[node] = NodeState(node, "member", absence)
             else:
                 found[node] = _describe_absent(store, absence, corosync, pacemaker)
@@ -51,6 +55,13 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
         elif absence:
             found[node] = NodeState(node, "member", absence)
     return found
+
+
+def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]) -> bool:
+    """Return whether status output shows nodes that stayed in the cluster, and none of them as online."""
+    nodes = (fact for fact in list_status_facts(store) if fact.snapshot == snapshot and fact.subject == "node")
+    stayed = [fact for fact in nodes if fact.name not in absences or absences[fact.name].rejoined is not None]
+    return bool(stayed) and not any(fact.state in ONLINE or fact.says_online for fact in stayed)
 
 
 def _is_controller_alive(controllers: list[DaemonRunRow], pacemakerd: DaemonRunRow) -> bool:

@@ -13,6 +13,7 @@ from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.resources.agent_output import HARMLESS_WORDS, NOISE, SPECIFIC_WORDS
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Query, Row, Store, once
 
@@ -34,11 +35,6 @@ ERROR_WORDS = (
     r"\bfail|\berror\b|cannot|can.t\b|could ?n.t|could not|unable|denied|refused|timed out|no such|not found|\bbusy\b"
     r"|\bwrong\b|\bbad\b|invalid|\bno route\b|unreachable|not permitted|already (?:in use|exists)|traceback"
 )
-# Scripts look for files that need not exist, and go on; a carriage return at the end of their lines stops none.
-HARMLESS_WORDS = (
-    r"warning|deprecat|ignor|\\r.: command not found|"
-    r"^(?:cat|mv|rm|ls|cp|ln|grep|sed|awk|ch(?:own|mod)|touch|stat|kill|ps|head|tail|readlink): "
-)
 # Output that itself says that an operation failed; the group is that operation.
 OPERATION = "(start|stop|promote|demote|monitor)"
 FAILED_TO = rf"(?:fail\w* to|cannot|can.t|could ?n.t|could not|unable to|did not) {OPERATION}\b"
@@ -49,10 +45,13 @@ UNANSWERED = Query(
     sql=r"""
 with output as (
   select o.event as id, o.observer as node, o.name as rsc, o.task, coalesce(e.fields->>'text', e.text) as said,
-    (e.fields->>'node') is not null as is_repeated
+    (e.fields->>'node') is not null as is_repeated,
+    o.task = arg_max(o.task, o.event) over own and coalesce(max(e.ts) over own - e.ts <= 1, true) as is_of_last_run
   from resource_operation o join event e on e.id = o.event and e.kind = 'process.said'
   -- a probe may find that a resource is not installed
   where o.stage = 'output' and o.observer is not null and (o.task <> 'probe' or (e.fields->>'op_key') is null)
+    and not regexp_matches(coalesce(e.fields->>'text', e.text), NOISE, 'i')
+  window own as (partition by o.observer, o.name)
 ), complaint as (
   select node, coalesce(fields->>'rsc', fields->>'agent') as rsc, max(id) as id,
     bool_and(fields->>'rsc' is null) as unnamed, arg_max(coalesce(fields->>'task', ''), id) as task, false as is_bare
@@ -60,7 +59,9 @@ with output as (
     and not contains(text, 'trying cleanup with TERM')   -- the first of several tries
   group by all
   union all  -- exit reasons, and what the commands of an agent print; in a whole log monitors do so that succeed
-  select node, rsc, max(id), false, arg_max(task, id), not bool_or(
+  select node, rsc, if(bool_or(is_repeated or said like 'ocf-exit-reason:%'), max(id),
+    coalesce(min(id) filter (is_of_last_run and regexp_matches(said, SPECIFIC_WORDS, 'i')), max(id))
+  ), false, arg_max(task, id), not bool_or(
     is_repeated or said like 'ocf-exit-reason:%'
     or task in (regexp_extract(lower(said), FAILED_TO, 1), regexp_extract(lower(said), HAS_FAILED, 1)))
   from output where (
@@ -90,6 +91,8 @@ where (r.last is null or (r.last < c.id and a.id > r.last))
 group by all order by e.ts, c.id
 """.replace("ERROR_WORDS", f"'{ERROR_WORDS}'")
     .replace("HARMLESS_WORDS", f"'{HARMLESS_WORDS}'")
+    .replace("SPECIFIC_WORDS", f"'{SPECIFIC_WORDS}'")
+    .replace("NOISE", f"'{NOISE}'")
     .replace("FAILED_TO", f"'{FAILED_TO}'")
     .replace("HAS_FAILED", f"'{HAS_FAILED}'"),
 )

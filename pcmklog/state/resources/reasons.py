@@ -8,10 +8,13 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.parsers import daemons
+from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.fencing import agents
+from pcmklog.state.resources.agent_output import find_first_error, is_noise
 from pcmklog.store import Row, Store
 
 MAX_REASON_CHARS = 160
+SAME_RUN_S = 1.0  # the executor logs all output of an operation when it ends
 EXIT_REASON = "ocf-exit-reason:"
 NO_REASON = re.compile(
     r"(?i)\b(?:(?<!failed: )exit code \d+|called \S*drbdadm .*|command output: *)$"
@@ -66,7 +69,7 @@ order by n, ts, id
 """.replace("KIND", KIND).replace("BY_SCRIPT", BY_SCRIPT)
 # What agents printed in a log without times, in its order.
 UNDATED_OUTPUT = r"""
-select id, KIND, coalesce(fields->>'text', text) as words,
+select id, ts, KIND, coalesce(fields->>'text', text) as words,
   coalesce(name, fields->>'rsc', if(kind = 'process.said', '', null)) as rsc
 from event left join (select event as id, name from resource_operation) using (id)
 where (kind in ('process.said', 'agent.complained') or BY_SCRIPT) and ts is null
@@ -129,14 +132,16 @@ def find_undated_reason(store: Store, rsc: str, failed: int) -> FailureReason:
 
 
 def _choose_reason(rows: Sequence[Row]) -> str:
-    """Return the exit reason that the agent gave; else its last error; else the last line that it printed."""
-    printed = [row for row in rows if row.kind == "process.said"]
+    """Return the exit reason that the agent gave; else its last error; else its first specific or last output."""
+    rows = [row for row in rows if not is_cut_repeat(row.words, [other.words for other in rows])]
+    printed = [row for row in rows if row.kind == "process.said" and not is_noise(row.words)]
     given = [row.words.removeprefix(EXIT_REASON) for row in printed if row.words.startswith(EXIT_REASON)]
     complaints = [row.words for row in rows if row.kind == "agent.complained" and not NO_REASON.search(row.words)]
     telling = [text for text in complaints if not CODE_NAME.fullmatch(text) and not SUMMARY.search(text)]
     errors = [row.words for row in printed if ERROR_WORDS.search(row.words)]
     complaints = complaints and (telling or errors or complaints)
-    texts = given or complaints or [row.words for row in printed]
+    first = find_first_error(row.words for row in printed if (printed[-1].ts or 0) - (row.ts or 0) <= SAME_RUN_S)
+    texts = given or complaints or ([first] if first else [row.words for row in printed])
     if given and all(UNEXPLAINED.search(text) for text in given):  # what the agent called says more
         lines = [line for row in printed for line in BREAK.split(row.words)]
         texts = [line for line in lines if ERROR.match(line.strip()) and not UNEXPLAINED.search(line)] or given

@@ -36,7 +36,6 @@ class Symptom(NamedTuple):
     products: Sequence[Product]
     variant: str | None = None
     suspects: Sequence[Suspect] = ()
-    otherwise: Suspect | None = None
 
 
 def judge_symptom(case: Case, question: WhyFound) -> Link | None:
@@ -136,8 +135,7 @@ def _is_finished(store: Store, mismatch: Mismatch) -> bool:
 
 def select_suspects(symptom: Symptom, cleared: set[str]) -> list[Suspect]:
     """Return the suspects of a symptom that are not cleared."""
-    left = [one for one in symptom.suspects if one not in cleared]
-    return left or ([symptom.otherwise] if symptom.otherwise else [])
+    return [suspect for suspect in symptom.suspects if suspect not in cleared]
 
 
 def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], rolling: Mismatch | None) -> Link | None:
@@ -148,7 +146,9 @@ def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], roll
     claims += (NotRuledOut(role="candidate", suspect=one, **_cite(finding)) for one in suspects)
     tests = [test for one in suspects if (test := _load_table()["test"].get(one))]
     remedy = make_remedy("tell-suspects-apart", ABOUT)
-    remedies = (replace(remedy, step="\n".join((remedy.step, *tests))),) if tests else ()
+    remedies = (
+        (replace(remedy, step="\n".join((remedy.step, *tests))),) if any(test.startswith("@") for test in tests) else ()
+    )
     return Link(tuple(claims), remedies=remedies) if claims else None
 
 

@@ -19,8 +19,9 @@ from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
 from pcmklog.store import Store, once
 
 LEFT_OUT = "[line of an application left out]"
-OWN_NAME = compile_lazily(r"[\w.-]+\([\w.:@-]+\)|crmsh(?:\.\w+)*|systemd-(?!cat$|run$|nspawn$)[\w-]+")
-"""A resource agent, which logs as NAME(RESOURCE), a module of crmsh, or a part of systemd that relays nothing."""
+OWN_NAME = compile_lazily(r"[\w.-]+\([\w.:@-]+\)|crmsh(?:\.\w+)*|systemd-(?!cat$|run$|nspawn$)[\w-]+|\([\w.@-]+\)")
+"""A resource agent, which logs as NAME(RESOURCE), a module of crmsh, a part of systemd that relays nothing, or a child
+of systemd, which logs as (PROGRAM) until it has executed that."""
 OUTPUT_MARKS = tuple(mark.decode() for mark in AGENT_OUTPUT)
 OUTPUT_NAME = "output of agents"
 
@@ -30,8 +31,8 @@ def identify_application(program: str, text: str) -> str | None:
 
     What an agent printed counts, since it may be anything that its service said.
 
-    >>> [identify_application(program, "") for program in ("nginx", "pgsql(db)", "kernel", "docker", "")]
-    ['nginx', None, None, 'docker', '']
+    >>> [identify_application(program, "") for program in ("nginx", "pgsql(db)", "kernel", "docker", "", "(nginx)")]
+    ['nginx', None, None, 'docker', '', None]
     """
     if not _is_own(program):
         return program
