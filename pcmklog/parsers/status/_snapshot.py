@@ -41,7 +41,8 @@ class Fact(NamedTuple):
     member, the quorum device or the quorum) and unread action (a failed one in an unknown wording).  `name` is
     what it is about (a node, a resource, the target of fencing, a unit), `state` what is said of it in one of few
     words, `said` in the words of the output.  `node` is where it was so, `action` what was tried (of a replica its
-    device, `drbd0`), `reason` why it failed.
+    device, `drbd0`), `reason` why it failed.  Beside SAP HANA there are also clone (one that is not managed) and ban
+    (a negative location constraint, with its id as `action`).
     """
 
     line: int
@@ -84,10 +85,13 @@ def drop_spare_replicas(facts: Iterable[Fact], bundles: Iterable[str]) -> list[F
     return found
 
 
-def drop_other_scores(facts: Sequence[Fact]) -> list[Fact]:
-    """Return the facts without the node attributes, unless SAP HANA has some: only its promotion scores are read."""
-    has_hana = any(fact.subject == "attribute" and fact.name.startswith("hana_") for fact in facts)
-    return [fact for fact in facts if has_hana or fact.subject != "attribute"]
+def drop_unless_hana(facts: Sequence[Fact]) -> list[Fact]:
+    """Return the facts without node attributes, bans and clones, unless SAP HANA is there, which needs them."""
+    if any(fact.subject == "attribute" and fact.name.startswith("hana_") for fact in facts):
+        return [*facts]
+    has_database = any("SAPHana" in fact.name or "SAPHana" in fact.action for fact in facts)
+    unread = ("attribute",) if has_database else ("attribute", "ban", "clone")
+    return [fact for fact in facts if fact.subject not in unread]
 
 
 def find_time(text: str) -> PrintedTime | None:

@@ -21,8 +21,8 @@ from pcmklog.parsers.status._snapshot import (
     Fact,
     Snapshot,
     TextLine,
-    drop_other_scores,
     drop_spare_replicas,
+    drop_unless_hana,
     find_time,
     join_continued_lines,
 )
@@ -102,6 +102,9 @@ SET = re.compile(
     r"(?:Clone Set|(?P<ms>Master/Slave Set|Promotable Clone)): (?P<name>\S+)(?: \[(?P<inner>[^\]]+)\])?"
     r"(?P<also> \(promotable)?"
 )
+HELD = re.compile(r"(?:\(|, )(unmanaged|maintenance)[,)]")
+# Any negative score is listed so.  Those of `crm_resource --ban` are known to be -INFINITY.
+BAN = re.compile(r"(?P<id>\S+)\s+prevents (?P<name>\S+) from running (?:as \w+ |in \w+ role )?on (?P<node>\S+)")
 BUNDLE = re.compile(r"(?:Container bundle|(?:Docker|rkt|Podman) container)(?: set)?: (?P<name>[\w.-]+)")
 MEMBERS = re.compile(
     r"(?P<state>Started|Masters|Slaves|Promoted|Unpromoted|Stopped|FAILED)(?P<more>(?: \([^)]*\))?): "
@@ -134,7 +137,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
     reader.close()
     found = reader.snapshot
     found.facts = [*_single(drop_spare_replicas(found.facts, reader.bundles)), *_unclean(found.facts)]
-    found.facts = drop_other_scores(found.facts)
+    found.facts = drop_unless_hana(found.facts)
     return found if found.facts or found.dc or found.at else None
 
 
@@ -187,6 +190,7 @@ class _Reader:
         self.section = self.node = self.owner = ""
         self.set: _Set | None = None
         self.bundles: list[str] = []
+        self.cloned: dict[str, str] = {}  # the resource in each clone
         self.failed: FailedList | None = None
 
     def line(self, line: TextLine) -> None:
@@ -218,7 +222,7 @@ class _Reader:
             any(reads(line.number, text) for reads in self._readers())
 
     def _readers(self) -> Iterator[Callable[[int, str], bool]]:
-        yield from (self._summary, self._warning, self._stopping, self._attribute, self._failure)
+        yield from (self._summary, self._warning, self._stopping, self._attribute, self._ban, self._failure)
         if not any(word in self.section for word in OTHERWISE) or self.section == "cluster summary":
             yield from (self._node, self._nodes, self._members, self._resource)
 
@@ -281,6 +285,13 @@ class _Reader:
             self.snapshot.add(number, "attribute", found["name"], "set", said=found["value"], node=self.owner)
         return found is not None
 
+    def _ban(self, number: int, text: str) -> bool:
+        if ban := BAN.match(text):
+            name = self.cloned.get(ban["name"], ban["name"])
+            state = "mandatory" if ban["id"].startswith("cli-ban-") else "negative"
+            self.snapshot.add(number, "ban", name, state, said=text, node=ban["node"], action=ban["id"])
+        return ban is not None
+
     def _stopping(self, number: int, text: str) -> bool:
         if is_stopping := STOPPING.match(text) is not None:
             self.snapshot.add(number, "unit", "pacemaker", "deactivating", said=text)
@@ -310,6 +321,9 @@ class _Reader:
         if clone := SET.match(text):
             self.close()
             self.set = _Set(number, clone["inner"] or clone["name"], [], bool(clone["ms"] or clone["also"]))
+            self.cloned[clone["name"]] = self.set.name
+            if held := HELD.search(text):
+                self.snapshot.add(number, "clone", self.set.name, "unmanaged", said=held[1])
             return True
         if bundle := BUNDLE.match(text):
             self.close()

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.status._operations import TASK, name_task
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, drop_other_scores, drop_spare_replicas, find_time
+from pcmklog.parsers.status._snapshot import Snapshot, TextLine, drop_spare_replicas, drop_unless_hana, find_time
 
 TOOL = "crm_mon"
 HOLDS = ()
@@ -37,7 +37,7 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
     text = text if BEGINS.match(text) else f"<{PART}>{text}"
     _xml.read(text.encode("utf-8", "replace"), reader.opened, reader.closed)
     found = reader.snapshot
-    found.facts = drop_other_scores(drop_spare_replicas(found.facts, reader.bundles))
+    found.facts = drop_unless_hana(drop_spare_replicas(found.facts, reader.bundles))
     return found if found.facts or found.dc else None
 
 
@@ -69,8 +69,18 @@ class _Reader:
             self._resource(own.get("name", ""))
         elif "node_attributes" in self.stack:
             self._attribute(tag, own, number)
-        elif tag == "failure":
+        else:
+            self._read_entry(tag, own, number)
+
+    def _read_entry(self, tag: str, own: dict[str, str], number: int) -> None:
+        """Read an element of the lists below the resources."""
+        if tag == "failure":
             self._failure(own, number)
+        elif tag == "ban":
+            state = "mandatory" if own.get("weight") in ("-1000000", "-INFINITY") else "negative"
+            self.snapshot.add(
+                number, "ban", own.get("resource", ""), state, node=own.get("node", ""), action=own.get("id", "")
+            )
         elif tag in ("fence_event", "event") and "target" in own:
             self._fencing(own, number)
 

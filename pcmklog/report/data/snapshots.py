@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.model import Section
-from pcmklog.state.hana.takeover import list_ready_secondaries
+from pcmklog.state.hana.barriers import list_ready_secondaries
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 
@@ -54,8 +54,8 @@ def _snapshot(row: Row, facts: list[Row]) -> Section:
 
 
 def list_hana_secondaries(store: Store) -> list[Section]:
-    """Return an entry for each system whose newest attributes show a ready secondary."""
+    """Return an entry for each system that has a ready secondary."""
     return [
         {"sid": sid.upper() or None, "site": site.name or None, "nodes": site.hosts, "tool": tool}
-        for sid, site, tool in list_ready_secondaries(store)
+        for sid, _, site, tool, _ in list_ready_secondaries(store)
     ]

@@ -7,6 +7,9 @@ The attributes of SAPHanaSR (scale-up, scale-out, SAPHanaSR-angi) in status outp
 - a former primary that is not registered as the new secondary, or two running primaries;
 - a failed primary that was restarted in place because of PREFER_SITE_TAKEOVER.
 
+Also a secondary in sync that Pacemaker does not promote (a ban, standby, a fail count; as a warning, maintenance or an
+unmanaged resource), and a stopped database or broken replication in `sos_commands/saphana` of a sosreport.
+
 It is an error if it lasts, or if the primary failed meanwhile. What is over is reported if it took 15 minutes. After a
 start, stop or takeover the replication needs time: that is reported only if it lasts after 15 minutes, or if status
 output shows it at the end.
@@ -28,8 +31,10 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.status import capitalize
+from pcmklog.state.hana.barriers import Barrier, find_contradiction, judge_secondaries
+from pcmklog.state.hana.own_view import OwnView, list_own_views
 from pcmklog.state.hana.sites import Obstacle
-from pcmklog.state.hana.takeover import Failure, Lapse, find_restart_preference, list_failures, list_lapses
+from pcmklog.state.hana.takeover import Failure, Lapse, Secondary, find_restart_preference, list_failures, list_lapses
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
@@ -54,15 +59,60 @@ def hana_cannot_take_over(store: Store) -> Iterator[Finding]:
     failures = [one for one in list_failures(store) if not one.is_taken_over]
     explained: set[Failure] = set()
     end = max((row.last_ts for row in store.table("node") if row.last_ts is not None), default=None)
+    broken = {view.sid: view for view in list_own_views(store) if view.fault == "not-in-sync"}
     for lapse in list_lapses(store):
         hits = [(one, obstacle) for one in failures if (obstacle := _find_barrier(lapse, one))]
         explained.update(one for one, _ in hits)
-        if hits:
-            yield _report_lapse(lapse, hits[0][1], [one for one, _ in hits])
-        elif _is_fault(lapse, end):
-            yield _report_lapse(lapse, lapse.obstacle, ())
+        if hits or _is_fault(lapse, end):
+            finding = _report_lapse(lapse, hits[0][1] if hits else lapse.obstacle, [one for one, _ in hits])
+            view = None if lapse.is_over else broken.pop(lapse.sid, None)
+            yield _add_view(finding, view) if view else finding
     for failure in (one for one in failures if one not in explained):
         yield from _report_decision(store, failure)
+    for secondary, barrier in judge_secondaries(store):
+        if view := find_contradiction(store, secondary):
+            broken.pop(view.sid, None)
+            if view.fault == "not-in-sync" or barrier is None:  # a database may be stopped for maintenance
+                yield _report_view(view, secondary)
+        if barrier and barrier.is_current:
+            yield _report_barrier(secondary, barrier)
+    yield from map(_report_view, broken.values())
+
+
+def _add_view(finding: Finding, view: OwnView) -> Finding:
+    values = f"{finding.extra['values']}; HANA reports {view.quote}"
+    return replace(finding, evidence=(*finding.evidence, view.proof), extra={**finding.extra, "values": values})
+
+
+def _report_view(view: OwnView, secondary: Secondary | None = None) -> Finding:
+    """Report what HANA itself shows; with a `secondary`, the attributes say that all is well."""
+    system, where = _name_system(view.sid), f" on {view.node}" if view.node else ""
+    what = f"The replication of {system} was not active" if view.fault == "not-in-sync" else f"{system} was not running"
+    lead = f"{what}{where} when the sosreport was made"
+    return Finding(
+        view.node,
+        f"{lead}, although the cluster's attributes show no fault." if secondary else f"{lead}.",
+        evidence=(view.proof,),
+        variant="hana-own-view" if view.fault == "not-in-sync" else "hana-stopped",
+        extra={"values": view.quote, "sidadm": f"{view.sid}adm"},
+    )
+
+
+def _report_barrier(secondary: Secondary, barrier: Barrier) -> Finding:
+    when = f" at {clock(secondary.ts)}" if secondary.ts is not None else ""
+    what = "may not have been ready" if barrier.kind == "maybe-barred" else "was not ready"
+    lead = f"{secondary.candidate} {what} to take over {_name_system(secondary.sid)}{when}, according to {barrier.tool}"
+    return Finding(
+        secondary.candidate,
+        f"{lead}: {barrier.text}.",
+        lead=f"{lead}.",
+        at=secondary.ts,
+        severity=None if barrier.kind == "barred" else "warning",
+        evidence=(*barrier.proofs, *(reading.proof for reading in secondary.site.find("score"))),
+        variant=f"hana-{barrier.kind}",
+        extra={"secondary": secondary.candidate, "values": barrier.text, "shown by": barrier.tool}
+        | ({"sidadm": f"{secondary.sid}adm"} if secondary.sid else {}),
+    )
 
 
 def _find_barrier(lapse: Lapse, failure: Failure) -> Obstacle | None:

@@ -96,14 +96,15 @@ def parse_reading(name: str, value: str, node: str | None, proof: int | Line) ->
     sid = (found["sid"] or found["lpa"] or "").replace("sid", "")  # SAP reserves that name, and we use it for none
     key = found["of_site"] or found["of_all"] or found["of_host"] or ("lpt" if found["lpa"] else "score")
     scope, owner = (SITE, found["site"]) if found["site"] else (GLOBAL, "") if found["of_all"] else (HOST, node or "")
-    sid = _guess_sid(name) if found["resource"] else sid
+    sid = guess_sid(name) if found["resource"] else sid
     if scope == HOST and not owner:
         return None
     value = "" if value in UNSET else value
     return Reading(sid, scope, owner, key.replace("sync_state", "srPoll"), value, proof, key)
 
 
-def _guess_sid(resource: str) -> str:
+def guess_sid(resource: str) -> str:
+    """Return the SID in the name of a resource, in lower case; empty if it has none."""
     return found[1].lower() if (found := SID_IN_NAME.search(resource)) else ""
 
 
@@ -159,7 +160,7 @@ def _read_logs(store: Store) -> Iterator[Update]:
 def _read_agent_line(event: Event) -> Iterator[Reading]:
     """Yield what an agent read or decided.  Where it names no site, only a secondary has the values that count."""
     fields, node = event.fields, event.node or ""
-    sid, value = fields.get("sid") or _guess_sid(event.daemon or ""), fields.get("value", "").strip()
+    sid, value = fields.get("sid") or guess_sid(event.daemon or ""), fields.get("value", "").strip()
     if event.kind == "hana.registration_awaited":
         yield Reading(sid, HOST, node, "registration", "WAITING4REG", event.id, "clone_state")
     elif event.kind == "hana.secondary_judged":

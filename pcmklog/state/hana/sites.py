@@ -100,12 +100,12 @@ def find_obstacles(values: Values) -> Iterator[Obstacle]:
             yield Obstacle(kind, node, site.name, _name_host(primary), readings, has_no_hook, lead_s)
 
 
-def find_ready_site(values: Values) -> Site | None:
-    """Return the secondary of a running primary, if it is in sync and nothing keeps it from taking over."""
+def find_synced_pair(values: Values) -> tuple[Site, Site] | None:
+    """Return a running primary and its secondary, if that is in sync and no attribute keeps it from taking over."""
     primary, others = _split_sites(values)
     if primary is None or not primary.runs or next(find_obstacles(values), None):
         return None
-    return next((site for site in others if site.hosts and site.find("score", SCORE_IN_SYNC)), None)
+    return next(((primary, site) for site in others if site.hosts and site.find("score", SCORE_IN_SYNC)), None)
 
 
 def _split_sites(values: Values) -> tuple[Site | None, list[Site]]:

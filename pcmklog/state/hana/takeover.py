@@ -19,7 +19,7 @@ from pcmklog.state.hana.attributes import (
     list_resources,
     list_updates,
 )
-from pcmklog.state.hana.sites import Obstacle, Site, find_obstacles, find_ready_site
+from pcmklog.state.hana.sites import SCORE_IN_SYNC, Obstacle, Site, find_obstacles, find_synced_pair
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store, once
@@ -47,6 +47,21 @@ class Failure(NamedTuple):
     def is_taken_over(self) -> bool:
         """Whether another node took over, and did not have to wait for an administrator."""
         return self.successor not in (None, self.node) and self.wait_s <= TAKEOVER_S
+
+
+class Secondary(NamedTuple):
+    """A `site` that can take over by its attributes, as a `tool` showed them."""
+
+    sid: str
+    primary: Site
+    site: Site
+    tool: str
+    ts: float | None
+
+    @property
+    def candidate(self) -> str:
+        """The host that would be promoted."""
+        return self.site.find("score", SCORE_IN_SYNC)[0].owner
 
 
 @dataclass
@@ -108,15 +123,15 @@ def list_lapses(store: Store) -> list[Lapse]:
     return [lapse for sid, updates in _group_updates(store).items() for lapse in follow_updates(sid, updates)]
 
 
-def list_ready_secondaries(store: Store) -> Iterator[tuple[str, Site, str]]:
-    """Yield the SID, the site and the tool, where the last word on a system is an output with a ready secondary."""
+def list_synced_secondaries(store: Store) -> Iterator[Secondary]:
+    """Yield the secondary of each system on which the last word is an output that shows it in sync."""
     for sid, updates in _group_updates(store).items():
         if updates and updates[-1].is_live:
             values: dict[tuple[str, str, str], Reading] = {}
             for update in updates:
                 _apply(values, update)
-            if site := find_ready_site(values):
-                yield sid, site, updates[-1].tool
+            if pair := find_synced_pair(values):
+                yield Secondary(sid, *pair, updates[-1].tool, updates[-1].ts)
 
 
 @once

@@ -20,7 +20,7 @@ from pcmklog.state.resources.blocked import find_blockage
 
 VARIANTS = "hana-"  # how those of the findings on a secondary begin
 NOT_SOK = ("hana-not-in-sync", "hana-stale-hook")
-BARS_SECONDARY = (*NOT_SOK, "hana-not-running", "hana-no-score")
+BARS_SECONDARY = (*NOT_SOK, "hana-not-running", "hana-no-score", "hana-barred", "hana-unmanaged")
 STEP_NUMBER = re.compile(r"^\d\. ", re.MULTILINE)
 
 

@@ -29,7 +29,7 @@ HEADER = (
     r"|Hosts?(?= .*\b(?:clone_state|sync_state|lpa_\w{3}_lpt|vhost)\b)) [\w *-]+$"
 )
 PATH = (
-    r"[ \t]*(?:[\dT:-]+ )?(?P<area>Global|Sites?|Hosts?)/(?P<owner>[\w.-]+)/(?P<column>[\w-]+)="
+    r"[ \t]*(?:[\dT:-]+ )?(?P<area>Global|Resource|Sites?|Hosts?)/(?P<owner>[\w.-]+)/(?P<column>[\w-]+)="
     r'"(?P<value>[^"]*)"'
 )
 BEGINS = re.compile(f"{HEADER}|{PATH}")
@@ -43,9 +43,11 @@ SHAPES = {
     "clone_state": CLONE_STATE, "roles": r"[\w?-]*(?::[\w?-]*){3,5}", "score": r"-?(?:\d+|INFINITY)",
     "sync_state": SYNC_STATE, "srHook": SYNC_STATE, "srPoll": SYNC_STATE, "node_state": r"online|offline|\d+",
     "lpt": r"-?\d+", "lss": r"\d+", "srr": r"[PSND-]", "standby": r"on|off", "maintenance": r"true|false|on|off",
+    "is-managed": r"true|false", "is_managed": r"true|false",
     "sra": r"[TRF-]", "sid": SID.pattern, "site": NAME.pattern,
 }  # fmt: skip
 """The columns that are read, with what their values look like."""
+NOT_MANAGED = (("maintenance", "true"), ("maintenance", "on"), ("is-managed", "false"), ("is_managed", "false"))
 DISTINCT = {
     "clone_state": CLONE_STATE,
     "roles": SHAPES["roles"],
@@ -76,6 +78,9 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
             found.at = time._replace(zone=0) if cell.value[:1].isdigit() else time  # SAPHanaSR-angi prints UTC
         elif (cell.area, cell.column, cell.value) == ("G", "maintenance", "true"):
             found.add(cell.line, "warning", "maintenance mode", "on", said="maintenance true")
+        elif cell.area == "R":
+            if (cell.column, cell.value) in NOT_MANAGED:
+                found.add(cell.line, "clone", cell.owner, "unmanaged", said=f"{cell.column} {cell.value}")
         elif cell.column != "sid" and _fits(cell.column, cell.value):
             node = cell.owner if cell.area == "H" else ""
             found.add(cell.line, "attribute", _name_attribute(sid, cell), "set", said=cell.value, node=node)
@@ -116,8 +121,8 @@ def _read_cells(lines: Sequence[TextLine]) -> Iterator[_Cell]:
             area, is_wrapped = start["table"][0], more > 0
             header = " ".join(one.text for one in lines[at - 1 : at + more])
             at += more
-        elif line.text.split()[0] == "Resource":  # the table between those that are read
-            header = ""
+        elif line.text.split()[0] == "Resource":
+            area, header, is_wrapped = "R", line.text, False
         elif not RULE.match(line.text) and (header or ALONE.match(line.text)):
             row = line.text
             while is_wrapped and at < len(lines) and _continues(header, row, lines[at].text):
