@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
@@ -16,7 +15,6 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, read_parts, unpack_chunk, unpack_records
 from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
-from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
 from pcmklog.store import Row, Store, once
 
 MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
@@ -29,13 +27,6 @@ class Hit(NamedTuple):
     node: str | None
     text: str
     proof: Line
-
-
-class CommandOutput(NamedTuple):
-    """How to recognise a command's saved output: a pattern for its path, and a marker in its first megabyte."""
-
-    path: re.Pattern[str]
-    mark: bytes
 
 
 def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
@@ -74,18 +65,6 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
                 is_marked = record == line or any(mark in record.encode() for mark in marks)
                 if is_marked and (ts := clock.read_time(record)) is not None:
                     yield Hit(ts, source.node, record, Line(source.id, number))
-
-
-def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
-    """Yield the files that hold the output of a given command; in a small bundle they may have any name."""
-    files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
-    candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
-    return (row for row in candidates if output.mark in _unpack(store, get_chunks(store, row.id)[0]))
-
-
-def read_outputs(store: Store, output: CommandOutput) -> Iterator[tuple[Row, list[str]]]:
-    """Yield the files that hold the output of a given command, each with its lines."""
-    return ((row, store.raw_lines(row.id, 1, row.lines)) for row in find_outputs(store, output))
 
 
 def get_chunks(store: Store, source: int) -> Sequence[Row]:
