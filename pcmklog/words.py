@@ -72,6 +72,7 @@ IN_UTC = Zone(UTC, "UTC")
 NODE_TIME = Zone(UTC, "node time")
 """Where nothing tells the zone of any node: what their clocks showed, reckoned as if it were UTC."""
 _bound_zone: ContextVar[Zone] = ContextVar("display_zone", default=IN_UTC)
+_written_times: ContextVar[dict[str, set[str]] | None] = ContextVar("written_times", default=None)
 _bound_day: ContextVar[float | None] = ContextVar("day_told", default=None)
 
 
@@ -104,6 +105,17 @@ def told_on(ts: float | None) -> Iterator[None]:
         _bound_day.reset(before)
 
 
+@contextmanager
+def record_times() -> Iterator[dict[str, set[str]]]:
+    """Collect the times that `clock` writes in a block, each with its dates."""
+    written: dict[str, set[str]] = {}
+    before = _written_times.set(written)
+    try:
+        yield written
+    finally:
+        _written_times.reset(before)
+
+
 def is_other_day(ts: float, zone: Zone | None = None) -> bool:
     """Return whether `told_on` has bound a day, and a time is not of it."""
     return (told := _bound_day.get()) is not None and day(ts, zone) != day(told, zone)
@@ -128,7 +140,10 @@ def clock(ts: float | None, zone: Zone | None = None) -> str:
     """Format the time of day, `14:03:22`, or `an unknown time`.  In a rule the zone is that of the analysis."""
     if ts is None:
         return "an unknown time"
-    return local(ts, zone).strftime("%Y-%m-%d %H:%M:%S" if is_other_day(ts, zone) else "%H:%M:%S")
+    date, time = local(ts, zone).strftime("%Y-%m-%d %H:%M:%S").split()
+    if (written := _written_times.get()) is not None:
+        written.setdefault(time, set()).add(date)
+    return f"{date} {time}" if is_other_day(ts, zone) else time
 
 
 def dated(sentence: str, quoted: Sequence[str] = ()) -> str:

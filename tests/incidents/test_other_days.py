@@ -2,12 +2,21 @@
 
 import pytest
 
-from pcmklog.words import duration
+from pcmklog.model import Finding
+from pcmklog.rules.engine.titles import date_other_days
+from pcmklog.words import clock, duration, record_times
 from tests.support.shop import analyze_shop, result, stop
 
 
 def test_a_long_duration_is_given_in_days():
     assert [duration(hours * 3600) for hours in (47, 52, 504.03)] == ["47 h 00 min", "2 days 4 h", "21 days"]
+
+
+def test_a_rule_need_not_ask_for_the_day_of_a_time():
+    with record_times() as written:
+        finding = Finding("n1", f"It failed at {clock(90000)}.", at=90000, extra={"edit": f"At {clock(60)} ops ran mv"})
+    dated = date_other_days(finding, written)
+    assert (dated.title, dated.extra["edit"]) == ("It failed at 01:00:00.", "At 1970-01-01 00:01:00 ops ran mv")
 
 
 @pytest.mark.slow

@@ -28,8 +28,10 @@ from pcmklog.rules.engine.merge import AcceptedFindings, attach_repeated_errors
 from pcmklog.rules.engine.planned_fencings import demote_planned_fencings
 from pcmklog.rules.engine.status import status_facts
 from pcmklog.rules.engine.tables import LineEntry
+from pcmklog.rules.engine.titles import date_other_days
 from pcmklog.rules.known.lines import explain_harmless_lines
 from pcmklog.store import Store
+from pcmklog.words import record_times
 
 RULE = "rule "  # what notes about rules have in place of a path
 MAX_TRIED_EVENTS = 2000  # in an input that is also searched as if it were an excerpt
@@ -41,6 +43,12 @@ TOO_LONG = (
 
 def detect_findings(store: Store, checks: Sequence[Rule], step: Callable[[], None]) -> list[Finding]:
     """Return the findings of the rules; a rule that raises loses its own findings and leaves a note."""
+    with record_times() as written:
+        findings = _apply_rules(store, checks, step)
+    return [date_other_days(finding, written) for finding in findings]
+
+
+def _apply_rules(store: Store, checks: Sequence[Rule], step: Callable[[], None]) -> list[Finding]:
     run = _Run(store, checks)
     for check in checks:
         step()

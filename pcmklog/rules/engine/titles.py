@@ -6,7 +6,7 @@ Rules, those of users too, write `clock(at)` and the name of a node without aski
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.model import Finding, Line
@@ -14,6 +14,9 @@ from pcmklog.rules.advice.arguments import EvidenceEvents
 from pcmklog.words import NOBODY, UNDATED, clock, dated, day, hosted
 
 SECOND_END = re.compile(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
+BARE_TIME = re.compile(
+    r"\b((?:[Aa]t|about|after|and|before|between|from|line:|[Ss]ince|to|until) )(\d\d:\d\d:\d\d)(?! on \d{4}-)"
+)
 QUOTE_MARK = "\ufffc"  # stands for the quotation while the words around it are changed
 
 
@@ -28,7 +31,6 @@ def complete_title(finding: Finding, proofs: EvidenceEvents) -> Finding:
         lines = _read_evidence(finding, proofs)
         title = _complete_sentence(title, finding.quote, lines, has_stand_in=has_stand_in)
         lead = _complete_sentence(lead, "", lines, has_stand_in=has_stand_in)
-    title, lead = _date_end(title, finding), _date_end(lead, finding)
     is_named = any(node and node in title for node in (finding.node, *finding.nodes))
     return replace(
         finding,
@@ -38,14 +40,26 @@ def complete_title(finding: Finding, proofs: EvidenceEvents) -> Finding:
     )
 
 
-def _date_end(sentence: str, finding: Finding) -> str:
-    """Add the date to the time at which a finding ended, if it began on another day."""
-    at, until = finding.at, finding.until
-    if at is None or until is None or day(at) == day(until) or day(until) in sentence:
-        return sentence
-    before, time, after = sentence.rpartition(clock(until))
-    is_begin = time == clock(at) and time not in before
-    return sentence if not time or is_begin or time in finding.quote else f"{before}{day(until)} {time}{after}"
+def date_other_days(finding: Finding, written: Mapping[str, set[str]]) -> Finding:
+    """Add the date to each time in a finding that is of another day; `written` is the result of `record_times`.
+
+    A rule writes its times before the engine knows the day of its finding.  A time that may be of several days stays.
+    """
+    if finding.at is None:
+        return finding
+    own = day(finding.at)
+
+    def add_date(found: re.Match[str]) -> str:
+        date, *others = written.get(found[2], {own})
+        is_plain = others or date == own or found[2] in finding.quote or found[2] == clock(finding.at)
+        return found[0] if is_plain else f"{found[1]}{date} {found[2]}"
+
+    title, lead, why = (BARE_TIME.sub(add_date, text) for text in (finding.title, finding.lead, finding.explanation))
+    extra = {
+        name: BARE_TIME.sub(add_date, value) if isinstance(value, str) else value  # a user's rule may give numbers
+        for name, value in finding.extra.items()
+    }
+    return replace(finding, title=title, lead=lead, explanation=why, extra=extra)
 
 
 def _complete_sentence(sentence: str, quote: str, lines: Sequence[str], *, has_stand_in: bool) -> str:
