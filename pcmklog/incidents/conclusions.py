@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN
-from pcmklog.words import NOBODY, clock, day, duration, list_first, listing
+from pcmklog.words import NOBODY, clock, duration, list_first, listing
 
 MAX_INTERFACES = 4
 MAX_FOLLOWERS = 4
@@ -113,16 +113,15 @@ VOTE_SETTINGS = {
     "quorum_votes": "gives {node} more votes than others (quorum_votes)",
 }
 MOMENT_S = 1.0
-HALF_DAY_S = 43200.0
 
 
-def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  # noqa: C901, PLR0911, PLR0912, PLR0915 - one case for each kind
-    """Return a conclusion as a clause; a time that is far from `began`, that of the incident, gets its date."""
-    at = _format_time(claim.at, began)
+def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR0912, PLR0915 - one case for each kind
+    """Return a conclusion as a clause."""
+    at = _format_time(claim.at)
     on = f" on {claim.node}" if claim.node and claim.node != NOBODY else ""
     match claim:
         case concluded.NodeUnavailable():
-            return _describe_absence(claim, began)
+            return _describe_absence(claim)
         case concluded.WaitsForAll():
             why = f"it has not seen {listing(claim.missing)} since its start at {at}, and wait_for_all is in force"
             return f"{claim.node} gets no quorum, so it fences no node and starts nothing: {why} (two_node implies it)"
@@ -161,14 +160,14 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
             return f"Corosync{on} stayed alone after its start at {at}, {peers}"
         case concluded.ChangeLost():
-            return _describe_lost_change(claim, at, on, began)
+            return _describe_lost_change(claim, at, on)
         case concluded.LoadedAtBoot():
-            boot = f"the boot at {_format_time(claim.booted, began)}"
+            boot = f"the boot at {_format_time(claim.booted)}"
             return f"the file {claim.path}{on} was changed at {at}, before {boot}, which loads it"
         case concluded.TargetsSilent():
             return _describe_silence(claim)
         case concluded.RecoveryWaited():
-            return _describe_wait(claim, began)
+            return _describe_wait(claim)
         case concluded.FencingLimited():
             return _describe_limit(claim)
         case concluded.AttributeLacking():
@@ -293,10 +292,8 @@ def describe_conclusion(claim: Conclusion, began: float | None = None) -> str:  
             assert_never(claim)
 
 
-def _format_time(at: float | None, began: float | None) -> str:
-    if at is None:
-        return ""
-    return f"{day(at)} {clock(at)}" if began is not None and abs(at - began) > HALF_DAY_S else clock(at)
+def _format_time(at: float | None) -> str:
+    return "" if at is None else clock(at)
 
 
 def _describe_start_at_boot(claim: concluded.StartedAtBoot) -> str:
@@ -307,8 +304,8 @@ def _describe_start_at_boot(claim: concluded.StartedAtBoot) -> str:
     )
 
 
-def _describe_lost_change(claim: concluded.ChangeLost, at: str, on: str, began: float | None) -> str:
-    boot = f"the boot at {_format_time(claim.booted, began)} undid {LOST_CHANGES[claim.kind]}{on}"
+def _describe_lost_change(claim: concluded.ChangeLost, at: str, on: str) -> str:
+    boot = f"the boot at {_format_time(claim.booted)} undid {LOST_CHANGES[claim.kind]}{on}"
     peer = f", unlike that of {claim.peer}" if claim.peer else ""
     saved = f"{claim.path} lacks it{peer}" if claim.path else "no logged command saved it"
     return f'{boot}, from "{claim.command}" at {at}: {saved}'
@@ -327,12 +324,12 @@ def _describe_failure_in_shutdown(claim: concluded.FailedInShutdown, at: str, on
     return f"{failure}, while Pacemaker was shutting down: if the host was too, {need}"
 
 
-def _describe_absence(claim: concluded.NodeUnavailable, began: float | None) -> str:
+def _describe_absence(claim: concluded.NodeUnavailable) -> str:
     away = claim.away
-    since, again = (_format_time(at, began) for at in (away.since, away.restarted))
+    since, again = (_format_time(at) for at in (away.since, away.restarted))
     only = f"; only Corosync was, at {again}" if again else "; Corosync went on running"
     why = {
-        "failed to start": f"it had left at {since}, and {_describe_failed_start(claim, began)}",
+        "failed to start": f"it had left at {since}, and {_describe_failed_start(claim)}",
         "stopped": f"it had been shut down at {since}",
         "not started": f"it had left at {since} and booted at {again}, but the cluster was not started on {away.node}",
         "lost": f"it had been lost at {since}, and had not rejoined",
@@ -345,11 +342,11 @@ def _describe_absence(claim: concluded.NodeUnavailable, began: float | None) -> 
     )
 
 
-def _describe_failed_start(claim: concluded.NodeUnavailable, began: float | None) -> str:
+def _describe_failed_start(claim: concluded.NodeUnavailable) -> str:
     if (failure := claim.away.failure) is None:
         return ""
     reason = f" ({failure.reason})" if failure.reason else ""
-    return f"{failure.name} failed to start there at {_format_time(failure.at, began)}{reason}"
+    return f"{failure.name} failed to start there at {_format_time(failure.at)}{reason}"
 
 
 def _describe_dead_link(claim: concluded.LinkWasDown, at: str) -> str:
@@ -477,10 +474,10 @@ def _describe_lack(claim: concluded.AttributeLacking, at: str) -> str:
     return f"unlike {claim.node}, {claim.other} has {pair}{transient}"
 
 
-def _describe_wait(claim: concluded.RecoveryWaited, began: float | None) -> str:
+def _describe_wait(claim: concluded.RecoveryWaited) -> str:
     length = "" if claim.seconds is None else f" for {duration(claim.seconds)}"
     device = f" with {claim.device}" if claim.device else ""
-    since = _format_time(claim.failing_since, began)
+    since = _format_time(claim.failing_since)
     earlier = f", a device that had failed at {since} already" if since else ""
     error = f": {claim.quote}" if claim.quote else ""
     return f"no service was recovered{length}, because the fencing of {claim.target} failed{device}{earlier}{error}"

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from functools import cached_property
+from itertools import islice
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.edits import apply_edits
-from pcmklog.rules.advice.changes import SET_COROSYNC, Caution, Edit, Forecast
+from pcmklog.rules.advice.changes import MAY_UNFENCE, SET_COROSYNC, Caution, Edit, Forecast
 from pcmklog.rules.checks.fence_devices import uses_unfencing
 from pcmklog.rules.checks.regressions import Defects, list_defects
 from pcmklog.rules.checks.setup import Setup
@@ -50,7 +51,8 @@ class Model:
         completions = self._words["completion"]
         failures = (trap.text for check, trap in new if check not in completions)
         additions = (completions[check].format_map(trap.values) for check, trap in new if check in completions)
-        return Forecast(next(failures, ""), tuple(additions)[:MAX_NAMED])
+        restarts = any(check == "fence-race" for check, _ in new) and uses_unfencing(changed.cib)
+        return Forecast(next(failures, ""), (*islice(additions, MAX_NAMED), *[MAY_UNFENCE] * restarts))
 
     def _take_trial(self, verb: str) -> bool:
         """Count a trial, and return whether it is within the limit: each takes as long as the CIB is large."""
