@@ -47,7 +47,7 @@ def test_a_command_is_quoted_once_and_taken_back_for_all_its_files(tmp_path):
     assert sum("chown" in one["text"] for entry in incident["cause"] for one in entry["lines"]) == 1
     assert sum("chown" in row["text"] or "The owner" in row["text"] for row in incident["timeline"]) == 1
     assert "reload" not in str(incident["cause"])
-    assert "`chown mysql: /srv/sql/one.db /srv/sql/two.db`" in incident["now"][0]
+    assert "`chown mysql /srv/sql/one.db /srv/sql/two.db`" in incident["now"][0]
     assert report["open_lines"] == []
 
 

@@ -1,24 +1,19 @@
-"""Where the configuration of a service lies, how to search and test it, and how to take an edit of it back."""
+"""Where the configuration of a service lies, and how to search and test it."""
 
 from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.incidents.diagnosis.footprints import load_footprints
 from pcmklog.incidents.diagnosis.reasons import list_named_things
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
-from pcmklog.model import Finding
-from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value
-from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
-from pcmklog.words import listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
@@ -84,23 +79,3 @@ def locate_setting(store: Store, resource: Resource, node: str | None, message: 
         if len(hits) == 1 and word not in files:
             return {"word": word, "file": hits[0][0], "number": str(hits[0][1].proof.line)}
     return {}
-
-
-def advise_revert(store: Store, finding: Finding, edit: Effect, *, has_reason: bool) -> Iterator[Remedy]:
-    """Yield how to take an edit back on all nodes that have it; without its old text, a known reason says more."""
-    same = [one for one in read_effects(store) if (one.kind, one.target) == (edit.kind, edit.target)]
-    last = {one.node: one for one in same}
-    nodes = [node for node, one in last.items() if node and one.activity.subject == edit.activity.subject]
-    text = parse_substitution(edit.activity.subject)
-    later = (one for one in same if one.node == edit.node and one.ts > edit.ts)
-    if is_undone(edit, later, has_booted=False) or (has_reason and not text.write_inverse()):
-        return
-    entry = "revert-text" if text.write_inverse() else "revert-lines" if text.new else "undo-written"
-    values = {
-        "path": edit.target,
-        "old": text.old,
-        "new": text.new,
-        "sed script": text.write_inverse(),
-        "word": text.new,
-    }
-    yield make_remedy(entry, finding, values | {"node": listing(nodes), "files": edit.target})

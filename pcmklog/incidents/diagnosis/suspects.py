@@ -18,6 +18,7 @@ NAMED_PARTS = {
     "uninstalled": "package",
     "account-removed": "account",
     "account-locked": "account",
+    "account-renumbered": "account",
     "link-down": "interface",
 }
 EXECUTED = ("agent", "program")

@@ -23,7 +23,7 @@ from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
 NAME = r"[\w/][\w./:-]*"
-PATH = r"/(?:[\w./:@+,=%~ ()-]|[^\x00-\xa0])*"
+PATH = r"/(?:[\w./:@+,=%~ ()'#-]|[^\x00-\xa0])*"
 TIME = r"(?:\d{4}|<year>)-\d\d-\d\d \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
 SERVICE_TYPE = re.compile(r"^(?:service|vm):")  # rgmanager puts it before the name
 INSTANCE = re.compile(r":\d+$")
@@ -70,10 +70,12 @@ PROVIDERS = {
         "ifspeed", "o2cb", "ping", "pingd", "remote",
     ),
 }  # fmt: skip
-QNETD_HOST = "select value from setting where path = 'quorum.device.net.host' order by all"
+QNETD_HOST = "select value from setting where path = 'quorum.device.net.host' and file not like '% backup' order by all"
 UNEQUAL = """
-select 1 as one from setting where path like 'quorum.device.%' or path like 'cluster.quorumd.%'
+select 1 as one from setting where file not like '% backup' and (
+  path like 'quorum.device.%' or path like 'cluster.quorumd.%'
   or ((path like '%.quorum_votes' or path like '%clusternode[%].votes') and value <> '1')
+)
 """
 """Where members are not as many as votes."""
 
@@ -283,6 +285,8 @@ TYPES: Mapping[str, ArgumentType] = {
     "votes": ArgumentType(r"\d+", _find_votes),
     "name": ArgumentType(rf"(?:#(?=health))?{NAME}", is_quoted=True),
     "earlier command": ArgumentType(r"[a-z][\w-]*(?: (?:[\w./:=,@+-]+|'[\w ./:=,{}-]+'))+"),
+    "package": ArgumentType(r"[\w/][\w./:+-]*"),
+    "version": ArgumentType(r"[\w/][\w./:+~-]*"),
     "seconds": ArgumentType(r"\d+"),
     "pid": ArgumentType(r"\d+"),
     "service": ArgumentType(r"(?![\d.]+$)\w[\w.:-]*", _find_service),
@@ -294,8 +298,8 @@ TYPES: Mapping[str, ArgumentType] = {
     "from": ArgumentType(TIME, lambda known: known.format_time(-LOG_BEFORE_S)),
     "until": ArgumentType(TIME, lambda known: known.format_time(LOG_AFTER_S)),
     "time": ArgumentType(r"\w{3} [\w :|]+", _find_syslog_times),
-    "sed script": ArgumentType(r"s\|[^|'`]+\|[^|'`]+\|g?", is_quoted=True),
-    "word": ArgumentType(r"[\w ./:=,@%#-]+", is_quoted=True),
+    "sed script": ArgumentType(r"\d*s\|[^|'`]+\|[^|'`]+\|g?", is_quoted=True),
+    "word": ArgumentType(r'[\w ./:=,;@%#"-]+', is_quoted=True),
     "pattern": ArgumentType(r"[^'`\n]+"),  # stands between single quotes
     "files": ArgumentType(r"/[\w./*-]*(?: /[\w./*-]*)*"),
     "value": ArgumentType(r"[\w/][\w./:@%-]*"),

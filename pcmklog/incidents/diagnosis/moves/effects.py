@@ -6,7 +6,6 @@ commands of scheduled jobs count too, but only if an error fits them or they bre
 
 from __future__ import annotations
 
-import posixpath
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -17,7 +16,6 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentNotRun, EffectStands
 from pcmklog.incidents.diagnosis import footprints
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, advise_revert
 from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.moves.jobs import find_last_good_monitor
@@ -27,12 +25,14 @@ from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.subjects import AFTER_S, Subject
 from pcmklog.incidents.diagnosis.suspects import Strength, Suspect, list_suspects
+from pcmklog.incidents.diagnosis.undo.edits import advise_revert
+from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
+from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.commands.effects import Effect, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within, read_effects
 from pcmklog.state.host.job_effects import JobEffect, list_job_effects, list_last_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.tables import list_runs
@@ -42,19 +42,6 @@ from pcmklog.words import listing
 OLDEST_S = 90 * DAY_S
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 MAX_EFFECTS = 500  # the latest before a failure
-ON_SHARED_FILES = (
-    "removed",
-    "moved",
-    "written",
-    "created",
-    "filled",
-    "mode",
-    "opened",
-    "owner",
-    "immutable",
-    "mutable",
-)
-"""The effects that go with a file system to the next node."""
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
 PLAIN_PATH = re.compile(r"[\w./-]+")
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
@@ -91,8 +78,14 @@ def find_unexecuted_agent(case: Case, question: WhyFailed) -> Link | None:
     error = event.fields.get("reason", "")
     support = cite("logged", event.id, event.ts, event.node)
     claim = AgentNotRun(role="cause", resource=resource.id, path=path, error=error, **support)
-    entry = "undo-not-executable" if "denied" in error else "restore-agent"
-    return Link((claim,), remedies=(make_remedy(entry, finding, {"path": path}),))
+    undo = Undo("undo-not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
+    nodes = (
+        other.node
+        for other in case.store.events(event.kind)
+        if other.fields.get("reason") == error and other.fields.get("what", "").startswith(f"{resource.id}_")
+    )
+    place = listing(sorted({*filter(None, nodes)})) or "the node"
+    return Link((claim,), remedies=(make_undo(undo, finding, {"path": path, "place": place}),))
 
 
 def _find_execution_error(store: Store, subject: Subject) -> Event | None:
@@ -116,7 +109,8 @@ def find_effect_on_resource(case: Case, question: WhyFailed) -> Link | None:
     if not (jobs or read_effects(store)):
         return None
     name, cib = strip_instance(finding.resources[0]), case.load_cib(finding.at)
-    mounts = [one for one in footprints.list_mounts(cib) if one.resource != name] if cib else []
+    managed = footprints.list_mounts(cib) if cib else []
+    mounts = [mount for mount in managed if mount.resource != name]
     starts = [run for run in list_runs(store) if run.resource == name and (run.since or -inf) < subject.began]
     effects = [one for one in read_effects(store) if _reaches_node(store, one, finding.node, mounts)]
     effects = sorted((*effects, *(one for one in jobs if is_on(one, finding.node))), key=lambda one: one.ts)
@@ -141,7 +135,7 @@ def find_effect_on_resource(case: Case, question: WhyFailed) -> Link | None:
     silent_since = subject.since if finding.operation == "monitor" else finding.at - OLDEST_S if starts else inf
     has_reason |= bool(unexecuted)
     account = footprints.find_account(cib.resources[name]) if cib and name in cib.resources else ""
-    failure = Failure(finding, name, errors, effects, has_reason, silent_since, worked, jobs, account, mounts)
+    failure = Failure(finding, name, errors, effects, has_reason, silent_since, worked, jobs, account, managed)
     runtime = [*footprints.list_runtime_needs(cib.resources[name])] if worked and cib and name in cib.resources else []
     scheduled = list_suspects((one for one in standing if one in jobs), [*needs, *runtime], errors)
     suspects = list_suspects((one for one in standing if one not in jobs), needs, errors)
@@ -197,11 +191,6 @@ def find_last_start(store: Store, unit: str, node: str, since: float, until: flo
         one.ts for one in changes if one.unit == f"{unit}.service" or (wanted and identify_unit(one.name) == wanted)
     )
     return max((ts for ts in times if ts < until - SAME_ATTEMPT_S), default=-inf)
-
-
-def is_on(effect: Effect, node: str | None) -> bool:
-    """Return whether an effect is on a node, with or without its domain."""
-    return bool(effect.node and node) and (effect.node or "").partition(".")[0] == (node or "").partition(".")[0]
 
 
 def _reaches_node(store: Store, effect: Effect, node: str | None, mounts: Iterable[Mount]) -> bool:
@@ -269,42 +258,13 @@ def _advise(
     if is_undone(effect, later, has_booted=has_booted):
         return
     if effect.kind == "written" and (is_cause or failure.has_reason):
-        yield from advise_revert(store, failure.finding, effect, has_reason=failure.has_reason)
+        yield from advise_revert(store, failure.finding, effect, failure.errors, has_reason=failure.has_reason)
         return
-    values = dict.fromkeys(("target", "path", "unit", "package", "name", "interface"), effect.target)
-    values |= {"user": failure.user, "new path": effect.detail, "source": need.source}
-    values["path"] = need.name if "*" in effect.target or need.part == "folder" else effect.target
-    entry = _choose_inverse(suspect) if is_cause else "check-effect"
-    denied = next(filter(None, map(DENIED_USER.search, failure.errors)), None)
-    if denied and entry == "undo-owner" and effect.is_recursive and need.part == "parameter":
-        entry, values = "give-folder-back", {"name": denied[1], "path": max(need.name, effect.target, key=len)}
-    elif entry == "undo-owner" and (remedy := _advise_chown(failure, suspect, targets)):
-        yield remedy
+    if not is_cause:
+        yield make_remedy("check-effect", failure.finding, {"target": effect.target, "user": failure.user})
         return
-    mount = next((one for one in failure.mounts if is_within(values["path"], one.directory)), None)
-    if entry == "undo-removed" and mount:
-        folder, name = posixpath.split(values["path"])
-        files = folder if is_within(folder, mount.directory) else mount.directory
-        entry, values = "undo-removed-shared", values | {"first": mount.resource, "word": name, "files": files}
-    is_plural = len(targets) > 1 and values["path"] == effect.target
-    remedy = make_remedy(entry, failure.finding, values | {"paths": listing(targets) if is_plural else values["path"]})
-    step = remedy.step.replace("<below>", f" and all below {'them' if is_plural else 'it'}" * effect.is_recursive)
-    if is_cause and effect.kind == "read-only" and need.part == "storage":  # a bind mount keeps the flag of its source
-        step += f"\n{get_step('undo-inherited-read-only')}"
-    yield replace(remedy, step=step)
-
-
-def _advise_chown(failure: Failure, suspect: Suspect, targets: Sequence[str]) -> Remedy | None:
-    """Return the command that gives a service its data back, if its account is known."""
-    effect, need, files = suspect.effect, suspect.need, " ".join(targets)
-    is_data = need.part == "parameter" and not CONFIGURATION_FILE.fullmatch(need.source)
-    is_inside = all(is_within(one, need.name) and " " not in one for one in targets)
-    if not (failure.account and is_data and is_inside and is_valid("files", files)):
-        return None
-    mount = next((one.resource for one in failure.mounts if is_within(need.name, one.directory)), "")
-    values = {"name": failure.account, "user": failure.user, "files": files, "paths": listing(targets), "first": mount}
-    remedy = make_remedy("give-shared-files-back" if mount else "give-files-back", failure.finding, values)
-    return replace(remedy, step=remedy.step.replace("@give-files", "@give-trees")) if effect.is_recursive else remedy
+    account = next((found[1] for found in map(DENIED_USER.search, failure.errors) if found), failure.account)
+    yield advise_undo(store, failure.finding, Damage(effect, need, failure.user, targets, account, failure.mounts))
 
 
 def _advise_sparing(store: Store, failure: Failure, suspect: Suspect) -> Iterator[Remedy]:
@@ -314,8 +274,7 @@ def _advise_sparing(store: Store, failure: Failure, suspect: Suspect) -> Iterato
     what = f'the command "{effect.activity.subject}"'
     if job:
         what = f"the job in {job.file}" if job.file else f'the job "{job.job}"'
-    values = dict.fromkeys(("target", "path", "paths", "unit", "package", "name", "interface"), path)
-    values |= {"job": what, "user": failure.user, "new path": effect.detail, "source": suspect.need.source}
+    values = {"target": path, "job": what}
     remedy = make_remedy("spare-in-job" if job else "spare-in-command", finding, values)
     steps = [remedy.step]
     if effect.detail.startswith("find ") and PLAIN_PATH.fullmatch(path):
@@ -323,16 +282,7 @@ def _advise_sparing(store: Store, failure: Failure, suspect: Suspect) -> Iterato
     own = (run for run in list_runs(store) if (run.resource, run.node) == (failure.user, finding.node))
     is_back = any((run.since or -inf) > (finding.at or inf) for run in own)
     if not is_back and suspect.need.part != "runtime" and effect.kind in ("swept", "removed", "mode", "owner"):
-        inverse = "undo-removed" if effect.kind == "swept" else _choose_inverse(suspect)
-        steps.append(get_step(inverse).replace("<below>", " and all below it" * effect.is_recursive))
+        undo = advise_undo(store, finding, Damage(effect, suspect.need, failure.user, mounts=failure.mounts))
+        steps.append(undo.step)
+        remedy = replace(remedy, values={**undo.values, **remedy.values})
     yield replace(remedy, step="\n".join(steps), restores=not is_back)
-
-
-def _choose_inverse(suspect: Suspect) -> str:
-    effect, need = suspect.effect, suspect.need
-    is_log_folder = effect.target.startswith("/var/log/") and "." not in effect.target
-    if effect.kind == "removed" and (need.part == "folder" or is_log_folder):
-        return "undo-removed-folder"
-    if effect.kind == "moved" and posixpath.basename(effect.target) not in posixpath.basename(effect.detail):
-        return "undo-removed"  # the new place may be a folder that has more in it
-    return "undo-read-only-bind" if effect.kind == "read-only" and effect.detail else f"undo-{effect.kind}"

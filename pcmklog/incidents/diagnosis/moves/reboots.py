@@ -24,7 +24,8 @@ from pcmklog.incidents.claims.concluded import (
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.moves.differences import compare_startup
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyNotJoined
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis.undo.boots import advise_repeat
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
@@ -287,7 +288,9 @@ def _blame_change(
     store: Store, change: LostChange, reboot: Reboot, about: str | Finding, values: dict[str, str], *, is_proven: bool
 ) -> Link:
     lines = (pair for pair in _list_peer_lines(store, reboot.node) if pair[0] == change.file)
-    line = next((line for _, line in lines if names_value(line.text, change.target)), None)
+    line = next(
+        (line for _, line in lines if names_value(line.text, change.target) and not DROPS.search(line.text)), None
+    )
     claim = ChangeLost(
         role="cause" if is_proven else "candidate",
         kind=change.setting.kind,
@@ -297,15 +300,6 @@ def _blame_change(
         peer=line.node if line else "",
         **cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
     )
-    values = values | {"earlier command": change.command, "target": change.target, "unit": change.target}
-    values |= {"path": change.file, "line": line.text, "peer": line.node} if line else {}
-    remedies: list[Remedy] = []
     if change.setting.kind == "firewall-off":
-        remedies.append(make_remedy("open-ports", about, values))
-    else:
-        if change.repeated == inf:
-            entry = "repeat-folder" if change.setting.kind == "folder" else "repeat-change"
-            remedies.append(make_remedy(entry if is_proven else "try-change", about, values))
-        entry = "save-like-peer" if line else f"save-{change.setting.kind}"
-        remedies.append(make_remedy(entry, f"{reboot.node} at boot", values))
-    return Link((claim,), remedies=tuple(remedies))
+        return Link((claim,), remedies=(make_remedy("open-ports", about, values),))
+    return Link((claim,), remedies=(*advise_repeat(store, change, about, line, is_proven=is_proven),))

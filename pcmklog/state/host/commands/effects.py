@@ -11,37 +11,56 @@ import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import cache
-from itertools import groupby, pairwise, takewhile
+from itertools import dropwhile
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.state.host.activities import Activity, read_administration
+from pcmklog.state.host.commands.copies import list_copies
+from pcmklog.state.host.commands.operands import SELECTORS, TESTS
+from pcmklog.state.host.commands.options import Call, parse_call
+from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
 from pcmklog.store import Store, once
 
 ON_NAMES = ("masked", "unmasked", "uninstalled", "installed", "account-", "link-")
 """How the kinds of effects begin whose target is no path."""
+ON_SHARED_FILES = (
+    "removed",
+    "moved",
+    "written",
+    "created",
+    "filled",
+    "mode",
+    "opened",
+    "owner",
+    "immutable",
+    "mutable",
+)
+"""The effects that go with a file system to the next node."""
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
-SEPARATORS = frozenset({";", "&&", "||", "|", "&"})
-REDIRECTIONS = frozenset({">", ">>"})
-SSH_VALUED = ("-i", "-l", "-o", "-p", "-F", "-J")
-RECURSIVE = re.compile(r"(?:^| )(?:-[a-zA-Z]*R|--recursive)")
-SYMBOLIC_MODE = re.compile(r"-[rwx]+")  # looks like an option
-SUBSCRIPTS = {"last": slice(-1, None), "but first": slice(1, None), "but last": slice(-1)}
+REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
+VARIABLE = re.compile(r"\w+=")
 PIPED_REMOVAL = re.compile(r"(\bfind [^|;&]*)\| *xargs(?: -\S+)* (?:\S*/)?rm\b[^|;&]*")
-TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - systemd: tmpfiles.d/tmp.conf
 MAX_DEPTH = 4  # of commands inside of commands
 MAX_COMMAND_CHARS = 2000
 
 
 class Effect(NamedTuple):
-    """What an activity did to a `target` on a node; `detail` is the new mode, owner or place."""
+    """What an activity did to a `target` on a node; `detail` is the new mode, owner or place.
+
+    `call` is the one of its commands that did it.
+    """
 
     kind: str
     target: str
     node: str | None
     activity: Activity
     detail: str = ""
-    is_recursive: bool = False
+    call: Call = Call()
+
+    @property
+    def is_recursive(self) -> bool:
+        return self.call.has("--recursive")
 
     @property
     def ts(self) -> float:
@@ -62,12 +81,12 @@ def list_effects(activity: Activity) -> list[Effect]:
         ]
     if len(activity.subject) > MAX_COMMAND_CHARS:
         return []
-    return [*_read_script(activity.subject, _Place(activity, activity.node, activity.folder))]
+    return [*_read_script(activity.subject, _Place(activity, activity.node, decode_logged(activity.folder)))]
 
 
 def list_script_effects(activity: Activity) -> list[Effect]:
     """Return what an activity did whose subject is a line for a shell, as that of a job is."""
-    place = _Place(activity, activity.node, activity.folder, depth=1)
+    place = _Place(activity, activity.node, decode_logged(activity.folder), depth=1)
     return [*_read_script(activity.subject, place)] if len(activity.subject) <= MAX_COMMAND_CHARS else []
 
 
@@ -75,16 +94,23 @@ def list_commands(activity: Activity) -> list[Effect]:
     """Return each program that a command line ran, as an effect `ran` whose detail is that command alone."""
     if activity.kind != "command" or len(activity.subject) > MAX_COMMAND_CHARS:
         return []
-    place = _Place(activity, activity.node, activity.folder, lists_commands=True)
+    place = _Place(activity, activity.node, decode_logged(activity.folder), lists_commands=True)
     return [one for one in _read_script(activity.subject, place) if one.kind == "ran"]
 
 
 def is_undone(effect: Effect, later: Iterable[Effect], *, has_booted: bool) -> bool:
     """Return whether a boot, or one of the effects of later commands, has ended an effect."""
     kinds = _load_table()["undone_by"].get(effect.kind, ())
-    if has_booted and ("boot" in kinds or effect.target.startswith(("/run/", "/var/run/"))):
+    if has_booted and (
+        "boot" in kinds or effect.detail == "runtime" or effect.target.startswith(("/run/", "/var/run/"))
+    ):
         return True
     return any(one.kind in kinds and one.activity is not effect.activity and _undoes(one, effect) for one in later)
+
+
+def is_on(effect: Effect, node: str | None) -> bool:
+    """Return whether an effect is on a node, with or without its domain."""
+    return bool(effect.node and node) and (effect.node or "").partition(".")[0] == (node or "").partition(".")[0]
 
 
 def is_within(path: str, folder: str) -> bool:
@@ -101,6 +127,8 @@ def _undoes(later: Effect, effect: Effect) -> bool:
     if effect.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
         is_copied = later.kind == "written" and is_within(effect.target, later.target)
         return is_copied or is_within(later.target, effect.target)
+    if effect.kind in ("masked", "account-locked") and later.detail != effect.detail:
+        return False
     is_wide = later.is_recursive or later.kind in ("removed", "mounted")
     return later.target == effect.target or (is_wide and is_within(effect.target, later.target))
 
@@ -122,96 +150,81 @@ class _Place(NamedTuple):
 
 def _read_script(text: str, place: _Place) -> Iterator[Effect]:
     """Yield the effects of a command line; only inside of a shell do `;` and `>` mean something."""
-    text = PIPED_REMOVAL.sub(r"\1 -delete ", text)
-    lexer = shlex.shlex(text, posix=True, punctuation_chars=place.depth > 0)
-    lexer.whitespace_split, lexer.commenters = True, ""
-    try:
-        words = [*lexer]
-    except ValueError:  # sudo before 1.9.13 logs the arguments without quotes
-        words = text.split()
     if not place.depth:
-        yield from _read_command(words, place)
+        yield from _read_command(split_logged(text), place)
         return
-    for command in ([*group] for is_between, group in groupby(words, SEPARATORS.__contains__) if not is_between):
-        if command[0] == "cd":
-            place = place._replace(folder=place.resolve(command[-1]) if command[1:] else "")
-        cut = next((at for at, word in enumerate(command) if word[:1] in "<>" and word), len(command))
-        yield from _read_command(command[: cut - (command[cut - 1] == "2" and cut < len(command))], place)
-        files = (place.resolve(name) for sign, name in pairwise(command) if sign in REDIRECTIONS)
-        yield from (Effect("written", one, place.node, place.activity) for one in files if one not in ("", "/dev/null"))
+    for words, outputs in split_script(PIPED_REMOVAL.sub(r"\1 -delete ", text)):
+        if words[:1] == ["cd"]:
+            place = place._replace(folder=place.resolve(words[-1]) if words[1:] else "")
+        yield from _read_command(words, place)
+        files = (path for path in map(place.resolve, outputs) if path not in ("", "/dev/null"))
+        yield from (Effect("written", path, place.node, place.activity) for path in files)
 
 
 def _read_command(words: Sequence[str], place: _Place) -> Iterator[Effect]:
+    words = [*dropwhile(VARIABLE.match, words)]
     if not words or place.depth > MAX_DEPTH:
         return
-    program, arguments, table = posixpath.basename(words[0]), words[1:], _load_table()
+    call = parse_call(posixpath.basename(words[0]), words[1:])
     inner = place._replace(depth=place.depth + 1)
-    if program in SHELLS:
-        if at := next((at for at, word in enumerate(arguments, 1) if re.fullmatch(r"-[a-z]*c", word)), None):
-            yield from _read_script(" ".join(arguments[at:]), inner)
-    elif program == "ssh":
-        if rest := _skip_options(arguments, SSH_VALUED):
-            yield from _read_script(" ".join(rest[1:]), inner._replace(node=rest[0].rpartition("@")[2], folder=""))
-    elif program in table["wrappers"]:
-        yield from _read_command(_skip_options(arguments, table["wrappers"][program]), inner)
+    if call.program in SHELLS:
+        yield from _read_script(_extract_script(call.arguments), inner)
+    elif call.program == "ssh" and call.operands:
+        host, *rest = call.operands
+        yield from _read_script(" ".join(rest), inner._replace(node=host.rpartition("@")[2], folder=""))
+    elif call.program in _load_table()["wrappers"]:
+        yield from _read_command(call.operands, inner)
+    elif call.is_inert:
+        return
     elif place.lists_commands:
-        yield Effect("ran", program, place.node, place.activity, shlex.join((program, *arguments)))
+        yield Effect("ran", call.program, place.node, place.activity, call.text, call)
     else:
-        yield from _apply_entries(program, arguments, place)
+        yield from _apply_entries(call, place)
 
 
-def _apply_entries(program: str, arguments: Sequence[str], place: _Place) -> Iterator[Effect]:
-    for entry in _index_entries().get(program, ()):
-        if re.search(entry.get("when", ""), " ".join(arguments)):
-            yield from _apply_entry(entry, program, arguments, place) if "effect" in entry else ()
+def _extract_script(arguments: Sequence[str]) -> str:
+    """Return what a shell was given with -c: one word, or all the rest where the log has no quotes around it."""
+    words = [*dropwhile(lambda word: not re.fullmatch(r"-[a-z]*c", word), arguments)][1:]
+    if words and " " in words[0]:
+        return words[0]
+    return " ".join(shlex.quote(word) if " " in word else word for word in words)
+
+
+def _apply_entries(call: Call, place: _Place) -> Iterator[Effect]:
+    for entry in _index_entries().get(call.program, ()):
+        verb = re.match(rf"(?:{entry['verb']})(?!\S)" if "verb" in entry else "", " ".join(call.operands))
+        if verb and _meets_conditions(entry, call, place.activity.ts):
+            yield from _apply_entry(entry, call, verb[0], place)
             if not entry.get("also"):
                 return
 
 
-def _skip_options(words: Sequence[str], valued: Sequence[str]) -> Sequence[str]:
-    """Return the words from the first that is no option and no variable."""
-    at = 0
-    while at < len(words) and re.match(r"-|\w+=", words[at]):
-        at += 2 if words[at] in valued else 1
-    return words[at:]
+def _meets_conditions(entry: Mapping[str, Any], call: Call, at: float) -> bool:
+    return (
+        ("options" not in entry or call.has(*entry["options"]))
+        and ("test" not in entry or TESTS[entry["test"]](call, at))
+        and re.search(entry.get("when", ""), " ".join(call.arguments)) is not None
+    )
 
 
-def _apply_entry(entry: Mapping[str, Any], program: str, arguments: Sequence[str], place: _Place) -> Iterator[Effect]:
-    kind, text, valued = entry["effect"], " ".join(arguments), entry.get("valued", ())
-    free = (word for before, word in zip(("", *arguments), arguments, strict=False) if before not in valued)
-    has_mode = entry["programs"] == ["chmod"]
-    operands = [word for word in free if not word.startswith("-") or (has_mode and SYMBOLIC_MODE.fullmatch(word))]
-    if entry.get("targets") == "leading":
-        operands = [*takewhile(lambda word: not word.startswith(("-", "!", "(")), arguments)]
-    elif entry.get("targets") == "temporary":
-        operands = [*TEMPORARY]
-    if not operands and "target" not in entry:
-        return
-    for target in _select_targets(entry, operands, text):
-        which = entry.get("detail")
-        detail = shlex.join((program, *arguments)) if which == "command" else _select_detail(which, operands, text)
-        if kind == "moved":
-            detail = place.resolve(_name_copy(target, detail)) or detail
-        if name := target.removesuffix(".service") if kind.startswith(ON_NAMES) else place.resolve(target):
-            yield Effect(kind, name, place.node, place.activity, detail, RECURSIVE.search(text) is not None)
+def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place) -> Iterator[Effect]:
+    kind, which = entry["effect"], entry.get("detail", "")
+    detail = call.text if which == "command" else verb if which == "verb" else call.get_value(which)
+    moves = dict(list_copies(call)) if kind == "moved" else {}
+    for target in _select_targets(entry, call._replace(operands=call.operands[len(verb.split()) :])):
+        remote = REMOTE_PATH.fullmatch(target) if call.program in ("scp", "rsync") else None
+        node, path = remote.groups() if remote else (place.node, target)
+        if moves:
+            detail = place.resolve(moves[target]) or moves[target]
+        if name := target.removesuffix(".service") if kind.startswith(ON_NAMES) else place.resolve(path):
+            yield Effect(kind, name, node, place.activity, entry.get("form", detail), call)
 
 
-def _select_targets(entry: Mapping[str, Any], operands: Sequence[str], text: str) -> Sequence[str]:
+def _select_targets(entry: Mapping[str, Any], call: Call) -> Sequence[str]:
     if "target" in entry:
-        return [found[1] + entry.get("suffix", "")] if (found := re.search(entry["target"], text)) else []
-    if entry.get("targets") == "copy":
-        return [_name_copy(source, operands[-1]) for source in operands[:-1]]
-    return operands[SUBSCRIPTS.get(entry.get("targets", ""), slice(None))]
-
-
-def _select_detail(which: str | None, operands: Sequence[str], text: str) -> str:
-    if which in ("first", "last"):
-        return operands[0 if which == "first" else -1]
-    return found[1] if which and (found := re.search(which, text)) else ""
-
-
-def _name_copy(source: str, destination: str) -> str:
-    return destination + posixpath.basename(source) if destination.endswith("/") else destination
+        found = re.search(entry["target"], " ".join(call.arguments))
+        return [found[1] + entry.get("suffix", "")] if found else []
+    return SELECTORS[entry["targets"]](call) if "targets" in entry else call.operands
 
 
 @cache

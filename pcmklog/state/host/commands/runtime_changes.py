@@ -16,11 +16,15 @@ from pcmklog import packaged
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
 from pcmklog.state.host.commands.effects import Effect, list_commands, read_effects
+from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
+from pcmklog.state.host.commands.options import Call
+from pcmklog.state.host.own_values import identify_node
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store, once
 
 FIREWALL_UNIT = re.compile(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")
 SETS_AT_BOOT = re.compile(r"systemctl (?:-\S+ )*(enable|disable|mask) ")
+SETS_ADDRESS = re.compile(r"ip (?:-\S+ )*a\w* (?:add|replace|del)")
 MAX_COMMANDS = 500  # the latest before a boot
 
 
@@ -57,6 +61,8 @@ class LostChange(NamedTuple):
     activity: Activity
     file: str = ""
     repeated: float = inf  # when it was run again after the boot
+    node: str = ""
+    call: Call = Call()
 
 
 def find_reboot(store: Store, node: str, worked: float, failed: float) -> Reboot | None:
@@ -87,7 +93,43 @@ def list_lost_changes(store: Store, reboot: Reboot) -> Iterator[LostChange]:
         edits = [edit for edit in list_edits(store, reboot, setting) if edit.target not in files]
         if not any(edit.ts >= one.ts or not setting.filters for edit in edits):
             again = (other.ts for other in own if other.ts > reboot.at and other.detail == one.detail)
-            yield LostChange(setting, target, one.detail, one.activity, min(files, default=""), next(again, inf))
+            yield LostChange(
+                setting,
+                target,
+                one.detail,
+                one.activity,
+                min(files, default=""),
+                next(again, inf),
+                reboot.node,
+                one.call,
+            )
+
+
+def find_other_holder(store: Store, change: LostChange) -> str:
+    """Return another node that has the same address, or mounts a disk of the same name, by a command or a file."""
+    peers = (row.name for row in store.table("node") if row.name != change.node)
+    if change.setting.kind == "address":
+        return next((peer for peer in peers if _has_address(store, peer, change)), "")
+    if change.setting.kind == "mount" and parse_mount(change.call).may_be_exclusive:
+        return next((peer for peer in peers if _mounts_disk(store, peer, change)), "")
+    return ""
+
+
+def _has_address(store: Store, node: str, change: LostChange) -> bool:
+    typed = (command.detail for command in reversed(_read_commands(store)) if command.node == node)
+    last = next((text for text in typed if SETS_ADDRESS.match(text) and names_value(text, change.target)), "")
+    return (
+        match_setting(last) == (change.setting, change.target) or change.target in identify_node(store, node).addresses
+    )
+
+
+def _mounts_disk(store: Store, node: str, change: LostChange) -> bool:
+    source = parse_mount(change.call).source
+    lines = (line for lines in read_etc_files(store, node, change.setting.is_saved_in).values() for line in lines)
+    entries = [parse_fstab_line(line.text) for line in lines]
+    for call in (command.call for command in _read_commands(store) if command.node == node):
+        entries += [parse_mount(call)] if call.program == "mount" else []
+    return bool(source) and any(entry.source == source for entry in entries)
 
 
 def list_edits(store: Store, reboot: Reboot, setting: Setting) -> list[Effect]:

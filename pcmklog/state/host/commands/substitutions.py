@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from pcmklog.state.config.values import SECRET
+from pcmklog.state.host.commands.options import Call, parse_call
+from pcmklog.state.host.commands.splitting import split_logged
 
-SED = re.compile(
-    r"""sed(?: -[Eeir]\S*| --in-place\S*)+ (?P<quote>['"]?)s(?P<mark>[/|#,@!%])"""
+SCRIPT = re.compile(
+    r"s(?P<mark>[/|#,@!%])"
     r"(?P<old>(?:\\.|(?!(?P=mark))[^\\])+)(?P=mark)(?P<new>(?:\\.|(?!(?P=mark))[^\\])*)(?P=mark)(?P<flags>g?)"
-    r"(?P=quote)(?: [\w/.][\w/.*@+-]*)+"
 )
-"""One substitution on all lines; sudo before 1.9.13 logs it without quotes."""
+"""One substitution on all lines."""
+WHOLE_SCRIPT = re.compile(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
+SETTING = re.compile(r"[A-Za-z]{2}[ :=]+[^ :=]")
 TOKEN_TIMEOUT = re.compile(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
 ESCAPED = re.compile(r"\\([/.#,@!% ])")
 PLAIN = re.compile(r"[\w ./:=,;@%#\"-]+", re.ASCII)
@@ -24,24 +28,59 @@ class Substitution(NamedTuple):
     old: str = ""
     new: str = ""
     is_global: bool = False
+    anchors: tuple[str, str] = ("", "")
+
+    @property
+    def is_whole_setting(self) -> bool:
+        """Whether the new text has both a name and a value."""
+        return SETTING.search(self.new) is not None
+
+    @property
+    def pattern(self) -> str:
+        """The regular expression for the new text, which sed and Python read alike."""
+        return self.new.replace(".", r"\.").join(self.anchors)
+
+    def find_new(self, lines: Iterable[str]) -> list[int]:
+        """Return the number of its line for each place at which the new text stands."""
+        return [number for number, line in enumerate(lines, 1) for _ in re.finditer(f"(?={self.pattern})", line)]
 
     def write_inverse(self) -> str:
         """Return the script that takes it back; empty unless both texts are known."""
-        pattern = self.new.replace(".", r"\.")
-        return f"s|{pattern}|{self.old}|{'g' * self.is_global}" if self.old and self.new else ""
+        return f"s|{self.pattern}|{self.old}|{'g' * self.is_global}" if self.old and self.new else ""
 
 
 def parse_substitution(command: str) -> Substitution:
     """Return what a command replaced, as far as it says so.
 
     >>> parse_substitution("sed -i 's/^port 80$/port 81/' /etc/a.conf")
-    Substitution(old='port 80', new='port 81', is_global=False)
+    Substitution(old='port 80', new='port 81', is_global=False, anchors=('^', '$'))
     >>> parse_substitution("sed -i 's/token: 5000/token: 1000/' /etc/corosync/corosync.conf").old
     'token: 5000'
     """
-    found = SED.fullmatch(command)
+    program, *arguments = split_logged(command) or [""]
+    call = parse_call(program, arguments)
+    is_edit = program == "sed" and call.has("-i") and not call.has("-n", "-z", "-f")
+    found = SCRIPT.fullmatch(split_sed(call)[0]) if is_edit else None
     if found is None or SECRET.search(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
         return Substitution()
     texts = (ESCAPED.sub(r"\1", text) for text in (found["old"].removeprefix("^").removesuffix("$"), found["new"]))
     old, new = (text if PLAIN.fullmatch(text) else "" for text in texts)
-    return Substitution(old, new, bool(found["flags"]))
+    anchors = "^" * found["old"].startswith("^"), "$" * found["old"].endswith("$")
+    return Substitution(old, new, bool(found["flags"]), anchors)
+
+
+def split_sed(call: Call) -> tuple[str, tuple[str, ...]]:
+    """Return the script of a sed and its files.
+
+    sudo before 1.9.13 logs no quotes; where the end of a script cannot be told, only the last word counts as a file.
+    """
+    if call.has("-f"):
+        return "", call.operands
+    scripts = call.list_values("-e")
+    words = (*scripts[-1:], *call.operands)
+    ends = (end for end in range(1, len(words)) if " " in words[0] or WHOLE_SCRIPT.fullmatch(" ".join(words[:end])))
+    end = next(ends, max(1, len(words) - 1))
+    script = " ".join(words[:end])
+    is_intact = not scripts[1:] and script in " ".join(call.arguments)  # a word of it may look like an option
+    is_split = scripts[1:] and not all(" " in text or WHOLE_SCRIPT.fullmatch(text) for text in scripts)
+    return script if is_intact else "", call.operands[-1:] if is_split else words[end:]

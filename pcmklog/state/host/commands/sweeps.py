@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import posixpath
 import re
-import shlex
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
@@ -12,17 +11,17 @@ from pcmklog.state.host.commands.effects import Effect, is_within
 
 SOCKET = re.compile(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
 NAME_TESTS = ("-name", "-iname", "-path", "-ipath", "-wholename")
-EXCLUSIONS = ("-x", "-X", "--exclude", "--exclude-pattern", "--protect")
+EXCLUSIONS = ("-x", "-X", "--protect")
 
 
 def may_sweep(effect: Effect, path: str) -> bool:
     """Return whether a path passes the tests of a `swept` effect by its name; its age and size are not known."""
     if path == effect.target or not is_within(path, effect.target):
         return False
-    program, *words = shlex.split(effect.detail)
+    program, words = effect.call.program, [*effect.call.arguments]
     if program != "find":  # the cleaners leave sockets that are in use
-        spared = (value for option, value in pairwise(words) if option in EXCLUSIONS)
-        takes_all = re.search(r" (?:--all|-[a-z]*a[a-z]*) ", effect.detail) is not None
+        spared = (value for option, value in effect.call.options if option in EXCLUSIONS)
+        takes_all = effect.call.has("-a", "--all")
         return not any(is_within(path, one) for one in spared) and (takes_all or not SOCKET.search(path))
     wanted: list[bool] = []
     for at, (test, value) in enumerate(pairwise(words)):

@@ -10,16 +10,15 @@ from typing import Literal, NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WorkedUntilChange
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
-from pcmklog.incidents.diagnosis.configuration import advise_revert
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.moves.changes.history import Breakdown, is_in_any
-from pcmklog.incidents.diagnosis.moves.effects import is_on
 from pcmklog.incidents.diagnosis.questions import Link
 from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects import OLD_FILE, PACKAGE_SUFFIX
+from pcmklog.incidents.diagnosis.undo.edits import advise_revert
 from pcmklog.state.host.activities import Activity
-from pcmklog.state.host.commands.effects import Effect, is_within, read_effects
+from pcmklog.state.host.commands.effects import Effect, is_on, is_within, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.store import Store
@@ -106,14 +105,14 @@ def _list_edits(
 
 def _is_edit_named(edit: Effect, errors: Sequence[str]) -> bool:
     """Return whether an error names the file, or a word that the edit put into it."""
-    old, new, _ = parse_substitution(edit.activity.subject)
+    old, new, *_ = parse_substitution(edit.activity.subject)
     words = {word for word in TOKEN.findall(new) if len(word) >= MIN_TOKEN_CHARS and not word.isalpha()}
     return any(is_in_any(word, errors[:1]) for word in (edit.target, *words - {*TOKEN.findall(old)}))
 
 
 def _extract_written_text(edit: Effect) -> str:
     """Return the words that a `sed` put in anew, or that an `echo` wrote."""
-    old, new, _ = parse_substitution(edit.activity.subject)
+    old, new, *_ = parse_substitution(edit.activity.subject)
     if echoed := re.search(r"\b(?:echo|printf) ([^>|]+)[>|]", edit.activity.subject):
         return echoed[1]
     return " ".join(word for word in TOKEN.findall(new) if word not in TOKEN.findall(old))
@@ -195,7 +194,7 @@ def _advise(store: Store, breakdown: Breakdown, found: HostChange, *, is_cause: 
         yield make_remedy("remove-written", finding, values | {"word": found.word, "files": found.target})
     elif found.effect:
         yield from advise_revert(
-            store, finding, found.effect, has_reason=breakdown.reason is not None and not found.word
+            store, finding, found.effect, breakdown.errors, has_reason=breakdown.reason is not None and not found.word
         )
     elif found.kind == "password":
         yield make_remedy("follow-password", finding, values)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
+from dataclasses import replace
 from itertools import islice
 
 from pcmklog.incidents.claims.base import cite
@@ -12,12 +12,14 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.network.changes import list_network_changes
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyRedundancyFailed
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.undo.effects import invert_link_down
+from pcmklog.incidents.diagnosis.undo.guard import make_undo
 from pcmklog.model import Event
 from pcmklog.state.host.activities import Activity
+from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.membership.link_losses import find_link_loss
 from pcmklog.state.membership.links import DOWN, DeadLink, list_dead_links
 
-TAKES_DOWN = re.compile(r"(?:ip(?: -\S+)* l\w* set(?: dev)?|ifconfig) ([\w.-]+) down")
 MAX_FALLS = 40  # that are looked at in one incident
 
 
@@ -61,6 +63,12 @@ def _choose_remedy(claim: LinkWasDown, outages: Sequence[DeadLink], changes: Seq
     values = {"link": claim.link, "node": claim.end}
     if all(one.back is not None for one in outages):
         return make_remedy("check-links-first", "link", values)
-    if len(changes) == 1 and changes[0].node and (found := TAKES_DOWN.fullmatch(changes[0].subject)):
-        return make_remedy("bring-link-up", "link", values | {"node": changes[0].node, "interface": found[1]})
+    effects = list_effects(changes[0]) if len(changes) == 1 else []
+    if [effect.kind for effect in effects] == ["link-down"] and (node := effects[0].node):
+        values |= {"node": node, "place": node, "interface": effects[0].target}
+        undo, check = (
+            make_undo(invert_link_down(effects[0]), "link", values),
+            make_remedy("check-link-up", "link", values),
+        )
+        return replace(check, step=f"{undo.step}\n{check.step}")
     return make_remedy("restore-link", "link", values)

@@ -1,0 +1,60 @@
+"""Take an edit of a file back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.incidents.diagnosis.reasons import extract_arguments
+from pcmklog.incidents.diagnosis.remedies import Remedy
+from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.model import Finding
+from pcmklog.state.host.commands.effects import Effect, is_undone, read_effects
+from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution
+from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+
+def advise_revert(
+    store: Store, finding: Finding, edit: Effect, errors: Sequence[str], *, has_reason: bool
+) -> Iterator[Remedy]:
+    """Yield how to take an edit back on all nodes that have it; without its old text, a known reason says more."""
+    same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
+    last = {effect.node: effect for effect in same}
+    nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
+    text = parse_substitution(edit.activity.subject)
+    later = (effect for effect in same if effect.node == edit.node and effect.ts > edit.ts)
+    if is_undone(edit, later, has_booted=False) or (has_reason and not (text.old and text.new)):
+        return
+    places = (place for place in map(extract_arguments, errors) if place.get("path") == edit.target)
+    number = next((int(place["line"][:9]) for place in places if "line" in place), None)
+    undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
+    values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
+    yield make_undo(undo, finding, values | {"place": listing(nodes)})
+
+
+def invert_edit(text: Substitution, copies: Sequence[Sequence[str]], number: int | None) -> Undo:
+    """Return the undo of a substitution, by the lines of the file on each node and the line that an error names.
+
+    Where the new text stands more than once, nothing tells which of them the edit wrote.  Without the file, only a
+    whole setting is replaced, below a caution.
+    """
+    if not (text.old and text.new):
+        return Undo("revert-lines" if text.new else "undo-written")
+    found = [text.find_new(lines) for lines in copies if lines]
+    is_known = bool(found) and len(found) == len(copies)
+    words, values = "revert-line" if number else "revert-text", {"number": str(number)}
+    if all(len(numbers) == 1 for numbers in found) and (is_known or text.is_whole_setting):
+        return Undo(
+            words, "invert-edit" if is_known else "invert-unseen-edit", values | {"sed script": text.write_inverse()}
+        )
+    if number and is_known and found[0].count(number) == 1 and all(lines == copies[0] for lines in copies):
+        return Undo(words, "invert-line", values | {"sed script": f"{number}{text.write_inverse()}"})
+    return Undo(words, values=values)
+
+
+def _read_copy(store: Store, node: str, path: str) -> list[str]:
+    """Return all lines of a node's file as they are; none if the bundle lacks it."""
+    lines = read_etc_files(store, node, lambda name: name == path).get(path)
+    sources = (row for row in store.table("source") if lines and row.id == lines[0].proof.source)
+    return [text for row in sources for text in store.raw_lines(row.id, 1, row.lines)]

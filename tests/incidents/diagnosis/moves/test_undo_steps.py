@@ -1,0 +1,67 @@
+"""The steps after a command or a boot fit the node, its peers and the files of the bundle."""
+
+import pytest
+
+from tests.incidents.diagnosis.moves.scenes import operate, ran, tell
+from tests.support.diagnosis import line
+
+pytestmark = pytest.mark.slow
+
+MISSING = 'cannot open "/opt/shop/data/x.db": No such file or directory'
+BOOT = (
+    line(900, "kernel: Linux version 6.1.0 (gcc) #1 SMP"),
+    line(903, "systemd[1]: Startup finished in 2s (kernel) + 6s (userspace) = 8s."),
+)
+MOUNT = "mount /dev/vg1/shop /opt/shop"
+
+
+def advise(folder, *lines, error=MISSING, files=None):
+    failed = operate(2000, "start", "error", f"widgetd[700]: fatal: {error}")
+    return tell(folder, *operate(100, "start", "ok"), *lines, *failed, files=files).steps
+
+
+def test_a_lost_mount_is_saved_with_the_own_disk_and_not_simply_repeated(tmp_path):
+    files = {
+        "n1/etc/fstab": "/dev/vg7/first /opt/shop xfs defaults 0 0\n",
+        "n2/etc/fstab": "/dev/sda1 / xfs defaults 0 0\n",
+    }
+    steps = advise(tmp_path, ran(50, MOUNT), *BOOT, files=files)
+    assert '"/dev/vg1/shop /opt/shop auto defaults,nofail 0 0"' in steps
+    assert "only if no other node has it mounted" in steps
+    assert "vg7" not in steps
+    assert "`mount" not in steps
+
+
+@pytest.mark.parametrize(
+    ("command", "error", "warning"),
+    [
+        (MOUNT, MISSING, "Do not mount /dev/vg1/shop on n2 yet: n1"),
+        ("ip addr add 192.0.2.77/24 dev eth0", "bind 192.0.2.77: Cannot assign requested address", "while n1 has it"),
+    ],
+)
+def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error, warning):
+    steps = advise(tmp_path, ran(50, command), *BOOT, ran(1000, command, "n1"), error=error)
+    assert warning in steps
+    assert command not in steps
+
+
+@pytest.mark.parametrize(
+    ("command", "error", "step"),
+    [
+        ("mv /opt/shop/data /opt/shop/old", MISSING, "/opt/shop/old/data if /opt/shop/old was a folder"),
+        (
+            r"mv /opt/Al\'s#040shop /var/backups",
+            MISSING.replace("shop", "Al's shop"),
+            """mv -nT '/var/backups/Al'"'"'s shop' """,
+        ),
+        ("umount /opt/shop", MISSING, "only if no other node has it mounted"),
+        ("sed -i s/10/0/ /etc/widgetd/a.conf", 'invalid value "0" in /etc/widgetd/a.conf:3', "'3s|0|10|'"),
+        ("dpkg -P widgetd", "widgetd is not installed", "`apt-get install widgetd=2:1.4-1+b1`"),
+    ],
+)
+def test_the_step_for_a_command(tmp_path, command, error, step):
+    files = {
+        "n2/etc/widgetd/a.conf": "# pool\nport 80\nworkers 0\n",
+        "n1/var/log/dpkg.log": "2026-11-02 10:00:10 install widgetd:amd64 <none> 2:1.4-1+b1\n",
+    }
+    assert step in advise(tmp_path, ran(500, command), error=error, files=files)
