@@ -14,6 +14,7 @@ Of a machine are `platform`, `distribution` and `architecture`.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from functools import cache
 
 from pcmklog.model import ConfigResult, Setting
@@ -47,7 +48,7 @@ NAMES = {
 NAME = "|".join(f"(?:{pattern})" for pattern in NAMES.values())
 ARCH = r"x86_64|i[3-6]86|noarch|aarch64|armv\w+|ppc64(?:le)?|s390x?|ia64"
 SHAPES = tuple(
-    shape.replace("NAME", f"(?P<name>{NAME})").replace("ARCH", ARCH)
+    shape.replace("ARCH", ARCH)
     for shape in (
         r"[ihp]i\s+NAME(?::\w+)?\s+(?P<version>\d\S*)\s",
         r"NAME-(?:\d+:)?(?P<version>\d[^-\s]*-[^-\s]+?)\.(?:ARCH)(?:\s.*)?$",
@@ -96,10 +97,22 @@ def settings(data: bytes) -> ConfigResult:
     return ConfigResult(tuple(found.values()))
 
 
+def list_versions(lines: Iterable[str], package: str) -> set[str]:
+    """Return the versions in which a list has any one package, as its package manager takes them."""
+    shapes = _compile_shapes(re.escape(package))
+    own = (line.strip() for line in lines if package in line)
+    matches = (next(filter(None, (shape.match(line) for shape in shapes)), None) for line in own)
+    return {match["version"] for match in matches if match}
+
+
+def _compile_shapes(name: str) -> list[re.Pattern[str]]:
+    return [re.compile(shape.replace("NAME", f"(?P<name>{name})")) for shape in SHAPES]
+
+
 @cache
 def _expressions() -> tuple[list[re.Pattern[str]], list[tuple[str, re.Pattern[str]]]]:
     """Of SHAPES and BANNERS, compiled for the first list of packages: few bundles have one."""
-    return [re.compile(shape) for shape in SHAPES], [(name, re.compile(banner)) for name, banner in BANNERS]
+    return _compile_shapes(NAME), [(name, re.compile(banner)) for name, banner in BANNERS]
 
 
 def _listed(line: str) -> tuple[str, str] | None:

@@ -14,6 +14,7 @@ from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.runtime_changes import LostChange, find_other_holder
 from pcmklog.state.host.own_values import find_own_values, identify_node
 from pcmklog.state.host.peer_files import FileLine
+from pcmklog.state.host.peer_lines import word_peer_line
 from pcmklog.store import Store
 
 OWN_KINDS = ("mount", "address", "route", "sysctl")
@@ -65,5 +66,9 @@ def _choose_saving(store: Store, change: LostChange, line: FileLine | None) -> t
         if entry.source and is_named and not (_has_relative_path(change) or SECRET.search(",".join(entry.options))):
             return "save-disk-mount" if entry.may_be_exclusive else "save-mount-line", {"line": entry.write_line()}
     if line and kind not in OWN_KINDS and not find_own_values(store, line.text, line.node, change.node, change.file):
-        return "save-like-peer", {"path": change.file, "line": line.text, "peer": line.node}
+        return "save-like-peer", {
+            "path": change.file,
+            "line": word_peer_line(store, change.file, line, change.node),
+            "peer": line.node,
+        }
     return f"save-{kind}", {}

@@ -10,6 +10,7 @@ from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
 from pcmklog.state.host.commands.effects import Effect, is_undone, read_effects
 from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution
+from pcmklog.state.host.named_values import is_edit_shown
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -22,7 +23,7 @@ def advise_revert(
     same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
     last = {effect.node: effect for effect in same}
     nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
-    text = parse_substitution(edit.activity.subject)
+    text = read_shown_substitution(store, edit.activity.subject)
     later = (effect for effect in same if effect.node == edit.node and effect.ts > edit.ts)
     if is_undone(edit, later, has_booted=False) or (has_reason and not (text.old and text.new)):
         return
@@ -31,6 +32,12 @@ def advise_revert(
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes)})
+
+
+def read_shown_substitution(store: Store, command: str) -> Substitution:
+    """Return what a command replaced, unless the report hides one of its values."""
+    text = parse_substitution(command)
+    return text if (text.old or text.new) and is_edit_shown(store, command) else Substitution()
 
 
 def invert_edit(text: Substitution, copies: Sequence[Sequence[str]], number: int | None) -> Undo:

@@ -14,10 +14,11 @@ from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.remedies import Remedy, get_step
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
+from pcmklog.parsers.config.packages import list_versions
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within, read_effects
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
-from pcmklog.state.host.packages import Version, read_versions
+from pcmklog.state.host.packages import read_versions
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -192,17 +193,23 @@ def _invert_umount(store: Store, damage: Damage) -> Undo:
 
 def _invert_uninstall(store: Store, damage: Damage) -> Undo:
     peers = (row.name for row in store.table("node") if not is_on(damage.effect, row.name))
-    found = (read_versions(store, peer, inf).get(damage.effect.target) for peer in peers)
-    versions = {_restore_epoch(store, version) for version in found if version}
+    versions = {version for peer in peers for version in _read_installed(store, peer, damage.effect.target)}
     if len(versions) != 1:
         return Undo("undo-uninstalled")
     return Undo("undo-uninstalled", "invert-uninstall", {"version": versions.pop()})
 
 
-def _restore_epoch(store: Store, version: Version) -> str:
-    """Return a version with the epoch that its line has, without which apt does not find it."""
-    text = " ".join(store.raw_lines(version.proof.source, version.proof.line, version.proof.line))
-    return found[0] if (found := re.search(rf"\b\d+:{re.escape(version.text)}", text)) else version.text
+def _read_installed(store: Store, node: str, package: str) -> set[str]:
+    """Return the versions of a package by a node's lists, or else by its history; apt needs them with their epoch."""
+    lists = {row.source for row in store.settings("packages", node=node)}
+    lines = (text for row in store.table("source") if row.id in lists for text in store.raw_lines(row.id, 1, row.lines))
+    if versions := list_versions(lines, package):
+        return versions
+    logged = read_versions(store, node, inf).get(package)
+    if logged is None or logged.proof.source in lists:  # a banner has no version that could be installed
+        return set()
+    text = " ".join(store.raw_lines(logged.proof.source, logged.proof.line, logged.proof.line))
+    return {*re.findall(rf"(?:\b\d+:)?{re.escape(logged.text)}", text)[-1:]}
 
 
 def invert_link_down(effect: Effect) -> Undo:

@@ -65,3 +65,19 @@ def test_the_step_for_a_command(tmp_path, command, error, step):
         "n1/var/log/dpkg.log": "2026-11-02 10:00:10 install widgetd:amd64 <none> 2:1.4-1+b1\n",
     }
     assert step in advise(tmp_path, ran(500, command), error=error, files=files)
+
+
+def test_a_package_is_installed_in_the_version_of_the_peers_list(tmp_path):
+    files = {
+        "n1/installed-rpms": "corosync-3.1.7-1.el9.x86_64\nwidgetd-1.4-2.el9.x86_64\nwidgetd-doc-1.0-1.el9.noarch\n"
+    }
+    steps = advise(tmp_path, ran(500, "rpm -ev widgetd"), error="widgetd is not installed", files=files)
+    assert "`yum install widgetd-1.4-2.el9`" in steps
+
+
+def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
+    steps = advise(
+        tmp_path, ran(500, "sed -i 's/login Xq7vT2k/login Zr9wK4m/' /etc/widgetd/db.inc"), error="handshake rejected"
+    )
+    assert "Take back the change of /etc/widgetd/db.inc" in steps
+    assert "Xq7vT2k" not in steps

@@ -16,7 +16,7 @@ from pcmklog.incidents.diagnosis.questions import Link
 from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects import OLD_FILE, PACKAGE_SUFFIX
-from pcmklog.incidents.diagnosis.undo.edits import advise_revert
+from pcmklog.incidents.diagnosis.undo.edits import advise_revert, read_shown_substitution
 from pcmklog.state.host.activities import Activity
 from pcmklog.state.host.commands.effects import Effect, is_on, is_within, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -164,7 +164,7 @@ def _list_passwords(store: Store, breakdown: Breakdown) -> Iterator[HostChange]:
 
 def blame_host_change(store: Store, breakdown: Breakdown, found: HostChange, *, is_cause: bool) -> Link:
     """Return a change as the cause or a candidate, with its commands and the step that takes it back."""
-    activity, text = found.activity, parse_substitution(found.activity.subject)
+    activity, text = found.activity, read_shown_substitution(store, found.activity.subject)
     claim = WorkedUntilChange(
         role="cause" if is_cause else "candidate",
         user=breakdown.name,
