@@ -23,10 +23,11 @@ from typing import TYPE_CHECKING
 
 import ahocorasick_rs
 
-from pcmklog.report.privacy import encodings, patterns, stack_traces, unnamed
+from pcmklog.report.privacy import encodings, patterns, unnamed
 from pcmklog.report.privacy.commands import PROGRAMS
 from pcmklog.report.privacy.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
+from pcmklog.report.privacy.stack_traces import CALL
 from pcmklog.report.privacy.web import COOKIES, WEB
 
 if TYPE_CHECKING:
@@ -37,7 +38,6 @@ __all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "is_secret", "ma
 MAX_LAYERS = 6  # of encodings within each other
 COVERED = "*" * len(HIDDEN)
 SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
-CALL = re.compile(stack_traces.CALL)
 SETTING_PARTS = re.compile(r"[.\[\]]")
 
 

@@ -16,7 +16,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.plain_values import Span, is_plain_value
 
 MARKS = (" = '", ' = "', " = {", " = [", " = b'", " = 0x", "#<", "{file,", "input string", "    '", '    "', "└")
-CALL = r"""\([^()\n"']{0,200}["']"""
+CALL = compile_lazily(r"""\([^()\n"']{0,200}["']""")
 """A text in lower case with such a line has one of the marks, or a quote in brackets."""
 INDENT = r"(?:^|[:\]|] )(?:[ >│|]{2,40}|\t|#011)\s{0,40}"
 FRAME = compile_lazily(
@@ -35,8 +35,6 @@ ARGUMENTS = compile_lazily(r"""(?:"[^"]*"|'[^']*'|[^)"'])*""")
 
 def find_trace_values(text: str) -> Iterator[Span]:
     """Yield the texts in quotes that the lines of a stack trace have."""
-    if "'" not in text and '"' not in text:
-        return
     for frame in FRAME.finditer(text):
         yield from _find_literals(text, *frame.span("rest"))
     for call in LATER_ARGUMENTS.finditer(text):

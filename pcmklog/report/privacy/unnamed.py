@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING
+
+import ahocorasick_rs
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.privacy import stack_traces
+from pcmklog.report.privacy.known_values import fold_case
 from pcmklog.state.config.values import is_named_by_id
 from pcmklog.state.host.commands import written_texts
 from pcmklog.state.host.plain_values import Span, is_plain_value
@@ -23,7 +26,7 @@ ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
 """A command of our advice, which has to stay as it is."""
 CHANGED_PAIR = compile_lazily(
     r"/instance_attributes\[@id='(?P<set>[^']{1,300})'\]/nvpair\[@id='(?P<id>[^']{1,300})'\]: +"
-    r"(?:@(?!value)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
+    r"(?:@(?!value|name)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
 )
 NAMELESS_PAIR = compile_lazily(
     r"""<nvpair (?P<set>)id=(?P<quote>\\?["']?)(?P<id>[\w.:-]+)(?P=quote)"""
@@ -39,17 +42,23 @@ def find_unnamed_values(
     `text` is the `original`, perhaps decoded.  `is_secret` judges the name of a parameter.
     """
     logged = ADVISED.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
-    low = logged.lower()
+    low = fold_case(logged)
     has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
-    if any(mark in low for mark in written_texts.MARKS) and not has_lost_escapes:
+    if _build_finder(written_texts.MARKS).find_matches_as_indexes(low) and not has_lost_escapes:
         yield from written_texts.find_hidden_values(logged, partial(_is_public, store))
-    yield from stack_traces.find_trace_values(logged)
+    if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_matches_as_indexes(low):
+        yield from stack_traces.find_trace_values(logged)
     if "nvpair" in text and "/cib/status" not in text:
         yield from _find_parameters(logged, store, is_secret)
     if store and "/etc/" in text and " " in text:
         from pcmklog.state.host.quoted_lines import find_hidden_in_quotes
 
         yield from find_hidden_in_quotes(store, text)
+
+
+@cache
+def _build_finder(marks: tuple[str, ...]) -> ahocorasick_rs.AhoCorasick:
+    return ahocorasick_rs.AhoCorasick(marks)
 
 
 def _is_public(store: Store | None, value: str) -> bool:

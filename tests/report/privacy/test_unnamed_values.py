@@ -106,6 +106,7 @@ def test_a_value_is_hidden_by_its_place(form):
         '    config = open("/etc/shop.conf")',
         "/instance_attributes[@id='db-a']/nvpair[@id='db-a-user']:  @value=shop",
         "/instance_attributes[@id='i']/nvpair[@id='nv0']:  @value=30s",
+        "/instance_attributes[@id='i']/nvpair[@id='nv0']:  @name=user, @value=shop",
     ],
 )
 def test_what_is_plainly_harmless_stays(text):
