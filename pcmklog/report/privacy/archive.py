@@ -18,7 +18,7 @@ from typing import IO, Any, NamedTuple, cast
 import zstandard
 
 from pcmklog.bundle import open_bundle
-from pcmklog.bundle.text import is_text
+from pcmklog.bundle.text import is_text_file
 from pcmklog.database import atomic_write
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
@@ -134,7 +134,7 @@ def _read_text(member: Member) -> Iterator[bytes] | None:
         return _split_blocks(journal.read(BLOCK), journal)
     if head.startswith(ZONE):
         return iter([head])
-    if head.count(b"\0") * 20 > len(head) or not is_text(head):
+    if not is_text_file(head):
         return None
     blocks = _split_blocks(head, member.stream)
     # A name that was broken over two lines would stay; and lines of another length are not recognised as wrapped.

@@ -170,3 +170,10 @@ def test_no_report_or_copy_has_them_unless_secrets_are_asked_for(tmp_path):
     assert not [secret for secret in secrets if secret in hidden + (tmp_path / "copy.tar").read_text()]
     assert f"n1 has: relay parent 3128 via={HIDDEN}" in hidden
     assert "@value=cycle" in hidden
+
+
+def test_a_log_with_the_nul_bytes_of_a_reset_is_copied_without_its_secrets(tmp_path):
+    edit = diagnosis.line(200, "sudo:  ops : COMMAND=/usr/bin/sed -i s/toffee/caramel/ /etc/shop.inc")
+    paths = [bundle(tmp_path / "in", {"n2/messages": "".join([*diagnosis.start(100, "ok"), "\0" * 500, edit])})]
+    write_redacted_copy(paths, tmp_path / "copy.tar", Redaction(examine(paths).store, StandIns()))
+    assert f"s/{HIDDEN}/{HIDDEN}/" in (tmp_path / "copy.tar").read_text()
