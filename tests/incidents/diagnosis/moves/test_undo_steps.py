@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import operate, ran, tell
+from tests.incidents.diagnosis.moves.scenes import SHOP, VOLUME, operate, ran, tell
 from tests.support.diagnosis import line
 
 pytestmark = pytest.mark.slow
@@ -15,9 +15,9 @@ BOOT = (
 MOUNT = "mount /dev/vg1/shop /opt/shop"
 
 
-def advise(folder, *lines, error=MISSING, files=None):
+def advise(folder, *lines, error=MISSING, files=None, resources=SHOP):
     failed = operate(2000, "start", "error", f"widgetd[700]: fatal: {error}")
-    return tell(folder, *operate(100, "start", "ok"), *lines, *failed, files=files).steps
+    return tell(folder, *operate(100, "start", "ok"), *lines, *failed, files=files, resources=resources).steps
 
 
 def test_a_lost_mount_is_saved_with_the_own_disk_and_not_simply_repeated(tmp_path):
@@ -81,3 +81,15 @@ def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
     )
     assert "Take back the change of /etc/widgetd/db.inc" in steps
     assert "Xq7vT2k" not in steps
+
+
+@pytest.mark.parametrize(
+    ("command", "step"),
+    [
+        ("umount /srv/shop", "belongs to the resource volume, so do not mount it by hand"),
+        ("mv /srv/shop/data /srv/shop/data.old", "back on the node that has volume mounted:\n`mv -nT"),
+    ],
+)
+def test_a_file_system_of_the_cluster_is_left_to_it(tmp_path, command, step):
+    lines = *operate(80, "start", "ok", resource="volume"), ran(500, command)
+    assert step in advise(tmp_path, *lines, error=MISSING.replace("/opt", "/srv"), resources=SHOP + VOLUME)
