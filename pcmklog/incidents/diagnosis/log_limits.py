@@ -9,6 +9,7 @@ from math import inf
 from pcmklog.incidents.diagnosis.ranking import reports_trouble
 from pcmklog.incidents.diagnosis.subjects import Subject
 from pcmklog.incidents.diagnosis.ties import Ties
+from pcmklog.state.host.collection import describe_omissions
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.store import Row, Store
 from pcmklog.words import NOBODY, listing
@@ -21,6 +22,7 @@ HOURS = sorted((half / 2 for half in range(-28, 29) if half), key=lambda hours: 
 
 def describe_log_limits(store: Store, subject: Subject, *, has_cause: bool) -> Iterator[str]:
     """Yield a sentence for each reason why the logs of the subject's service may not show its cause."""
+    yield from describe_omissions(store, subject.finding.node)
     if not subject.is_operation:
         return
     logs = [log for log in find_service_logs(store) if _is_of_service(log.source, subject)]

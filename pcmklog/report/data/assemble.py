@@ -37,6 +37,7 @@ from pcmklog.report.data.lines.applications import list_application_logs, list_e
 from pcmklog.report.data.lines.event_log import build_event_log
 from pcmklog.report.data.lines.selection import collect_raw_lines
 from pcmklog.report.data.missing_files import list_missing_inputs
+from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import list_other_stops, list_planned
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
@@ -48,9 +49,11 @@ from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import BuildStory, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
-from pcmklog.report.postmortem.types import Waterfall
+from pcmklog.report.postmortem.scope import list_log_limits
+from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
+from pcmklog.state.host.collection import describe_omissions, map_omissions
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
@@ -94,7 +97,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         doings["settings"] = list_settings(store)
         doings["services"] = list_services(store)
     is_answered = bool(incidents) and all(one.is_answered for one in incidents)
-    lacking = list_missing_inputs(store, findings, doings["questions"], is_answered=is_answered)
+    of_hosts = () if parts else list_missing_host_data(store, incidents)
+    lacking = list_missing_inputs(store, findings, doings["questions"], of_hosts, is_answered=is_answered)
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
     result: Section = {
@@ -138,9 +142,17 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         lines = [*write_line_entries(store, meanings, incidents)]
         postmortem = build_postmortem(readable, incidents, planned, build_story, build_waterfall, lines=lines)
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
+        _add_omissions(store, readable, postmortem["not_covered"])
         if not incidents:  # an all-clear leaves no stop untold
             postmortem["other_stops"] = [entry for own in stores for entry in list_other_stops(own, window)]
         return result | {"postmortem": postmortem}
+
+
+def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> None:
+    """Add what the collectors left out, behind the limits that the diagnoses name."""
+    named = list_log_limits(report)
+    texts = (text for node in map_omissions(store) for text in describe_omissions(store, node))
+    not_covered[len(named) : len(named)] = [make_entry(text) for text in texts if text not in named]
 
 
 def _build_waterfall(
@@ -239,7 +251,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
 def _cluster(store: Store, nodes: list[Section]) -> Section:
     name = store.one(
         "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
-        "order by source, line limit 1"
+        "and file not like '% backup' order by source, line limit 1"
     )
     stacks = {node["stack"] for node in nodes if node["stack"]}
     stack = stacks.pop() if len(stacks) == 1 else None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
@@ -33,14 +33,19 @@ order by c.node
 class MissingInput(NamedTuple):
     """Something that the bundle lacks: `what` is missing, `why` it matters, and the request to `collect` it."""
 
-    kind: Literal["logs", "cluster logs", "rotated logs", "common time", "clock", "answer"]
+    kind: Literal["logs", "cluster logs", "rotated logs", "common time", "clock", "answer", "host"]
     what: str
     why: str
     collect: Request
 
 
 def list_missing_inputs(
-    store: Store, findings: Sequence[Finding], questions: Sequence[Section], *, is_answered: bool = False
+    store: Store,
+    findings: Sequence[Finding],
+    questions: Sequence[Section],
+    of_hosts: Iterable[MissingInput] = (),
+    *,
+    is_answered: bool = False,
 ) -> list[Section]:
     """Return the report key `lacks`, without the requests for logs that another request includes.
 
@@ -55,7 +60,7 @@ def list_missing_inputs(
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
     found: dict[str, MissingInput] = {}
-    for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store, findings), *needed):
+    for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store, findings), *needed, *of_hosts):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
 

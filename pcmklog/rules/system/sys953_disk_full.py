@@ -12,7 +12,8 @@ daemons cannot communicate with each other.
 ## What to do
 1. Free space on <node>; see which file system is full, and whether space or inodes are used up:
    @show-free-space
-2. Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in /dev/shm:
+2. Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in /dev/shm
+   (delete those only while the cluster is stopped on <node>):
    @list-large-folders
 3. If Pacemaker had stopped writing the CIB (SYS957), restart it:
    @restart-pacemaker
@@ -25,6 +26,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -59,11 +61,12 @@ def disk_full(store: Store) -> Iterator[Finding]:
     told = store.has("system.disk_full", "corosync.blackbox_unavailable") or store.one(NO_SPACE)
     for row in store.rows(QUERY) if told else ():
         count = f", {times(row.count)}" if row.count > 1 else ""
+        usage = next(measure_space(store, row.node), None)
         yield Finding(
             row.node,
             f"{'Shared memory (/dev/shm)' if row.shared else 'A file system'} was full on {row.node} "
-            f"at {clock(row.first)}{count}.",
+            f"at {clock(row.first)}{count}{f'; {usage.text}' if usage else ''}.",
             at=row.first,
             until=row.last if row.last != row.first else None,
-            evidence=tuple(row.events[:MAX_COURSE_LINES]),
+            evidence=(*row.events[:MAX_COURSE_LINES], *([usage.proof] if usage else ())),
         )

@@ -13,6 +13,7 @@ from pcmklog.store import Store
 
 OUTPUTS = (
     machine_history.LAST,
+    machine_history.BOOT_LIST,
     machine_history.EVENT_LOG,
     sar.REPORT,
     chrony.TRACKING,

@@ -1,16 +1,21 @@
-"""Compare the saved firewall rules of two nodes for one TCP port: nftables, iptables and firewalld."""
+"""Compare the firewall rules of two nodes for one TCP port: nftables, iptables and firewalld.
+
+The rules in force decide where the bundle lists them, and else the saved ones.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.model import Line
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.runtime_changes import load_settings, match_setting
 from pcmklog.state.host.peer_files import FileLine, read_etc_files
+from pcmklog.state.host.running_firewall import read_tables, select_closed, trace_port
 from pcmklog.store import Store
 
 
@@ -48,14 +53,55 @@ class ClosedPort(NamedTuple):
     peer_rule: FileLine
 
 
+class DroppedPort(NamedTuple):
+    """The line of a listing that drops a port, and the peer's rule for it; None if the peer does not filter it."""
+
+    tool: str
+    port: int
+    drop: Line
+    peer_rule: Line | None
+
+
 def find_closed_port(store: Store, node: str, peer: str, ports: Mapping[int, Collection[str]]) -> ClosedPort | None:
-    """Return one of the ports, each given with its names, that the peer's rules accept and those of a node drop."""
+    """Return one of the ports, each given with its names, that the peer's files accept and those of a node drop."""
     for setting in (one for one in load_settings() if one.kind in FIREWALLS):
         here, there = (read_etc_files(store, one, setting.is_saved_in) for one in (node, peer))
         for port, names in ports.items():
             if found := compare_rules(setting.kind, here, there, port, names):
-                return found
+                passages = trace_port(read_tables(store, node), port, names)
+                own = [passage for passage in passages if re.match(FIREWALLS[setting.kind].unit, passage.tool)]
+                deciding = own or [passage for passage in passages if passage.accept]
+                if not deciding or not all(passage.is_open for passage in deciding):
+                    return found
     return None
+
+
+def find_dropped_port(store: Store, node: str, peer: str, ports: Mapping[int, Collection[str]]) -> DroppedPort | None:
+    """Return a port that the rules in force on a node dropped, unlike those of the peer.
+
+    If the peer has no rule for any of them, all must be dropped: the service need not use each.
+    """
+    tables, peer_tables = read_tables(store, node), read_tables(store, peer)
+    unproven = []
+    for port, names in ports.items():
+        there = trace_port(peer_tables, port, names)
+        closed = select_closed(trace_port(tables, port, names), there)
+        if closed is None or closed.drop is None or not all(passage.is_open for passage in there):
+            continue
+        rules = (passage.accept for passage in there) if there else _list_saved_accepts(store, peer, port, names)
+        found = DroppedPort(closed.tool, port, closed.drop, next(filter(None, rules), None))
+        if found.peer_rule:
+            return found
+        unproven += [found] if there else []
+    return unproven[0] if ports and len(unproven) == len(ports) else None
+
+
+def _list_saved_accepts(store: Store, node: str, port: int, names: Collection[str]) -> Iterator[Line]:
+    for setting in (setting for setting in load_settings() if setting.kind in FIREWALLS):
+        lines = (line for file in read_etc_files(store, node, setting.is_saved_in).values() for line in file)
+        yield from (
+            line.proof for line in lines if ACCEPTS_PORTS.search(line.text) and _has_port(line.text, port, names)
+        )
 
 
 def compare_rules(kind: str, here: Files, there: Files, port: int, names: Collection[str] = ()) -> ClosedPort | None:

@@ -1,8 +1,9 @@
-"""Read the history of a machine from the output of `last -F` and of `ipmitool sel elist`."""
+"""Read the history of a machine from the output of `last -F`, `journalctl --list-boots` and `ipmitool sel elist`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
@@ -21,14 +22,43 @@ EVENT_LOG_ENTRY = compile_lazily(
     r" *[0-9a-f]{1,4} \| (?P<month>\d\d)/(?P<day>\d\d)/(?P<year>(?:\d\d){1,2}) \| (?P<time>\d\d:\d\d:\d\d[^|]*?) \| "
     r"(?P<sensor>[^|]+?) \| (?P<event>[^|]+?) \| Asserted"
 )
+BOOT_LIST = CommandOutput.named("journalctl(?: no-pager)? list-boots")
+JOURNAL_TIME = r"\w+ (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) [\w+-]+"
+BOOT_ENTRY = compile_lazily(rf" *-?\d+ [0-9a-f]{{32}} {JOURNAL_TIME}\W+{JOURNAL_TIME}")
+
+
+class JournalBoot(NamedTuple):
+    """The first and last entry of a boot in a node's journal; the begin of the oldest one may have been deleted."""
+
+    node: str | None
+    first: float
+    last: float
+    is_oldest: bool
+    proof: Line
+
+
+@once
+def read_journal_boots(store: Store) -> list[JournalBoot]:
+    """Return the boots that the journals had when the bundle was collected."""
+    boots: list[JournalBoot] = []
+    for source, lines in read_outputs(store, BOOT_LIST):
+        clock, before = get_clock(store, source.node), len(boots)
+        for number, entry in enumerate(map(BOOT_ENTRY.match, lines), 1):
+            if entry and (first := clock.read_time(entry[1])) and (last := clock.read_time(entry[2])):
+                boots.append(JournalBoot(source.node, first, last, len(boots) == before, Line(source.id, number)))
+    return boots
 
 
 @once
 def read_machine_history(store: Store) -> list[Activity]:
-    """Return the boots, shutdowns and logins that `last` lists, and the events in the log of the BMC."""
+    """Return the boots, shutdowns and logins that are listed, and the events in the log of the BMC."""
     found: list[Activity] = []
     for source, lines in read_outputs(store, LAST):
         found += _parse_last(store, source, lines)
+    with_boots = {activity.node for activity in found if activity.subject == "boot"}
+    for boot in read_journal_boots(store):
+        if not boot.is_oldest and boot.node not in with_boots:
+            found.append(Activity(boot.first, boot.node, "boot", "the machine booted", "boot", boot.proof))
     for source, lines in read_outputs(store, EVENT_LOG):
         found += _parse_event_log(store, source, lines)
     return found

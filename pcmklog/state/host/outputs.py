@@ -41,6 +41,11 @@ class CommandOutput(NamedTuple):
         """Create it from expressions for how the command line begins; a blank stands for any separator."""
         return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))))
 
+    @classmethod
+    def copied(cls, path: str) -> CommandOutput:
+        """Create it for the copy of a file."""
+        return cls(compile_lazily(rf"(?:^|[/!]){re.escape(path.lstrip('/'))}$"))
+
 
 def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
     """Yield the files that hold an output; in a small bundle, one with a mark may have any name."""

@@ -1,4 +1,7 @@
-"""Read the history of the package managers: dpkg, apt, dnf, yum and zypp."""
+"""Read the history of the package managers: dpkg, apt, dnf, yum and zypp.
+
+Where that is missing or cut, the dates in the lists of rpm give the last change of each package.
+"""
 
 from __future__ import annotations
 
@@ -7,12 +10,15 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import select_service_logs
-from pcmklog.store import Store
+from pcmklog.state.host.outputs import CommandOutput, find_outputs, number_lines
+from pcmklog.store import Store, once
 
 HISTORY = compile_lazily(r"(?:^|[/!])(?:(?:dpkg|dnf\.rpm|yum|apt/history)\.log|zypp/history)[^/!]*$")
 CHANGES = (
@@ -25,6 +31,8 @@ CHANGES = (
     ),
 )
 APT_COMMAND = compile_lazily(r"Commandline: (?:\S*/)?(.+)")
+DATED_LIST = CommandOutput.named("installed-rpms", "package-data", "rpm qa last", "sh c rpm nodigest qa")
+DATED_PACKAGE = compile_lazily(r"(?P<name>\S+)-(?P<version>\d[^\s-]*-[^\s-]+)\.\w+\s+(?P<time>\w[^\t]*)")
 VERBS = {"install": "installed", "upgrade": "upgraded", "update": "updated", "downgrade": "downgraded"}
 
 
@@ -33,6 +41,15 @@ class Version(NamedTuple):
 
     text: str
     proof: Line
+
+
+class Installation(NamedTuple):
+    """When a node got the version of a package that it had at the collection."""
+
+    ts: float
+    node: str | None
+    name: str
+    version: Version
 
 
 def read_versions(store: Store, node: str | None, at: float) -> dict[str, Version]:
@@ -50,11 +67,40 @@ def read_versions(store: Store, node: str | None, at: float) -> dict[str, Versio
         versions.pop(found["name"], None)
         if text and text[0].isdigit():
             versions[found["name"]] = Version(text.rpartition(":")[2], line.proof)  # the lists have no epoch
+    for listed in (found for found in _list_unlogged_installations(store) if found.node == node):
+        if listed.ts <= at:
+            versions[listed.name] = listed.version
+        elif listed.name not in dated:
+            versions.pop(listed.name, None)  # the earlier version is not known
     return versions
 
 
 def read_package_changes(store: Store, since: float, until: float) -> Iterator[Activity]:
     """Yield the packages that were installed, changed or removed in a time range, and apt's command lines."""
+    yield from _read_history(store, since, until)
+    for ts, node, name, version in _list_unlogged_installations(store):
+        if since <= ts <= until:
+            text = f"package {name} was installed or updated, to version {version.text}"
+            yield Activity(ts, node, "package", text, name, version.proof)
+
+
+@once
+def _list_unlogged_installations(store: Store) -> list[Installation]:
+    """Return the dated packages that no history has for that day, in order of time."""
+    listed: dict[tuple[str | None, str, str], Installation] = {}
+    for source in find_outputs(store, DATED_LIST):
+        clock = get_clock(store, source.node)
+        for proof, text in number_lines(store, source):
+            if (found := DATED_PACKAGE.match(text)) and (ts := clock.read_time(found["time"])) is not None:
+                name, version = found["name"], Version(found["version"], proof)
+                listed.setdefault((source.node, name, version.text), Installation(ts, source.node, name, version))
+    history = sorted(_read_history(store, -inf, inf), key=lambda change: change.ts) if listed else ()
+    logged = {(change.node, change.subject): change.ts for change in history}
+    unlogged = (found for found in listed.values() if found.ts > logged.get((found.node, found.name), -inf) + DAY_S)
+    return sorted(unlogged, key=lambda found: found.ts)
+
+
+def _read_history(store: Store, since: float, until: float) -> Iterator[Activity]:
     for log in select_service_logs(store, HISTORY):
         yield from filter(None, map(_parse_change, log.read(store, since, until)))
 

@@ -13,6 +13,7 @@ reboots.py        What did the boot change?
 jobs.py           What else ran each time?
 consumers.py      What may use the limit up, or keep the mount busy?
 named_edits.py    Was the file that an error names edited just before, also on a peer?
+listings.py       Was a file of the resource modified since it last started?
 progress.py       Was it slow, or stuck?
 fencing/          What do both sides of a fencing show?  Why did it fail, or hit the wrong node?
 network/          What cut a link or a connection, and why did no second link carry on?

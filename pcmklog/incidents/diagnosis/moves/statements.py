@@ -41,7 +41,9 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
+from pcmklog.state.host.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.state.resources.failures import find_failures
@@ -145,10 +147,8 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
     found |= {} if "name" in found else _find_name_nearby(case, cause, reason)
     known = next((fixes[key] for key in (*found, "") if key in fixes), "")
     steps = [known or get_step("who-stopped" if TERMINATED.search(cause.message) else "correct")]
-    if name in OF_ACCESS and finding.daemon and found.get("path", "").startswith(PACEMAKER_FILES):
-        steps = [get_step("own-pacemaker-files")]
-    elif name == "owner or mode" and "path" in found and (owner := DEMANDED_OWNER.search(cause.message)):
-        steps, found = [get_step("give-to-owner")], {**found, "name": owner[1]}
+    if precise := _choose_precise_step(case, finding, name, cause, found.get("path", "")):
+        steps, found = [get_step(precise[0])], found | precise[1]
     if name == "missing file" and found.get("path", "").startswith(EMPTIED_AT_BOOT):
         steps.append(get_step("create-at-boot"))
     if subject.is_operation and name == "missing file" and found.get("path", "").startswith(MADE_AT_RUNTIME):
@@ -168,7 +168,8 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
     is_unplaced = name in OF_SETTINGS or (name in OF_NAMES and "path" not in found)
     is_open = "name" not in values and "line" not in found and not TERMINATED.search(cause.message)
     if is_open and name in (*OF_SETTINGS, *OF_NAMES) and (place := _locate_setting(case, subject, cause)):
-        steps, values = [*steps, get_step("correct-where-set")], values | place
+        is_numbered = has_original_lines(case.store, finding.node, place["file"])
+        steps, values = [*steps, get_step("correct-where-set" if is_numbered else "correct-in-file")], values | place
     elif is_open and is_unplaced:
         further, arguments = _advise_search(case, subject, cause)
         steps, values = [*steps, *further], values | arguments
@@ -177,6 +178,19 @@ def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Reme
     steps += [get_step("restart-pacemaker")] * is_given_up
     prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_given_up
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
+
+
+def _choose_precise_step(
+    case: Case, finding: Finding, reason: str | None, cause: LogLine, path: str
+) -> tuple[str, dict[str, str]] | None:
+    """Return an entry that says more than the step for the class of an error, with its values."""
+    if reason in OF_ACCESS and finding.daemon and path.startswith(PACEMAKER_FILES):
+        return "own-pacemaker-files", {}
+    if reason == "owner or mode" and path and (owner := DEMANDED_OWNER.search(cause.message)):
+        return "give-to-owner", {"name": owner[1]}
+    if reason == "no space" and (usage := next(measure_space(case.store, finding.node), None)):
+        return "free-listed-space", {"usage": usage.text}
+    return None
 
 
 def _find_name_nearby(case: Case, cause: LogLine, reason: Reason | None) -> dict[str, str]:

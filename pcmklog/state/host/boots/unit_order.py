@@ -42,6 +42,7 @@ UNIT_FILE = compile_lazily(
     r"(?P<file>(?P<unit>[^/!]+\.(?:service|socket|mount|automount|target|path|timer))(?:\.d/[^/!]+\.conf)?)$"
 )
 PRECEDENCE = (None, "run", "etc")  # of two files with one name, only the later is read
+FSTAB = CommandOutput.copied("/etc/fstab")
 MOUNT_OPTIONS = {"x-systemd.after": "After", "x-systemd.requires": "After", "x-systemd.before": "Before"}
 
 
@@ -143,7 +144,7 @@ def _map_orders(store: Store) -> Mapping[str | None, UnitOrder]:
             found[source.node] += parse(number_lines(store, source, None))
     for unit, source in _list_unit_files(store):
         found[source.node] += parse_unit_file(unit, number_lines(store, source, None))
-    for source in (row for row in store.table("source") if row.path.endswith("etc/fstab")):
+    for source in find_outputs(store, FSTAB):
         found[source.node] += _read_mount_options(store, source)
     return {node: UnitOrder([*own, *found[None]]) for node, own in found.items()}
 

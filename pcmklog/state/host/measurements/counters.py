@@ -1,4 +1,4 @@
-"""Read the counters of Corosync (`corosync-cmapctl -m stats`) and of bonded interfaces (/proc/net/bonding).
+"""Read the counters of Corosync (`corosync-cmapctl -m stats`) and of interfaces (/proc/net/bonding, `ip -s link`).
 
 They are read when the bundle is collected and begin at zero with the process or the machine.  So they tell of a time
 range only if the logs show that it has been running since then.
@@ -12,9 +12,10 @@ from pcmklog import words
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.machine_history import read_machine_history
+from pcmklog.parsers.inventory.usage import parse_interface_errors
+from pcmklog.state.host.machine_history import read_journal_boots, read_machine_history
 from pcmklog.state.host.measurements.measurement import Measurement
-from pcmklog.state.host.outputs import CommandOutput, read_outputs
+from pcmklog.state.host.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
 from pcmklog.store import Row, Store
 
 STATISTICS = CommandOutput(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")
@@ -26,6 +27,8 @@ COUNTS_PAUSES = (3, 0, 4)  # the first release that does
 BONDING = CommandOutput(compile_lazily(r"(?:^|[/!])proc/net/bonding/"), b"Link Failure Count: ")
 BOND_FIELD = compile_lazily(r"(Slave Interface|MII Status|Link Failure Count): (\S{1,18})$")
 FLAPPING = 10  # fewer failures of a link come with reboots and maintenance
+INTERFACES = CommandOutput.named(SYSSTATS, "ip (?:s|stats)(?: [sd])? link", "netstat i")
+MIN_ERRORS, MIN_ERROR_RATE = 100, 0.001  # of the packets of an interface
 SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
 
 Statistics = dict[str, tuple[float, Line]]
@@ -103,13 +106,25 @@ def measure_bonds(store: Store, node: str, since: float, until: float) -> Iterat
         yield Measurement.normal("bond", "no link failure in the counters of the bonded interfaces", None, proof)
 
 
+def measure_interfaces(store: Store, node: str, since: float, until: float) -> Iterator[Measurement]:
+    """Yield the interface with the most errors, if they are many.  Without errors a network may still have failed."""
+    counters = (row for lines in read_node_outputs(store, node, INTERFACES) for row in parse_interface_errors(lines))
+    faulty = [row for row in counters if row.errors >= max(MIN_ERRORS, row.packets * MIN_ERROR_RATE)]
+    if faulty and _logs_reach(store, node, until):
+        name, direction, packets, errors, proof = max(faulty, key=lambda row: row.errors)
+        when = "at unknown times" if _was_up_since(store, node, since) else "which may be later than the fault"
+        text = f"{name} counted {errors:,} {direction} errors and {packets:,} packets since the last boot, {when}"
+        yield Measurement.abnormal("interface", text, None, proof)
+
+
 def _logs_reach(store: Store, node: str, moment: float) -> bool:
     return any(row.node == node and (row.last_ts or 0.0) >= moment for row in store.table("source"))
 
 
 def _was_up_since(store: Store, node: str, since: float) -> bool:
-    """Return whether `last` or a system log goes back to that time, and neither has a boot after it."""
+    """Return whether a list of boots or a system log goes back to that time, and neither has a boot after it."""
     boots = [one.ts for one in read_machine_history(store) if one.node == node and one.subject == "boot"]
+    boots += [boot.first for boot in read_journal_boots(store) if boot.node == node and boot.first < since]
     logs = [row for row in store.table("source") if row.node == node and (row.format or "").startswith(SYSTEM_LOGS)]
     is_known = bool(boots) or any(row.first_ts is not None and row.first_ts <= since for row in logs)
     boots += [event.ts for event in store.events("kernel.booted", "system.booted", node=node) if event.ts is not None]

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from pcmklog.state.host.measurements.chrony import measure_clock
-from pcmklog.state.host.measurements.counters import measure_bonds, measure_corosync
+from pcmklog.state.host.measurements.counters import measure_bonds, measure_corosync, measure_interfaces
 from pcmklog.state.host.measurements.measurement import Measurement
 from pcmklog.state.host.measurements.sar import measure_load
+from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.store import Store
 
 __all__ = ["Measurement", "read_measurements"]
@@ -13,5 +14,10 @@ __all__ = ["Measurement", "read_measurements"]
 
 def read_measurements(store: Store, node: str | None, since: float, until: float) -> list[Measurement]:
     """Return at most one measurement of each topic; none where the bundle does not tell of that node and time."""
-    readers = (measure_load, measure_clock, measure_corosync, measure_bonds)
-    return [found for measure in readers for found in measure(store, node, since, until)] if node else []
+    readers = (measure_load, measure_clock, measure_corosync, measure_bonds, measure_interfaces)
+    if not node:
+        return []
+    return [
+        *(found for measure in readers for found in measure(store, node, since, until)),
+        *measure_space(store, node),
+    ]

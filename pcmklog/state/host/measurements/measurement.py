@@ -10,8 +10,8 @@ from pcmklog.model import Line
 class Measurement(NamedTuple):
     """A value that is clearly abnormal, or clearly normal, in a time range.
 
-    `topic` is steal, iowait, swap, clock, pause, link or bond.  `text` is a clause; `at` is None for a counter that
-    has no times.
+    `topic` is steal, iowait, swap, clock, pause, link, bond, interface or space.  `text` is a clause; `at` is None for
+    a counter that has no times.
     """
 
     topic: str

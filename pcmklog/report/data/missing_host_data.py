@@ -1,0 +1,116 @@
+"""What an open cause needs of the hosts, and which collector or command has it.
+
+crm_report has neither the services' files nor accounts, sockets or firewalls.  sos and supportconfig cover one node,
+cut long logs, and do not follow the parameters of a resource.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
+from pcmklog.incidents.diagnosis.moves.owners.accounts import DENIED
+from pcmklog.incidents.diagnosis.subjects import is_operation
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.data.missing_files import MissingInput
+from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.state.host.accounts import read_account_ids
+from pcmklog.state.host.collection import map_collectors, map_omissions
+from pcmklog.state.host.machine_history import read_journal_boots
+from pcmklog.state.host.measurements.counters import SYSTEM_LOGS
+from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.questions.answers import CommandRequest
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+LOG_PLUGINS = frozenset({"logs", "pacemaker", "corosync"})  # of sos
+
+
+def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) -> Iterator[MissingInput]:
+    """Yield the requests for the first incident that has any."""
+    for incident in () if is_excerpt(store) else incidents:
+        fault = incident.prolonging or incident.root
+        if not (incident.diagnosis and fault.node and is_valid("node", fault.node)):
+            continue
+        found: list[MissingInput] = []
+        if not incident.is_answered and any(finding.severity in GRAVE for finding in incident.findings):
+            found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
+            found += _ask_for_service(store, fault) if is_operation(fault) else ()
+        elif incident.diagnosis.reason in DENIED and is_operation(fault):
+            is_only_quoted = all(isinstance(claim, ProgramLogged) for claim in incident.diagnosis.select("cause"))
+            found += _ask_for_user_ids(store, fault) if is_only_quoted else ()
+        if found:
+            yield from found
+            return
+
+
+def _ask_for_whole_logs(store: Store, node: str, at: float) -> Iterator[MissingInput]:
+    """Ask for the logs of the time of a fault that the node has, and that its collector left out."""
+    files, plugins = map_omissions(store).get(node, ((), ()))
+    if not LOG_PLUGINS.isdisjoint(plugins):
+        request = CommandRequest("collect-slow-sosreport", on=node)
+        yield MissingInput("host", f"a complete sosreport of {node}", "a plugin that collects logs timed out", request)
+    elif any(row.first_ts is not None and row.first_ts > at for row in files):
+        why = "the collector kept only their end, which is later than the fault"
+        yield MissingInput("host", f"the uncut logs of {node}", why, _request_collector(store, [node]))
+    elif any(boot.node == node and boot.first <= at <= boot.last for boot in read_journal_boots(store)):
+        logs = (row for row in store.table("source") if row.node == node and (row.format or "").startswith(SYSTEM_LOGS))
+        if not any(row.first_ts is not None and row.first_ts <= at for row in logs):
+            why = "by its list of boots, it goes back to the fault"
+            yield MissingInput("host", f"the journal of {node}", why, CommandRequest("export-journal", on=node))
+
+
+def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
+    """Ask for what compares a service that failed with the same one on a node where it ran."""
+    newest = find_input(store)
+    cib = load_cib(store, newest.source) if newest else None
+    resource = cib.resources.get(strip_instance(fault.resources[0])) if cib else None
+    if resource is None or not has_configuration(resource):
+        return
+    nodes = [*dict.fromkeys([fault.node or "", *_list_hosts(store, fault)])][:2]
+    if lacking := [node for node in nodes if node not in map_collectors(store)]:
+        what = f"the services' files and logs, ports and firewall of {listing(lacking)}"
+        what += "" if _choose_collector(store, lacking[0]) else " (on SUSE, run supportconfig -l in place of sos)"
+        why = f"the cause of the failure of {resource.id} is open, and crm_report does not collect these"
+        yield MissingInput("host", what, why, _request_collector(store, lacking))
+    values = (resource.parameters.text(name) for name in resource.parameters if CONFIGURATION_FILE.fullmatch(name))
+    for path in (value for value in values if is_valid("files", value) and value.strip("/")):
+        owners = {row.node for row in store.table("source") if path.strip("/") in row.path}
+        if names := listing(node for node in nodes if node not in owners):
+            why = f"it configures {resource.id}, and no collector follows the parameters of a resource"
+            request = CommandRequest("collect-files", {"files": path}, names)
+            yield MissingInput("host", f"{path} of {names}, without its passwords", why, request)
+
+
+def _ask_for_user_ids(store: Store, fault: Finding) -> Iterator[MissingInput]:
+    """Ask for the ids where access was denied to a service that has only run elsewhere."""
+    hosts = _list_hosts(store, fault)
+    nodes = [fault.node or "", hosts[0]] if hosts and fault.node not in hosts else []
+    if names := listing(node for node in nodes if not read_account_ids(store, node, "user")):
+        why = "a user with another id than on the peer cannot use its files on shared storage"
+        yield MissingInput("host", f"the user ids of {names}", why, CommandRequest("collect-user-ids", on=names))
+
+
+def _list_hosts(store: Store, fault: Finding) -> list[str]:
+    """Return the nodes on which the resource of a fault has run, the last one first."""
+    resource = strip_instance(fault.resources[0])
+    return [*dict.fromkeys(run.node for run in reversed(list_runs(store)) if run.resource == resource)]
+
+
+def _choose_collector(store: Store, node: str) -> str | None:
+    """Return the collector that was used in this cluster, or else that of its distribution."""
+    if used := map_collectors(store):
+        return used.get(node) or min(used.values())
+    packaging = detect_environment(store).facts.get("packaging")
+    return packaging and ("supportconfig" if packaging == "zypper" else "sos")
+
+
+def _request_collector(store: Store, nodes: Sequence[str]) -> CommandRequest:
+    is_suse = _choose_collector(store, nodes[0]) == "supportconfig"
+    return CommandRequest("collect-supportconfig" if is_suse else "collect-sosreport", on=listing(nodes))
