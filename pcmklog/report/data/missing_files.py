@@ -12,6 +12,7 @@ from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.host.bound_addresses import list_own_names
+from pcmklog.state.host.collection import map_collectors
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.store import Query, Store, once
@@ -20,6 +21,7 @@ from pcmklog.words import clock, day, listing, local, natural
 MOST = 12
 WEEK = 7 * 86400.0  # of logs that are asked for where no fault has a time
 SAME_RANGE_S = 60.0
+COLLECTOR_COMMANDS = {"sosreport": "collect-sosreport", "supportconfig": "collect-supportconfig"}
 
 Scope = tuple[tuple[str, ...], tuple[int, int] | None]
 """The nodes of a request for logs, none for all, and its time range in whole seconds."""
@@ -59,10 +61,19 @@ def list_missing_inputs(
     wider = [_get_scope(one.collect) for one in answers if one.kind == "logs"]
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
+    whole = [_use_same_collector(store, lack) for lack in whole]
     found: dict[str, MissingInput] = {}
     for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store, findings), *needed, *of_hosts):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
+
+
+def _use_same_collector(store: Store, lack: MissingInput) -> MissingInput:
+    """Ask for missing nodes with the collector of the others, so that their hosts can be compared."""
+    nodes, used = _get_scope(lack.collect)[0], min(map_collectors(store).values(), default=None)
+    if lack.kind != "logs" or used is None or any(node.isdigit() or not is_valid("node", node) for node in nodes):
+        return lack
+    return lack._replace(collect=CommandRequest(COLLECTOR_COMMANDS[used], on=listing(nodes)))
 
 
 def _awaits_logs(store: Store, case: Section, absent: Collection[str]) -> bool:

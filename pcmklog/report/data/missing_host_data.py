@@ -8,15 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.claims.observed import Found, ProgramLogged
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
 from pcmklog.incidents.diagnosis.moves.owners.accounts import DENIED
+from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.subjects import is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.data.missing_files import MissingInput
+from pcmklog.report.data.missing_files import COLLECTOR_COMMANDS, MissingInput
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.state.host.accounts import read_account_ids
@@ -35,15 +36,20 @@ LOG_PLUGINS = frozenset({"logs", "pacemaker", "corosync"})  # of sos
 def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) -> Iterator[MissingInput]:
     """Yield the requests for the first incident that has any."""
     for incident in () if is_excerpt(store) else incidents:
-        fault = incident.prolonging or incident.root
-        if not (incident.diagnosis and fault.node and is_valid("node", fault.node)):
+        if incident.diagnosis is None:
+            continue
+        remedied = (remedy.failure for remedy in incident.diagnosis.remedies)
+        faults = filter(None, (*remedied, incident.prolonging))
+        fault = next(filter(is_operation, faults), incident.root)
+        if not (fault.node and is_valid("node", fault.node)):
             continue
         found: list[MissingInput] = []
         if not incident.is_answered and any(finding.severity in GRAVE for finding in incident.findings):
             found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
             found += _ask_for_service(store, fault) if is_operation(fault) else ()
         elif incident.diagnosis.reason in DENIED and is_operation(fault):
-            is_only_quoted = all(isinstance(claim, ProgramLogged) for claim in incident.diagnosis.select("cause"))
+            causes = (claim for claim in incident.diagnosis.select("cause") if claim.node == fault.node)
+            is_only_quoted = all(isinstance(claim, ProgramLogged | Found) for claim in causes)
             found += _ask_for_user_ids(store, fault) if is_only_quoted else ()
         if found:
             yield from found
@@ -74,9 +80,10 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
     if resource is None or not has_configuration(resource):
         return
     nodes = [*dict.fromkeys([fault.node or "", *_list_hosts(store, fault)])][:2]
-    if lacking := [node for node in nodes if node not in map_collectors(store)]:
-        what = f"the services' files and logs, ports and firewall of {listing(lacking)}"
-        what += "" if _choose_collector(store, lacking[0]) else " (on SUSE, run supportconfig -l in place of sos)"
+    used = map_collectors(store)  # a node without logs is asked for with the same collector anyway
+    if lacking := [node for node in nodes if node not in used and not (used and lacks_logs(store, node))]:
+        collector = _choose_collector(store, lacking[0]) or "sosreport (on SUSE: supportconfig -l)"
+        what = f"a {collector} of {listing(lacking)}, for the services' files, ports and firewall"
         why = f"the cause of the failure of {resource.id} is open, and crm_report does not collect these"
         yield MissingInput("host", what, why, _request_collector(store, lacking))
     values = (resource.parameters.text(name) for name in resource.parameters if CONFIGURATION_FILE.fullmatch(name))
@@ -108,9 +115,8 @@ def _choose_collector(store: Store, node: str) -> str | None:
     if used := map_collectors(store):
         return used.get(node) or min(used.values())
     packaging = detect_environment(store).facts.get("packaging")
-    return packaging and ("supportconfig" if packaging == "zypper" else "sos")
+    return packaging and ("supportconfig" if packaging == "zypper" else "sosreport")
 
 
 def _request_collector(store: Store, nodes: Sequence[str]) -> CommandRequest:
-    is_suse = _choose_collector(store, nodes[0]) == "supportconfig"
-    return CommandRequest("collect-supportconfig" if is_suse else "collect-sosreport", on=listing(nodes))
+    return CommandRequest(COLLECTOR_COMMANDS[_choose_collector(store, nodes[0]) or "sosreport"], on=listing(nodes))

@@ -41,10 +41,10 @@ def has_original_lines(store: Store, node: str | None, path: str) -> bool:
 
 @once
 def map_collectors(store: Store) -> Mapping[str | None, str]:
-    """Return `sos` or `supportconfig` for the nodes that one of them ran on."""
+    """Return `sosreport` or `supportconfig` for the nodes that one of them ran on."""
     sources = store.table("source")
     suse = {row.node: "supportconfig" for row in sources if is_section(row) or SUPPORTCONFIG.search(row.path)}
-    return suse | {row.node: "sos" for row in sources if SOSREPORT.search(row.path)}
+    return suse | {row.node: "sosreport" for row in sources if SOSREPORT.search(row.path)}
 
 
 @once

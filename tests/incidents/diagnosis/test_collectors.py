@@ -126,7 +126,7 @@ OWN_FILE = (
         ({"n1/sysinfo.txt": "Distribution: Red Hat Enterprise Linux 9\n"}, "sos report --batch --all-logs"),
         ({"n1/sos_strings/logs/cron.tailed": line(400, "cron[1]: ran", "n1")}, "sos report --batch --all-logs"),
         ({"n1/sos_logs/ui.log": " Plugin logs timed out\n"}, "--plugin-timeout"),
-        ({"n2/cib.xml": CIB.replace('type="mysql"/>', OWN_FILE)}, "--parents /etc/shop.cnf"),
+        ({"n2/cib.xml": CIB.replace('type="mysql"/>', OWN_FILE)}, "tar chf - /etc/shop.cnf"),
     ],
 )
 def test_an_open_cause_asks_for_what_has_the_missing_thing(tmp_path, files, command):
@@ -136,8 +136,14 @@ def test_an_open_cause_asks_for_what_has_the_missing_thing(tmp_path, files, comm
 
 @pytest.mark.slow
 def test_a_denial_on_a_new_node_asks_for_the_user_ids(tmp_path):
-    denied = (199, "n2", "mysqld[7]: [ERROR] cannot open /srv/db/ibdata1: Permission denied")
+    denied = (199, "n2", "mysql(db)[7]: ERROR: cannot open /srv/db/ibdata1: Permission denied")
     report = analyze_shop(
         tmp_path, *FILLER, *stop(190, "n1", "vip"), *stop(192, "n1", "db"), denied, result(200, "n2", "start", "db", 1)
     )
     assert "lslogins" in report["collect"]
+
+
+@pytest.mark.slow
+def test_a_missing_node_is_asked_for_with_the_collector_of_its_peer(tmp_path):
+    report = analyze_shop(tmp_path, *FILLER, nodes=["n2"], more={"n2/sos_logs/ui.log": "done\n"})
+    assert report["collect_steps"] == [{"on": "n1", "commands": ["sos report --batch --all-logs"]}]
