@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.claims.observed import Found, ProgramLogged
+from pcmklog.incidents.claims.observed import CommandRun, HostRecorded
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
 from pcmklog.incidents.diagnosis.moves.owners.accounts import DENIED
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
@@ -49,8 +49,8 @@ def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) ->
             found += _ask_for_service(store, fault) if is_operation(fault) else ()
         elif incident.diagnosis.reason in DENIED and is_operation(fault):
             causes = (claim for claim in incident.diagnosis.select("cause") if claim.node == fault.node)
-            is_only_quoted = all(isinstance(claim, ProgramLogged | Found) for claim in causes)
-            found += _ask_for_user_ids(store, fault) if is_only_quoted else ()
+            is_explained = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
+            found += () if is_explained else _ask_for_user_ids(store, fault)
         if found:
             yield from found
             return

@@ -9,9 +9,9 @@ from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.packages import read_package_changes, read_versions
 from tests.incidents.diagnosis.moves.scenes import BEGIN, operate, tell
 from tests.rules.checks.cibs import primitive
-from tests.support.diagnosis import line
+from tests.support.diagnosis import line, report_of
 from tests.support.logs import loaded
-from tests.support.shop import CIB, FAILED, analyze_shop, result, stop
+from tests.support.shop import CIB, FAILED, analyze_shop, result
 
 DF = """Filesystem     1K-blocks Used Available Use% Mounted on
 /dev/loop3           900  900         0 100% /snap/core/1
@@ -136,9 +136,9 @@ def test_an_open_cause_asks_for_what_has_the_missing_thing(tmp_path, files, comm
 
 @pytest.mark.slow
 def test_a_denial_on_a_new_node_asks_for_the_user_ids(tmp_path):
-    denied = (199, "n2", "mysql(db)[7]: ERROR: cannot open /srv/db/ibdata1: Permission denied")
-    report = analyze_shop(
-        tmp_path, *FILLER, *stop(190, "n1", "vip"), *stop(192, "n1", "db"), denied, result(200, "n2", "start", "db", 1)
+    denied = operate(1000, "start", "error", "widgetd[700]: cannot open /srv/shop/data: Permission denied")
+    report = report_of(
+        tmp_path, *operate(100, "start", "ok", node="n1"), *operate(990, "stop", "ok", node="n1"), *denied
     )
     assert "lslogins" in report["collect"]
 
