@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.claims.observed import CommandRun, HostRecorded
+from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
 from pcmklog.incidents.diagnosis.moves.owners.accounts import DENIED
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
@@ -41,14 +41,14 @@ def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) ->
         remedied = (remedy.failure for remedy in incident.diagnosis.remedies)
         faults = filter(None, (*remedied, incident.prolonging))
         fault = next(filter(is_operation, faults), incident.root)
-        if not (fault.node and is_valid("node", fault.node)):
+        if not (fault.node and is_valid("node", fault.node)) or incident.is_answered or lacks_logs(store, fault.node):
             continue
         found: list[MissingInput] = []
-        if not incident.is_answered and any(finding.severity in GRAVE for finding in incident.findings):
+        causes = [claim for claim in incident.diagnosis.select("cause") if not isinstance(claim, Found | NoPlace)]
+        if not causes and any(finding.severity in GRAVE for finding in incident.findings):
             found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
             found += _ask_for_service(store, fault) if is_operation(fault) else ()
         elif incident.diagnosis.reason in DENIED and is_operation(fault):
-            causes = (claim for claim in incident.diagnosis.select("cause") if claim.node == fault.node)
             is_explained = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
             found += () if is_explained else _ask_for_user_ids(store, fault)
         if found:
