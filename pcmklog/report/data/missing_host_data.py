@@ -74,14 +74,15 @@ def _ask_for_whole_logs(store: Store, node: str, at: float) -> Iterator[MissingI
 
 def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
     """Ask for what compares a service that failed with the same one on a node where it ran."""
+    if any(lacks_logs(store, row.name) for row in store.table("node")):  # these are asked for first
+        return
     newest = find_input(store)
     cib = load_cib(store, newest.source) if newest else None
     resource = cib.resources.get(strip_instance(fault.resources[0])) if cib else None
     if resource is None or not has_configuration(resource):
         return
     nodes = [*dict.fromkeys([fault.node or "", *_list_hosts(store, fault)])][:2]
-    used = map_collectors(store)  # a node without logs is asked for with the same collector anyway
-    if lacking := [node for node in nodes if node not in used and not (used and lacks_logs(store, node))]:
+    if lacking := [node for node in nodes if node not in map_collectors(store)]:
         collector = _choose_collector(store, lacking[0]) or "sosreport (on SUSE: supportconfig -l)"
         what = f"a {collector} of {listing(lacking)}, for the services' files, ports and firewall"
         why = f"the cause of the failure of {resource.id} is open, and crm_report does not collect these"
@@ -107,7 +108,9 @@ def _ask_for_user_ids(store: Store, fault: Finding) -> Iterator[MissingInput]:
 def _list_hosts(store: Store, fault: Finding) -> list[str]:
     """Return the nodes on which the resource of a fault has run, the last one first."""
     resource = strip_instance(fault.resources[0])
-    return [*dict.fromkeys(run.node for run in reversed(list_runs(store)) if run.resource == resource)]
+    runs = (run for run in reversed(list_runs(store)) if run.resource == resource)
+    # The stop that follows a failed start also shows as a run, without a begin.
+    return [*dict.fromkeys(run.node for run in runs if run.since or run.first_seen < (fault.at or 0.0))]
 
 
 def _choose_collector(store: Store, node: str) -> str | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.state.hana.own_view import HANA_OUTPUT
 from pcmklog.state.host import machine_history
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.measurements import chrony, counters, sar
@@ -20,6 +21,7 @@ OUTPUTS = (
     chrony.TRACKING_LOG,
     counters.STATISTICS,
     counters.BONDING,
+    HANA_OUTPUT,
 )
 
 
