@@ -100,16 +100,16 @@ def _report_view(view: OwnView, secondary: Secondary | None = None) -> Finding:
 
 def _report_barrier(secondary: Secondary, barrier: Barrier) -> Finding:
     when = f" at {clock(secondary.ts)}" if secondary.ts is not None else ""
-    what = "may not have been ready" if barrier.kind == "maybe-barred" else "was not ready"
+    what = "may not have been ready" if barrier.reason == "maybe-barred" else "was not ready"
     lead = f"{secondary.candidate} {what} to take over {_name_system(secondary.sid)}{when}, according to {barrier.tool}"
     return Finding(
         secondary.candidate,
         f"{lead}: {barrier.text}.",
         lead=f"{lead}.",
         at=secondary.ts,
-        severity=None if barrier.kind == "barred" else "warning",
+        severity=None if barrier.reason == "barred" else "warning",
         evidence=(*barrier.proofs, *(reading.proof for reading in secondary.site.find("score"))),
-        variant=f"hana-{barrier.kind}",
+        variant=f"hana-{barrier.reason}",
         extra={"secondary": secondary.candidate, "values": barrier.text, "shown by": barrier.tool}
         | ({"sidadm": f"{secondary.sid}adm"} if secondary.sid else {}),
     )

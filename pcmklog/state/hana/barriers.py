@@ -28,7 +28,7 @@ class Barrier(NamedTuple):
     One that is not `is_current` stands in an older output than the attributes, and may be gone.
     """
 
-    kind: Kind
+    reason: Kind
     node: str | None
     text: str
     proofs: tuple[int | Line, ...]
@@ -61,7 +61,7 @@ def _find_barrier(store: Store, secondary: Secondary) -> Barrier | None:
     barriers = [*_ask_status(store, secondary)]
     if source and placement:
         if source.kind != SCHEDULER_INPUT:  # it has the scores that status output omits
-            barriers = [barrier for barrier in barriers if barrier.kind != "maybe-barred"]
+            barriers = [barrier for barrier in barriers if barrier.reason != "maybe-barred"]
         barriers[:0] = _ask_placement(store, secondary, source, placement)
     for site in (secondary.site, secondary.primary):
         for held in site.find("maintenance", "true", "on"):
@@ -70,7 +70,7 @@ def _find_barrier(store: Store, secondary: Secondary) -> Barrier | None:
             )
     # Only the host with the score can be promoted; the workers of a scale-out site are not.
     own = (barrier for barrier in barriers if barrier.node in (None, secondary.candidate))
-    return min(own, key=lambda barrier: (not barrier.is_current, barrier.kind == "maybe-barred"), default=None)
+    return min(own, key=lambda barrier: (not barrier.is_current, barrier.reason == "maybe-barred"), default=None)
 
 
 def _is_own(store: Store, secondary: Secondary, resource: str, sid: str = "") -> bool:
