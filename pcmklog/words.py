@@ -246,8 +246,12 @@ def full_stop(sentence: str) -> str:
 
     >>> full_stop("It said: no DNS?."), full_stop("It failed")
     ('It said: no DNS?', 'It failed.')
+    >>> full_stop("It said: no ....")
+    'It said: no ...'
     """
     bare = sentence.rstrip(".")
+    if sentence.startswith(" ...", len(bare) - 1):  # a quotation was shortened
+        return f"{bare}..."
     return bare if bare.endswith(("?", "!", "…")) else f"{bare}."
 
 
