@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.state.host.collection import has_original_lines
 from pcmklog.state.host.own_values import OwnValue, find_own_values
 from pcmklog.state.host.peer_files import FileLine
 from pcmklog.state.host.quoted_lines import find_hidden_in_line
@@ -23,9 +24,16 @@ def word_peer_line(store: Store, path: str, line: FileLine, node: str) -> str:
     if not withheld and "`" not in line.text:
         return f'"{line.text}"'
     name = re.match(r"[A-Za-z][\w.-]*(?=[ =:])", line.text[: min(withheld, default=None)])
-    place = f"line {line.proof.line} of {line.node}'s file" + (f" ({name[0]})" if name else "")
+    place = locate_line(store, path, line) + (f" ({name[0]})" if name else "")
     changes = dict.fromkeys(_word_change(value, line.node, node) for value in own_values)
     return f"{place}, but with {listing(changes)}" if changes else place
+
+
+def locate_line(store: Store, path: str, line: FileLine) -> str:
+    """Return where a line is on its node; a collector may have dropped the lines that count for its number."""
+    if has_original_lines(store, line.node, path):
+        return f"line {line.proof.line} of {line.node}'s file"
+    return f"the differing line of {line.node}'s file"
 
 
 def _word_change(value: OwnValue, peer: str, node: str) -> str:

@@ -26,7 +26,7 @@ from pcmklog.state.host.logs.programs import list_other_names
 from pcmklog.state.host.own_values import Identity, generalize_line, identify_node
 from pcmklog.state.host.packages import Version, read_versions
 from pcmklog.state.host.peer_files import FileDifference, FileLine, compare_peer_files
-from pcmklog.state.host.peer_lines import word_peer_line
+from pcmklog.state.host.peer_lines import locate_line, word_peer_line
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
@@ -246,10 +246,10 @@ def compare_files(case: Case, question: WhyFailed) -> Link | None:
     claim = FileDiffers(
         role="cause" if is_proven else "clue",
         path=file.path,
-        quote=_quote_line(line),
+        quote=_quote_line(store, file.path, line),
         is_missing=is_missing,
         peer=peer,
-        peer_quote=_quote_line(other) if other else "",
+        peer_quote=_quote_line(store, file.path, other) if other else "",
         **cite("inferred", line.proof, None, finding.node),
     )
     values = {"path": file.path, "peer": peer, "node": node}
@@ -273,9 +273,9 @@ def drop_own_differences(file: FileDifference, identify: Callable[[str], Identit
     )
 
 
-def _quote_line(line: FileLine) -> str:
+def _quote_line(store: Store, path: str, line: FileLine) -> str:
     """Return a line, or its place if it has backticks, which mark a command in our sentences."""
-    return f"what is in line {line.proof.line} on {line.node}" if "`" in line.text else line.text
+    return f"(see {locate_line(store, path, line)})" if "`" in line.text else line.text
 
 
 def find_good_peer(store: Store, subject: Subject) -> str | None:
