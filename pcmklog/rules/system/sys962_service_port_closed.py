@@ -5,6 +5,9 @@ A service that runs on another node than before, where the saved rules of nftabl
 do not list and lack its TCP port, while the same file of the former node accepts it. The port is a parameter of the
 resource, or the usual one of that service. It is a warning if the logs do not show that the rules were loaded.
 
+Where the bundle lists the rules in force, as sos and supportconfig do, these decide. It is then a warning if the former
+node has no rule for the port because it filters nothing.
+
 Also a service whose own file under `/etc` lets it listen only on the loopback address or on another port there, unlike
 the same file of the former node.
 
@@ -26,12 +29,13 @@ from typing import TYPE_CHECKING
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.host.firewalls import find_closed_port, find_load, is_in_force
+from pcmklog.state.host.firewalls import DroppedPort, find_closed_port, find_dropped_port, find_load, is_in_force
 from pcmklog.state.host.listeners import OtherListener, find_last_write, find_other_listener
 from pcmklog.state.host.logs.programs import list_other_names
 from pcmklog.state.host.own_values import find_own_values
 from pcmklog.state.host.peer_files import compare_peer_files
 from pcmklog.state.host.peer_lines import word_peer_line
+from pcmklog.state.host.running_firewall import has_listed_rules
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_outages, list_runs
 from pcmklog.store import Store
@@ -56,7 +60,7 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
     """Report the services that run behind a closed port when the logs end."""
     paths = [row.path for row in store.table("source") if "etc/" in row.path]
     has_rules = any(map(FIREWALL_FILE.search, paths))
-    newest = find_input(store) if paths and list_outages(store) else None
+    newest = find_input(store) if list_outages(store) and (paths or has_listed_rules(store)) else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:
         return
     cloned = {one.id for one in cib.resources.values() if one.is_cloned}  # of these, clients use the promoted instance
@@ -69,7 +73,11 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
         if listener := find_other_listener(store, run.node, peer, _list_names(resource)):
             yield from _report_listener(store, run, listener)
         closed = find_closed_port(store, run.node, peer, _list_ports(resource)) if has_rules else None
-        if closed is None or (is_loaded := is_in_force(store, run.node, closed)) is False:
+        is_loaded = is_in_force(store, run.node, closed) if closed else False
+        dropped = None if is_loaded else find_dropped_port(store, run.node, peer, _list_ports(resource))
+        if dropped:
+            yield _report_dropped(run, peer, dropped)
+        if closed is None or dropped or is_loaded is False:
             continue
         load = find_load(store, run.node, closed)
         yield Finding(
@@ -89,6 +97,21 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
             },
             resources=(name,),
         )
+
+
+def _report_dropped(run: Run, peer: str, dropped: DroppedPort) -> Finding:
+    """Return that the rules in force drop a port; since when they do is not known."""
+    return Finding(
+        run.node,
+        f"Clients {'cannot' if dropped.peer_rule else 'may not'} reach {run.resource}, which moved to {run.node} at "
+        f"{clock(run.first_seen)}: the firewall in force there blocks port {dropped.port}.",
+        at=run.first_seen,
+        evidence=(dropped.drop, *filter(None, [dropped.peer_rule]), *filter(None, [run.since_event])),
+        severity=None if dropped.peer_rule else "warning",
+        variant="in-force",
+        extra={"port": str(dropped.port), "peer": peer, "firewall": dropped.tool},
+        resources=(run.resource,),
+    )
 
 
 def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterator[Finding]:

@@ -9,6 +9,8 @@ from typing import NamedTuple
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.state.host.collection import is_section
+from pcmklog.state.host.file_times import read_file_times
 from pcmklog.store import Row, Store, once
 
 UNDER_ETC = compile_lazily(r"(?:^|[/!])(etc/[^!]+)$")
@@ -115,5 +117,8 @@ def read_file_lines(store: Store, source: Row) -> dict[str, FileLine]:
 
 
 def _read_time(store: Store, source: Row) -> float | None:
+    if is_section(source):
+        path = f"/{source.path.rpartition('!')[2]}"
+        return next((file.ts for file in read_file_times(store, source.node, lambda listed: listed == path)), None)
     offset = next((row.offset_s for row in store.table("clock") if row.node == source.node), None)
     return source.mtime - (offset or 0.0) if source.mtime else None
