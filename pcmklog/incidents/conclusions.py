@@ -76,6 +76,7 @@ EFFECTS = {
     "uninstalled": "the package {target} was removed",
     "account-removed": "the account {target} was removed",
     "account-locked": "the account {target} was closed to logins",
+    "account-renumbered": "the account {target} was given the id {detail}",
     "link-down": "the interface {target} was taken down",
 }
 PARTS = {

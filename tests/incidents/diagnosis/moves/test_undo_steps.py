@@ -56,6 +56,7 @@ def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error,
         ),
         ("umount /opt/shop", MISSING, "only if no other node has it mounted"),
         ("sed -i s/10/0/ /etc/widgetd/a.conf", 'invalid value "0" in /etc/widgetd/a.conf:3', "'3s|0|10|'"),
+        ("usermod -u 990 widgetd", "cannot open /opt/shop/x.db: Permission denied", "Compare the ids of widgetd"),
         ("dpkg -P widgetd", "widgetd is not installed", "`apt-get install widgetd=2:1.4-1+b1`"),
     ],
 )
