@@ -5,7 +5,6 @@ from __future__ import annotations
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.known.setup import BundleSetup
 from pcmklog.rules.known.table import Problem, list_problems
-from pcmklog.rules.known.words import name_product
 from pcmklog.words import listing
 
 
@@ -25,7 +24,7 @@ def check_known_bugs(setup: Setup) -> Traps:
                 [one.node for one in exposed if one.node],
             )
             fix = f"fixed in {releases.fixed}" if releases.fixed else "not fixed"
-            text = f"{name_product(releases)} {versions}{f' on {listing(nodes)}' if nodes else ''}: {problem.title}"
+            text = f"{releases.product_name} {versions}{f' on {listing(nodes)}' if nodes else ''}: {problem.title}"
             remarks.append(Trap(f"{text} ({fix}). [{problem.id}]", (exposed[0].proof,), is_remark=True))
     return remarks
 

@@ -13,6 +13,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.packages import NAMES as PRODUCTS
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.known.wording import MIN_ANCHOR, find_anchor
+from pcmklog.state.releases.compatibility import PRODUCT_NAMES
 from pcmklog.words import version_key
 
 Kind = Literal["bug", "setup", "harmless"]
@@ -47,6 +48,11 @@ class Releases(NamedTuple):
     since: str = ""
     fixed: str = ""
     only_if_known: bool = False
+
+    @property
+    def product_name(self) -> str:
+        """The product as its makers spell it."""
+        return PRODUCT_NAMES.get(self.product, self.product)
 
     def includes(self, version: str) -> bool:
         """Return whether a release, with or without the build of a distribution, is among them."""

@@ -7,15 +7,9 @@ from collections.abc import Mapping
 from pcmklog.rules.advice.render import PLACEHOLDER, fill_command
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
-from pcmklog.state.releases.compatibility import PRODUCT_NAMES
 from pcmklog.words import NOBODY, full_stop
 
 MAX_VALUE_CHARS = 80  # of a field that a sentence repeats
-
-
-def name_product(releases: Releases) -> str:
-    """Return the product that has a problem, as its makers spell it."""
-    return PRODUCT_NAMES.get(releases.product, releases.product)
 
 
 def describe_releases(releases: Releases) -> str:
@@ -26,7 +20,7 @@ def describe_releases(releases: Releases) -> str:
     """
     since, fixed = releases.since and f" since {releases.since}", releases.fixed
     end = f", fixed in {fixed}" if since and fixed else f" before {fixed}" if fixed else ""
-    return f"{name_product(releases)}{since}{end}"
+    return f"{releases.product_name}{since}{end}"
 
 
 def describe_match(match: Match) -> str:
@@ -43,7 +37,7 @@ def write_remedy(problem: Problem) -> str:
     releases = problem.releases
     if problem.kind != "bug" or not (releases and releases.fixed):
         return problem.remedy
-    update = f"Update to {name_product(releases)} {releases.fixed} or later, or to a package that has the fix."
+    update = f"Update to {releases.product_name} {releases.fixed} or later, or to a package that has the fix."
     return f"{update} Until then: {problem.remedy}" if problem.remedy else update
 
 
