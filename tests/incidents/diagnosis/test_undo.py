@@ -86,8 +86,9 @@ def test_an_edit_is_taken_back_exactly_or_in_words(tmp_path, script, before, num
         assert file.read_text() == before
 
 
-def test_a_bare_value_is_not_replaced_in_a_file_that_the_bundle_lacks():
-    assert not invert_edit(parse_substitution("sed -i s/10/0/ /etc/a.conf"), [[]], 4).exact
+@pytest.mark.parametrize("script", ["s/10/0/", "s/Require all granted/Require all denied/"])
+def test_nothing_is_replaced_in_a_file_that_the_bundle_lacks(script):
+    assert not invert_edit(parse_substitution(f"sed -i '{script}' /etc/a.conf"), [[]], 4).exact
 
 
 @pytest.mark.parametrize(

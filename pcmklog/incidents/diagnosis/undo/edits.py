@@ -43,18 +43,15 @@ def read_shown_substitution(store: Store, command: str) -> Substitution:
 def invert_edit(text: Substitution, copies: Sequence[Sequence[str]], number: int | None) -> Undo:
     """Return the undo of a substitution, by the lines of the file on each node and the line that an error names.
 
-    Where the new text stands more than once, nothing tells which of them the edit wrote.  Without the file, only a
-    whole setting is replaced, below a caution.
+    Where the new text stands more than once, or the bundle lacks the file, nothing tells what the edit wrote.
     """
     if not (text.old and text.new):
         return Undo("revert-lines" if text.new else "undo-written")
     found = [text.find_new(lines) for lines in copies if lines]
     is_known = bool(found) and len(found) == len(copies)
     words, values = "revert-line" if number else "revert-text", {"number": str(number)}
-    if all(len(numbers) == 1 for numbers in found) and (is_known or text.is_whole_setting):
-        return Undo(
-            words, "invert-edit" if is_known else "invert-unseen-edit", values | {"sed script": text.write_inverse()}
-        )
+    if is_known and all(len(numbers) == 1 for numbers in found):
+        return Undo(words, "invert-edit", values | {"sed script": text.write_inverse()})
     if number and is_known and found[0].count(number) == 1 and all(lines == copies[0] for lines in copies):
         return Undo(words, "invert-line", values | {"sed script": f"{number}{text.write_inverse()}"})
     return Undo(words, values=values)

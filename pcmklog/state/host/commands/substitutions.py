@@ -16,7 +16,6 @@ SCRIPT = re.compile(
 )
 """One substitution on all lines."""
 WHOLE_SCRIPT = re.compile(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
-SETTING = re.compile(r"[A-Za-z]{2}[ :=]+[^ :=]")
 TOKEN_TIMEOUT = re.compile(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
 ESCAPED = re.compile(r"\\([/.#,@!% ])")
 PLAIN = re.compile(r"[\w ./:=,;@%#\"-]+", re.ASCII)
@@ -29,11 +28,6 @@ class Substitution(NamedTuple):
     new: str = ""
     is_global: bool = False
     anchors: tuple[str, str] = ("", "")
-
-    @property
-    def is_whole_setting(self) -> bool:
-        """Whether the new text has both a name and a value."""
-        return SETTING.search(self.new) is not None
 
     @property
     def pattern(self) -> str:
