@@ -6,6 +6,7 @@ import bz2
 import gzip
 import io
 import lzma
+import posixpath
 import re
 import tarfile
 import tempfile
@@ -80,8 +81,8 @@ def write_redacted_copy(
     with atomic_write.open_file(output, 0o600) as stream:
         with open_tar(fileobj=stream, mode=choose_tar_mode(output)) as tar:
             seen: Counter[str] = Counter()
-            for member in open_bundle(paths):
-                name = redaction.text(ARCHIVED.sub("/", member.path).replace("!", "/")).lstrip("/")
+            for member in (bundle := open_bundle(paths)):
+                name = _redact_path(redaction, member.path)
                 seen[name] += 1
                 name = name if seen[name] == 1 else f"{name}.{seen[name]}"
                 if member.path in selection.copied and (blocks := _read_text(member)) is not None:
@@ -95,6 +96,10 @@ def write_redacted_copy(
                 left_out.append((reason, name))
                 if placeholder is not None:
                     _add_file(tar, name, member.mtime, [placeholder])
+            for link in (link for link in bundle.links.items() if selection.copied.issuperset(link)):
+                name, target = (_redact_path(redaction, path) for path in link)
+                if name not in seen:  # it was read as a file of its node
+                    _add_link(tar, name, target)
             left_out.sort(key=lambda entry: ([*OmissionReason].index(entry[0]), entry[1]))
             if left_out:
                 listing = "\n".join([LISTING_HEADER, *format_omissions(left_out), ""])
@@ -110,6 +115,16 @@ def format_omissions(left_out: Iterable[tuple[OmissionReason, str]]) -> list[str
     """Return one line for each file that was left out: the reason and the name."""
     width = max(len(reason.value) for reason in OmissionReason)
     return [f"  {reason:{width}}  {name}" for reason, name in left_out]
+
+
+def _redact_path(redaction: Redaction, path: str) -> str:
+    return redaction.text(ARCHIVED.sub("/", path).replace("!", "/")).lstrip("/")
+
+
+def _add_link(tar: tarfile.TarFile, name: str, target: str) -> None:
+    info = tarfile.TarInfo(name)
+    info.type, info.linkname = tarfile.SYMTYPE, posixpath.relpath(f"/{target}", posixpath.dirname(f"/{name}"))
+    tar.addfile(info)
 
 
 def _add_file(tar: tarfile.TarFile, name: str, mtime: float | None, blocks: Iterable[bytes]) -> None:

@@ -98,3 +98,11 @@ def test_a_linked_file_is_that_of_each_node(tmp_path):
     links = ("report/a/corosync.conf", "report/b/corosync.conf")
     archive = write_archive(tmp_path / "report.tar", {"report/corosync.conf": write_conf("a b")}, links)
     assert "same-configuration" in by_status(check(archive), "passed")
+
+
+@pytest.mark.slow
+def test_a_redacted_copy_keeps_the_links(tmp_path, run):
+    links = ("report/alpha/corosync.conf", "report/beta/corosync.conf")
+    (archive,) = write_archive(tmp_path / "report.tar", {"report/corosync.conf": write_conf("alpha beta")}, links)
+    run("redact", archive, "-o", tmp_path / "copy.tar")
+    assert "same-configuration" in by_status(check([tmp_path / "copy.tar"]), "passed")
