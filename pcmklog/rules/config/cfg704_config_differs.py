@@ -16,7 +16,7 @@ have quorum (votes). Corosync does not compare the files itself.
    @hash-corosync-conf
    Copy the right one to all nodes, unless it has a node's own `bindnetaddr`, `totem.nodeid` or `cman.nodename`:
    @copy-corosync-conf
-   Load it, unless encryption, transport or addresses change:
+   Load it, unless encryption, transport or addresses change, or the present members would then lack quorum:
    @reload-corosync-conf
 2. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
    @stop-all-nodes

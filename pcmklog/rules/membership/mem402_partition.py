@@ -21,6 +21,7 @@ In a two-node cluster both keep quorum, so only fencing decides.
    @restart-cluster on='that node'
 4. Add a second knet link over other hardware, and a quorum device or a third node in the place of `two_node`. In a
    two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not fence each other.
+   With unfencing, a change of a fence device restarts the services.
 """
 
 from __future__ import annotations
