@@ -25,6 +25,7 @@ from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
+from pcmklog.report.privacy.extracts import make_extracts
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.selection import Omission, OmissionReason, select_files
 
@@ -100,6 +101,8 @@ def write_redacted_copy(
                 name, target = (_redact_path(redaction, path) for path in link)
                 if name not in seen:  # it was read as a file of its node
                     _add_link(tar, name, target)
+            for path, text in make_extracts(redaction.store, lambda word: redaction.text(word) != word).items():
+                _add_file(tar, _redact_path(redaction, path), None, [redaction.lines(text.encode("utf-8", "replace"))])
             left_out.sort(key=lambda entry: ([*OmissionReason].index(entry[0]), entry[1]))
             if left_out:
                 listing = "\n".join([LISTING_HEADER, *format_omissions(left_out), ""])

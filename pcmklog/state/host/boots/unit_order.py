@@ -139,14 +139,20 @@ def _list_names(unit: str) -> list[str]:
 def _map_orders(store: Store) -> Mapping[str | None, UnitOrder]:
     """Return the order by node; files of no node count for all."""
     found: dict[str | None, list[UnitProperty]] = defaultdict(list, {None: []})
+    for source, properties in read_unit_properties(store):
+        found[source.node] += properties
+    return {node: UnitOrder([*own, *found[None]]) for node, own in found.items()}
+
+
+def read_unit_properties(store: Store) -> Iterator[tuple[Row, Iterable[UnitProperty]]]:
+    """Yield the files that may order units, each with its properties."""
     for output, parse in LISTINGS:
         for source in find_outputs(store, output):
-            found[source.node] += parse(number_lines(store, source, None))
+            yield source, parse(number_lines(store, source, None))
     for unit, source in _list_unit_files(store):
-        found[source.node] += parse_unit_file(unit, number_lines(store, source, None))
+        yield source, parse_unit_file(unit, number_lines(store, source, None))
     for source in find_outputs(store, FSTAB):
-        found[source.node] += _read_mount_options(store, source)
-    return {node: UnitOrder([*own, *found[None]]) for node, own in found.items()}
+        yield source, _read_mount_options(store, source)
 
 
 def _list_unit_files(store: Store) -> Iterable[tuple[str, Row]]:
