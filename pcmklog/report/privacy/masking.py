@@ -27,7 +27,6 @@ from pcmklog.report.privacy import encodings, patterns, unnamed
 from pcmklog.report.privacy.commands import PROGRAMS
 from pcmklog.report.privacy.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
-from pcmklog.report.privacy.stack_traces import CALL
 from pcmklog.report.privacy.web import COOKIES, WEB
 
 if TYPE_CHECKING:
@@ -67,7 +66,7 @@ class Masker:
 
     def _hide(self, text: str) -> str:
         low = fold_case(text)
-        if not (_finder()[2].find_matches_as_indexes(low) or CALL.search(low)):  # as for most texts
+        if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
             return hide_spans(text, self._known.find(low)) if self._known else text
         return encodings.rewrite_audit_fields(
             text, lambda plain: hide_spans(plain, _find_spans(plain, self._known, self._store))
@@ -158,7 +157,7 @@ def _find_words(low: str) -> list[int]:
     if b"op-secure-params" in data:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
     found = [begin for _, begin, _ in _quick_finder().find_matches_as_indexes(data)]
-    found += (call.start() for call in CALL.finditer(low))
+    found += (match.start() for sign in unnamed.SIGNS for match in sign.finditer(low))
     if not low.isascii():
         foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
         found += (each.start() for word in foreign for each in re.finditer(word, low))

@@ -6,6 +6,8 @@
         phrase = 'x'                                                            a variable, or its assignment
 
 Nothing says which of them is a password, so each is hidden unless it is plainly harmless.
+
+Source: the output of Perl, Node.js and Java on Debian 12, and public traces of PHP.  The other forms are not checked.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import ahocorasick_rs
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.report.privacy import stack_traces
+from pcmklog.report.privacy import logons, stack_traces
 from pcmklog.report.privacy.known_values import fold_case
 from pcmklog.state.config.values import is_named_by_id
 from pcmklog.state.host.commands import written_texts
@@ -21,7 +21,8 @@ if TYPE_CHECKING:
 # ruff: noqa: PLC0415 - few bundles need what reads the store
 
 MARKS = (*written_texts.MARKS, *stack_traces.MARKS, "/etc/")
-"""A text in lower case with such a place has one of these, `value=` or `stack_traces.CALL`."""
+SIGNS = (stack_traces.CALL, logons.SIGN)
+"""A text in lower case with such a place has one of the marks or signs, or `value=`."""
 ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
 """A command of our advice, which has to stay as it is."""
 CHANGED_PAIR = compile_lazily(
@@ -48,6 +49,7 @@ def find_unnamed_values(
         yield from written_texts.find_hidden_values(logged, partial(_is_public, store))
     if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_matches_as_indexes(low):
         yield from stack_traces.find_trace_values(logged)
+    yield from logons.find_passwords(logged)
     if "nvpair" in text and "/cib/status" not in text:
         yield from _find_parameters(logged, store, is_secret)
     if store and "/etc/" in text and " " in text:

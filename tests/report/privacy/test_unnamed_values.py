@@ -46,12 +46,22 @@ bash -c 'tee /etc/shop/db.inc <<< "link @@"'
 bash -c 'cat > /etc/shop/db.inc <<EOF#012port 1#012link @@#012EOF'
 crudini --set /etc/shop/shop.ini db link @@
 augtool -s set /files/etc/shop/link @@
+crudini --set --existing=file --inplace /etc/shop/shop.ini db link @@
+augtool --autosave -r /mnt set /files/etc/shop/link @@
+postconf relay_map=static:app:@@
+postconf -c /etc/mail -ev relay_map=static:app:@@
+yq --inplace eval '.db.link = "@@"' /etc/shop/shop.yml
+sqlldr userid=app/@@@shop control=a.ctl
+rman target / catalog app/@@@shop
 postconf -e relay_map=static:app:@@
 yq -i '.db.link = "@@"' /etc/shop/shop.yml
 psql -c 'alter system set shop.link = \'@@\''
 """.strip().splitlines()
 LINES = r"""
 type=EXECVE msg=audit(1.1:2): argc=4 a0="sed" a1="-i" a2="s/x/@@/" a3="/etc/shop/db.inc"
+backup.sh[7]: running with app/@@@db1
+sudo:  ops : (command continued) @@ now/ /etc/shop/db.inc
+sudo:  ops : (command continued) -e s/x/@@/ /etc/shop/db.inc
 CRON[7]: (root) CMD (echo @@ > /run/shop/link)
 ansible-lineinfile Invoked with path=/etc/shop/db.inc line=link @@ state=present
 #1 /srv/shop/db.php(12): PDO->__construct('mysql:host=db', 'app', '@@')
@@ -97,6 +107,8 @@ def test_a_value_is_hidden_by_its_place(form):
         "sed -n /shop/p /var/log/messages",
         '"echo 0 > /proc/sys/kernel/hung_task_timeout_secs" disables this message.',
         "echo c > /proc/sysrq-trigger",
+        "sudo:  ops : (command continued) timeout=30s /etc/shop/db.inc",
+        "system/getty@tty1.service nfs/n1.example.org@EXAMPLE.ORG library/redis@sha256:0a rpool/data/vm@daily",
         "echo finished >&2",
         "no echo reply from gateway -> giving up",
         'Do this:\n`echo "After=shop" > /etc/shop/order.conf`',
@@ -111,6 +123,10 @@ def test_a_value_is_hidden_by_its_place(form):
 )
 def test_what_is_plainly_harmless_stays(text):
     assert masked(text) == text
+
+
+def test_a_text_is_hidden_whose_redirection_sudo_logs_in_the_next_record():
+    assert "marzipan" not in masked(f"{SUDO}sh -c echo link marzipan{' 1' * 430}")
 
 
 def test_a_number_in_a_file_of_passwords_is_hidden():

@@ -4,7 +4,10 @@
     echo TEXT >> FILE           printf TEXT | tee FILE      tee FILE <<< TEXT        cat > FILE <<EOF ... EOF
     crudini --set FILE SECTION NAME VALUE, and other programs that set one value
 
-A log may have the command without its quotes, or cut, so it cannot be split as a shell would.
+A log may have the command without its quotes, or cut, so it cannot be split as a shell would.  sudo divides
+a long one into records, of which only the first names the program; so all that it continues counts as written.
+
+Source: crudini(1) 0.9.4, augtool(1) 1.14.0, postconf(1) of Debian 12; do_syslog of sudo.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from pcmklog.state.host.plain_values import IsPublic, Span, classify_files, list
 MARKS = (
     *(f"sed{rest}" for rest in (" -", "#040", " s/", " s|", " s#", " '", ' "', " \\", '"', "'")),
     *(
+        "(command continued)",
         "perl",
         "echo",
         "printf",
@@ -34,9 +38,14 @@ MARKS = (
 )
 """A text in lower case that has such a command has one of these."""
 BLANK = r"(?:\s|#040)"
+OPTIONS = r"(?: -\S{1,99}(?: /\S{0,200})?){0,8}"
+CONTINUED = compile_lazily(r"(?<=\(command )continued\) .+")
+"""Its first word takes the place of a setting's name, which is shown."""
 PROGRAM = compile_lazily(
     rf"(?<![\w.-])(?:(?P<script>sed|perl)|(?P<printer>echo|printf)(?:{BLANK}-[neE]+)*|(?P<reader>cat|tee)"
-    r"|crudini(?: --\w+)* --set (?P<file>\S+) \S+|augtool(?: -\w+)* set|postconf -e|yq(?: e| eval)? -i"
+    r"|crudini(?: --\S+){0,8} --set(?: --\S+){0,8} (?P<file>\S+) \S+"
+    rf"|augtool{OPTIONS} setm?|postconf{OPTIONS}(?= [^\s=]{{1,200}} ?=)"
+    r"|yq(?: e| eval)? (?:-i|--inplace)(?: e| eval)?"
     rf"|(?i:alter system set)|redis-cli(?: \S+){{0,8}}? (?i:config set)){BLANK}+"
     r"|lineinfile (?:\S+ ){0,20}?line="
 )
@@ -62,6 +71,7 @@ SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path)=|&&|[.;] ).)*")
 FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
 LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")
 MAX_COMMAND_CHARS = 4000
+FULL_RECORD_CHARS = 800  # a longer record of sudo may have its redirection in the next one
 
 
 class WrittenText(NamedTuple):
@@ -80,14 +90,17 @@ class FileEdit(NamedTuple):
 
 def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
     """Yield where the edits in a text have values that are not shown."""
-    done = 0
+    for part in CONTINUED.finditer(text):
+        spans = list_hidden_spans(part[0], "unknown", is_public)
+        yield from ((part.start() + begin, part.start() + end) for begin, end in spans)
+    done, may_go_on = 0, len(text) > FULL_RECORD_CHARS and "COMMAND=" in text
     while program := PROGRAM.search(text, done):
         done = program.end()
         rest = text[done : done + MAX_COMMAND_CHARS]
         if program["script"]:
             edit = _parse_script(rest)
         elif program["printer"]:
-            edit = _parse_printed(rest)
+            edit = _parse_printed(rest, may_go_on=may_go_on)
         elif program["reader"]:
             edit = _parse_here_text(rest)
         else:
@@ -129,10 +142,12 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
     return ([*texts, WrittenText((place, place))], found.end()) if found else None
 
 
-def _parse_printed(rest: str) -> FileEdit:
+def _parse_printed(rest: str, *, may_go_on: bool) -> FileEdit:
     begin, closed = _measure_quoted(rest)
     target = REDIRECTION.search(rest, closed) if ">" in rest or "|" in rest else None
-    return FileEdit([WrittenText((begin, target.start()))], [target["file"]]) if target else FileEdit([], [])
+    if target is None:
+        return FileEdit([WrittenText((begin, len(rest)))] if may_go_on else [], [])
+    return FileEdit([WrittenText((begin, target.start()))], [target["file"]])
 
 
 def _measure_quoted(text: str) -> Span:
