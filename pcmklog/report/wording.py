@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import Any
 
+from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
 UNKNOWN = "–"  # noqa: RUF001 - the dash of tables, meant
@@ -146,7 +147,7 @@ def escape_controls(text: str) -> str:
     r"""Escape terminal controls and invisible characters (`\x1b`) in untrusted text; keep newlines and tabs."""
     if text.isascii() and not text.encode().translate(None, PLAIN_BYTES):
         return text
-    return STRANGE.sub(lambda found: _visible(found[0]), text)
+    return STRANGE.sub(lambda found: _visible(found[0]), re.sub(r"\0\0+", GAP, text))
 
 
 def escape_json_controls(text: str) -> str:

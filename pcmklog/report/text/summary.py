@@ -43,6 +43,7 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
 
 INFERRED = " (inferred)"  # no line states that a cause led to the harm
 LEFT_OUT = "(The report has more.)"
+REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still needed."
 BLANK = re.compile(r" (?![A-Z]+\d+\]|s\b)")  # where a line may break: not within [f1 ORD101] or 14 s
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 STYLES = {
@@ -73,6 +74,7 @@ class LineBlock:
     lines: Sequence[Line]
     continues: LineBlock | None = None
     leader: LineBlock | None = None
+    is_step: bool = False
 
 
 def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # noqa: FBT001, FBT002 - the views' common face
@@ -84,15 +86,26 @@ def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # 
     blocks = [*screen.write_blocks()]
     chosen = _choose(blocks, HEIGHT)
     if len(chosen) < len(blocks):
-        chosen = _choose([*blocks, LineBlock(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))], HEIGHT)
+        chosen = _shorten(screen, blocks)
     return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
 
 
-def _choose(blocks: Sequence[LineBlock], room: int) -> list[LineBlock]:
-    """Return the blocks that have room, in their order."""
+def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
+    """Return the blocks of a full screen.  What is still needed has its command, or the last line points to it."""
+    request, end = screen.first_request, LineBlock(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))
+    chosen = _choose([*blocks, end], HEIGHT)
+    if request is None or request in chosen or request.continues not in chosen:
+        return chosen
+    if request in (chosen := _choose([*blocks, end], HEIGHT, steps_first=True)):
+        return chosen
+    return _choose([*blocks, LineBlock(ALWAYS, screen.wrap(REQUEST_LEFT_OUT, style="quiet"))], HEIGHT)
+
+
+def _choose(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:
+    """Return the blocks that have room, in their order; `steps_first` applies within each rank."""
     chosen: set[LineBlock] = set()
     followers = group_rows(blocks, "leader")
-    for block in sorted(followers[None], key=_effective_rank):
+    for block in sorted(followers[None], key=lambda block: (_effective_rank(block), steps_first and not block.is_step)):
         size = sum(len(one.lines) for one in (block, *followers[block]))
         if block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):
             room -= size
@@ -118,6 +131,7 @@ class _Screen:
         self.report, self.width = report, width
         self.postmortem: Postmortem = report["postmortem"]
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
+        self.first_request: LineBlock | None = None
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
     def write_blocks(self) -> Iterator[LineBlock]:
@@ -242,7 +256,7 @@ class _Screen:
             for at, step in enumerate(steps):
                 lines = self._write_step(self._label("Also" if at else label), step, self.below_label)
                 rank = ALWAYS if leader else SECOND if is_first else FOURTH
-                yield (before := LineBlock(rank, lines, before, leader))
+                yield (before := LineBlock(rank, lines, before, leader, is_step=True))
                 leader = None
         for text in incident["prevention"][:1]:
             lines = self.wrap(text, self._label("Prevent"), indent=self.below_label)
@@ -312,7 +326,8 @@ class _Screen:
         if steps:
             yield (before := LineBlock(ALWAYS, [(), *self._write_step(StyledText("Next: ", "head"), steps[0], "")]))
             for step in steps[1:]:
-                yield (before := LineBlock(SECOND, self._write_step(StyledText("Also: ", "head"), step, ""), before))
+                lines = self._write_step(StyledText("Also: ", "head"), step, "")
+                yield (before := LineBlock(SECOND, lines, before, is_step=True))
 
     def _write_step(self, label: StyledText, step: str, indent: str) -> list[Line]:
         """Return a step; a command stands on a line of its own."""
@@ -334,11 +349,12 @@ class _Screen:
         if not needed:
             return
         text = full_stop(join_first(needed, 2, "; "))
-        yield (before := LineBlock(SECOND, [(), *self.wrap(text, StyledText("Still needed: ", "head"))]))
+        yield (before := LineBlock(SECOND, [(), *self.wrap(text, StyledText("Still needed: ", "head"))], is_step=True))
         for at, request in enumerate(requests):
             commands = (line for command in request["commands"] for line in self._write_command(command))
             lines = [*self.wrap(request["text"], indent=""), *commands]
-            yield (before := LineBlock(THIRD if at else SECOND, lines, before))
+            yield (before := LineBlock(THIRD if at else SECOND, lines, before, is_step=True))
+            self.first_request = self.first_request or before
 
     def _write_not_covered(self, rank: int) -> Iterator[LineBlock]:
         before: LineBlock | None = None
