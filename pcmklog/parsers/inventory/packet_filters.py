@@ -3,7 +3,8 @@
 Reads the output of `nft list`, `iptables-save`, `iptables -vnL` and `firewall-cmd --list-all-zones`.  A match that is
 not understood stays a condition of its rule.
 
-Source: nft(8) 1.0.6, iptables(8) 1.8.9, firewall/command.py of firewalld 1.3.3.
+Source: nft(8) 1.0.6, iptables(8) 1.8.9 and the strings of its extensions tcp, multiport, conntrack, comment and REJECT,
+firewall/command.py of firewalld 1.3.3.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
     [Unit]                    Id=db.service                -> Unit db.service:
     After=a.service b.mount   After=a.service b.mount          After: a.service (origin-file)
 
-Source: systemd.syntax(7), systemd.unit(5) and the dump of systemd 252.
+Source: systemd.syntax(7), systemd.unit(5) and the dump of systemd 252; its shell_maybe_quote for the lists of `show`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,7 @@ import pytest
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_full_file_systems, parse_interface_errors
 from pcmklog.state.host.accounts import read_account_ids
+from pcmklog.state.host.file_times import read_file_times
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.packages import read_package_changes, read_versions
 from tests.incidents.diagnosis.moves.scenes import BEGIN, operate, tell
@@ -147,3 +148,38 @@ def test_a_denial_on_a_new_node_asks_for_the_user_ids(tmp_path):
 def test_a_missing_node_is_asked_for_with_the_collector_of_its_peer(tmp_path):
     report = analyze_shop(tmp_path, *FILLER, nodes=["n2"], more={"n2/sos_logs/ui.log": "done\n"})
     assert report["collect_steps"] == [{"on": "n1", "commands": ["sos report --batch --all-logs"]}]
+
+
+def test_accounts_and_times_of_files_are_read_from_a_supportconfig(tmp_path):
+    listed = "/etc/csync2:\n-rw-r--r-- 1 root root 40 2026-11-02 10:09 a.cfg\n-rw-r--r-- 1 root root 4 Mar  1  2020 b"
+    files = {
+        "n2/messages": "".join(operate(100, "start", "ok")),
+        "n2/etc/passwd": "widget:x:5:5::/:/bin/false\n",
+        "n2/pam.txt": section("/usr/bin/getent passwd", "widget:x:117:120::/srv:/bin/false")
+        + section("/usr/bin/getent group", "widget:x:120:"),
+        "n2/ha.txt": section("/bin/ls -lR --time-style=long-iso /etc/csync2", listed),
+    }
+    store = loaded(tmp_path, files)
+    assert [read_account_ids(store, "n2", kind) for kind in ("user", "group")] == [{"widget": 117}, {"widget": 120}]
+    assert [(file.path, file.ts - BEGIN) for file in read_file_times(store, "n2", bool)] == [("/etc/csync2/a.cfg", 540)]
+
+
+@pytest.mark.slow
+def test_a_full_disk_is_named_by_the_df_of_its_own_node(tmp_path):
+    full = "pacemaker-based[60]:  error: Could not write /var/lib/pacemaker/cib/cib.x: No space left on device"
+    report = analyze_shop(tmp_path, (100, "n1", full), (400, "n2", full), more={"n1/sysstats.txt": DF})
+    named = {row["node"]: "space of /var" in row["title"] for row in report["findings"] if row["code"] == "SYS953"}
+    assert named == {"n1": True, "n2": False}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("reaches_back", [True, False])
+def test_the_journal_is_asked_for_if_it_goes_back_to_the_fault(tmp_path, reaches_back):
+    head = "Nov 02 10:0{}:00.000 n1 pacemaker-controld  [65] (log_executor_event) \tnotice: {}\n"
+    failed = "Result of start operation for db on n1: error"
+    files = {
+        "n1/pacemaker.log": head.format(0, "State transition S_PENDING -> S_NOT_DC") + head.format(3, failed),
+        "n1/sos_commands/systemd/journalctl_--list-boots": BOOTS if reaches_back else BOOTS.partition("\n")[2],
+    }
+    report = analyze_shop(tmp_path, *FILLER, nodes=["n2"], more=files)
+    assert ("the journal of n1" in report["postmortem"]["needed"]) is reaches_back, report["lacks"]
