@@ -62,7 +62,7 @@ def test_a_failure_has_its_own_time_and_not_that_of_the_scheduler(tmp_path):
 def test_a_stop_that_only_the_executor_saw_time_out(tmp_path):
     line = "Nov 02 10:00:05 node1 pacemaker-execd[61]: warning: fs_stop_0[812] timed out after 60000ms"
     (finding,) = found(loaded(tmp_path, {"node1/messages": f"{line}\n"}), "RSC801")
-    assert finding.title == "The stop of fs on node1 timed out at 10:00:05."
+    assert finding.title == "The stop of fs on node1 timed out after 60 s at 10:00:05."
 
 
 def test_an_agent_alone_is_heard_with_less_confidence(tmp_path):

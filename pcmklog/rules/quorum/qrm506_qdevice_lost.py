@@ -6,7 +6,8 @@
 - `lost contact with quorum device`; qdiskd that failed, hung or was evicted; the death of either daemon.
 
 A device that ends with a clean shutdown of its node is not reported. It is an error if the device is still missing
-when the log ends, or if status output shows that it is not connected or gives no vote. The flags of
+when the log ends, if its last start failed, or if status output shows that it is not connected or gives no vote.
+The flags of
 `corosync-quorumtool` show a daemon that is not registered (NR), does not report (NA) or casts no vote (NV), and a
 device with 0 votes.
 
@@ -51,6 +52,7 @@ EVICTED = "qdisk.evicted"
 TIMED_OUT = "qdevice.client_timed_out"
 MEMBERS = "select 1 from event where role = 'messaging' limit 1"
 DEVICES = ("corosync-qdevice", "qdiskd")
+UNIT = re.compile(r"(?i)corosync.qdevice")
 LOST = (
     "qdevice.echo_missed", "qdevice.connect_failed", "qdevice.disconnected", "qdevice.algorithm_failed",
     "quorum.device_lost", "qdisk.failed", "qdisk.evicted", "qdisk.hung", "qdisk.rebooting", "qdisk.score_low",
@@ -82,15 +84,35 @@ def qdevice_lost(store: Store) -> Iterator[Finding]:
         why = (group[0].kind in ("unit.main_exited", "qdisk.score_low") and errors.first(node, at - 5, at)) or group[0]
         extent = measure_extent(store, node, (event.ts for event in group))
         what = f"{'lacked' if extent.is_standing else 'lost'} its {device} {extent.describe(group[0].ts, group[-1].ts)}"
+        failed = _find_failed_start(store, group[-1])
+        if failed and group[0].kind == "unit.main_exited" and not extent.is_standing:
+            what = f"could not start its {device} {extent.describe(group[0].ts, group[-1].ts)}"
         yield Finding(
             node,
             f"{node} {what}{count}: {why.text.split(' | ')[0].rstrip('.')}.",
-            severity="error" if extent.at_end else None,
+            severity="error" if extent.at_end or failed else None,
             at=group[0].ts,
             until=group[-1].ts if len(group) > 1 else None,
-            evidence=tuple(dict.fromkeys(event.id for event in (why, *group[:20]))),
+            evidence=tuple(dict.fromkeys(event.id for event in (why, *group[:20], failed) if event)),
             variant=_name_variant(group[-1]),
         )
+
+
+def _find_failed_start(store: Store, last: Event) -> Event | None:
+    """Return the failed start of corosync-qdevice at a node's last complaint, unless a later one succeeded.
+
+    The unit also fails where it is enabled and no device is configured, which costs no vote.
+    """
+    starts = [event for event in _list_starts(store) if event.node == last.node]
+    if not starts or starts[-1].kind == "unit.started" or abs((starts[-1].ts or 0.0) - (last.ts or 0.0)) > EPISODE:
+        return None
+    is_unused = any("quorum.device.model" in event.text for event in store.events("qdevice.failed", node=last.node))
+    return None if is_unused else starts[-1]
+
+
+@once
+def _list_starts(store: Store) -> list[Event]:
+    return [event for event in store.events("unit.started", "unit.start_failed") if UNIT.search(event.text)]
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -18,7 +18,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, times
+from pcmklog.words import clock, duration, listing, times
 
 READS = (
     "resource.ok",
@@ -215,7 +215,9 @@ class Episode(NamedTuple):
         place = PLACES.get(tasks[0], "on")
         if all(f.timed_out for f in self.failures):
             called = CALLED.get(tasks[0], tasks[0]) if len(tasks) == 1 else "operations"
-            return f"The {called} of {what} {place} {self.node} timed out"
+            timeout, *others = {failure.timeout_s for failure in self.failures}
+            after = f" after {duration(timeout)}" if timeout and not others and not self._reason else ""
+            return f"The {called} of {what} {place} {self.node} timed out{after}"
         if not any(f.is_task_read for f in self.failures):
             return f"The agent of {what} reported an error on {self.node}"
         seemingly = "" if any(f.sure for f in self.failures) else " apparently"

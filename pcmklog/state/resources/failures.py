@@ -12,6 +12,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.onset import read_timeout
 from pcmklog.state.resources.complaints import DEFAULT_TASK, find_task, list_complaints
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.reasons import CODE_NAME, find_reasons, find_undated_reason, shorten_message
@@ -80,6 +81,7 @@ class Failure(NamedTuple):
     is_time_read: bool = True
     is_task_read: bool = True
     is_before_logs: bool = False
+    timeout_s: float | None = None
 
     @property
     def when(self) -> str:
@@ -300,6 +302,7 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
         yield Failure(
             group.ts, node, first.name, first.task, reason, late, proofs,
             quoted=quoted, is_time_read=not is_repeated, is_before_logs=_is_before_logs(store, node, group),
+            timeout_s=next(filter(None, (read_timeout(row.timeout_text) for row in rows if row.timed_out)), None),
         )  # fmt: skip
 
 
