@@ -64,11 +64,11 @@ def _drop_free_text(rule: str) -> str:
 
 def _extract_ids(store: Store, is_replaced: Callable[[str], bool]) -> Iterator[tuple[Row, str, list[str]]]:
     """Yield the ids of the system's accounts, and of others only if their names are replaced."""
-    for kind, lists in accounts.LISTS.items():
-        sources = {row.node: row for output, _ in lists for row in find_outputs(store, output)}
+    for kind, path in accounts.FILES.items():
+        sources = {row.node: row for output, _ in accounts.LISTS[kind] for row in find_outputs(store, output)}
         ids = {node: accounts.read_account_ids(store, node, kind) for node in sources}
         entries = (entry for own in ids.values() for entry in own.items())
         kept = {name for name, number in entries if number < FIRST_PERSONAL_ID or is_replaced(name)}
         for node, source in sources.items():
             lines = [f"{name}:x:{number}:" for name, number in ids[node].items() if name in kept]
-            yield source, f"getent_{PurePosixPath(accounts.FILES[kind]).name}", lines
+            yield source, f"getent_{PurePosixPath(path).name}", lines
