@@ -341,7 +341,7 @@ def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, d
 
 def _find_fault_of_survivor(fencing: Finding, group: Sequence[Finding]) -> Finding | None:
     """Return the first fault of another machine after a fencing: that was the recovery, and this is what is wrong."""
-    if fencing.code != "FEN601" or fencing.caused_by or fencing.at is None:
+    if fencing.code not in causes.load_graph().fencings or fencing.caused_by or fencing.at is None:
         return None
     faults = (f for f in group if f.code in causes.load_graph().of_machine and f.severity in ("error", "critical"))
     later = (f for f in faults if not f.caused_by and f.node not in (None, fencing.node) and (f.at or 0) > fencing.at)

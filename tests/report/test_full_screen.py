@@ -22,3 +22,12 @@ def test_what_is_still_needed_comes_with_its_command_or_says_where_that_is(tmp_p
 
 def test_a_few_nul_bytes_are_named_once():
     assert format_log_line("cannot bi\0\0\0\0\0nd") == "cannot bi [NUL bytes] nd"
+
+
+@pytest.mark.slow
+def test_the_fix_and_an_incomplete_collection_get_room_before_further_steps(tmp_path):
+    report = analyze_shop(tmp_path, *FAILED, more={"n2/sos_logs/ui.log": " Plugin logs timed out\n"})
+    report["postmortem"]["incidents"][0] |= {"now": ["See the status."] * 40, "fix": ["Save the mount."]}
+    screen = render(report)
+    assert "Save the mount." in screen
+    assert "Cut or incomplete: the collection of n2." in screen

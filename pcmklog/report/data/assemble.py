@@ -53,7 +53,7 @@ from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
-from pcmklog.state.host.collection import describe_omissions, map_omissions
+from pcmklog.state.host.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
@@ -143,6 +143,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem = build_postmortem(readable, incidents, planned, build_story, build_waterfall, lines=lines)
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
+        if incomplete := summarize_omissions(store):
+            postmortem["incomplete"] = incomplete
         if not incidents:  # an all-clear leaves no stop untold
             postmortem["other_stops"] = [entry for own in stores for entry in list_other_stops(own, window)]
         return result | {"postmortem": postmortem}

@@ -187,6 +187,8 @@ class _Screen:
             yield from self.wrap(f"Local time of the nodes: {zones}", style="quiet")
         if assumed := self.postmortem["assumed"]:
             yield from self.wrap(assumed, style="quiet")
+        if incomplete := self.postmortem.get("incomplete"):
+            yield from self.wrap(incomplete, style="warning")
         if window := facts.describe_time_range(self.report):
             yield from self.wrap(window, style="head")
         yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
@@ -255,7 +257,7 @@ class _Screen:
             before = title
             for at, step in enumerate(steps):
                 lines = self._write_step(self._label("Also" if at else label), step, self.below_label)
-                rank = ALWAYS if leader else SECOND if is_first else FOURTH
+                rank = ALWAYS if leader else FOURTH if not is_first else SECOND if at else FIRST
                 yield (before := LineBlock(rank, lines, before, leader, is_step=True))
                 leader = None
         for text in incident["prevention"][:1]:

@@ -88,6 +88,7 @@ class Graph(NamedTuple):
     restating: tuple[str, ...]
     closing: tuple[str, ...]
     of_machine: tuple[str, ...]
+    fencings: tuple[str, ...]
     deliberate: tuple[str, ...]
     from_outside: tuple[str, ...]
     lingering: tuple[str, ...]

@@ -7,9 +7,8 @@
 
 A device that ends with a clean shutdown of its node is not reported. It is an error if the device is still missing
 when the log ends, if its last start failed, or if status output shows that it is not connected or gives no vote.
-The flags of
-`corosync-quorumtool` show a daemon that is not registered (NR), does not report (NA) or casts no vote (NV), and a
-device with 0 votes.
+The flags of `corosync-quorumtool` show a daemon that is not registered (NR), does not report (NA) or casts no vote
+(NV), and a device with 0 votes.
 
 ## Why it matters
 Services continue as long as the nodes have quorum without the device; if another node fails, they may lose quorum and

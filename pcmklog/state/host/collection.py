@@ -72,6 +72,16 @@ def describe_omissions(store: Store, node: str | None) -> Iterator[str]:
         yield f"The sosreport{where} is incomplete: the {names} timed out."
 
 
+def summarize_omissions(store: Store) -> str:
+    """Return one line on the nodes with a cut log or a plugin that timed out; nothing if there are none."""
+    nodes = [
+        "a node" if node is None or node == NOBODY else node
+        for node, (files, plugins) in map_omissions(store).items()
+        if plugins or files[0].role == "log"
+    ]
+    return f"Cut or incomplete: the collection of {list_first(nodes, MAX_NAMED)}." if nodes else ""
+
+
 def _is_cut(source: Row) -> bool:
     is_tail = is_section(source) and source.lines == TAIL_LINES and "!var/log/" in source.path
     return bool(is_tail or source.path.endswith(".tailed"))

@@ -33,7 +33,10 @@ WORD = compile_lazily(
     r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
 )
 """Blanks may be escaped, as syslog, printf and sed have them."""
-NAME = r"(?>[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]{2,5}(?:[a-z]{2,}[A-Z]?)+|[A-Z]+|[a-z])(?:\d?[_.-][A-Za-z]+)*"
+NAME = (
+    r"(?>[a-z]{2,}[246][a-z]{2,}|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]{2,5}(?:[a-z]{2,}[A-Z]?)+|[A-Z]+|[a-z])"
+    r"(?:\d?[_.-][A-Za-z]+)*"
+)
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"

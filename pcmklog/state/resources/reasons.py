@@ -133,7 +133,8 @@ def find_undated_reason(store: Store, rsc: str, failed: int) -> FailureReason:
 
 def _choose_reason(rows: Sequence[Row]) -> str:
     """Return the exit reason that the agent gave; else its last error; else its first specific or last output."""
-    rows = [row for row in rows if not is_cut_repeat(row.words, [other.words for other in rows])]
+    messages = [row.words for row in rows]
+    rows = [row for row in rows if not is_cut_repeat(row.words, messages)]
     printed = [row for row in rows if row.kind == "process.said" and not is_noise(row.words)]
     given = [row.words.removeprefix(EXIT_REASON) for row in printed if row.words.startswith(EXIT_REASON)]
     complaints = [row.words for row in rows if row.kind == "agent.complained" and not NO_REASON.search(row.words)]

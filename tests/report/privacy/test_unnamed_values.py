@@ -44,6 +44,11 @@ sh -c 'printf "%s\\n" "LINK=@@" > /etc/default/shop'
 sh -c 'printf "port 1\\n@@\\n" > /etc/default/shop'
 bash -c 'tee /etc/shop/db.inc <<< "link @@"'
 bash -c 'cat > /etc/shop/db.inc <<EOF#012port 1#012link @@#012EOF'
+vim -c %s/@@/x/ -c wq /etc/shop/db.inc
+vi +%s/x/@@/ +wq db.inc
+ex -sc %s/x/@@/|x /etc/shop/db.inc
+awk -i inplace '{n++; gsub("@@","x")}1' /etc/shop/db.inc
+ruby -pi -e 'gsub(/@@/, "x")' /etc/shop/db.inc
 crudini --set /etc/shop/shop.ini db link @@
 augtool -s set /files/etc/shop/link @@
 crudini --set --existing=file --inplace /etc/shop/shop.ini db link @@
@@ -193,3 +198,8 @@ def test_a_log_with_the_nul_bytes_of_a_reset_is_copied_without_its_secrets(tmp_p
     paths = [bundle(tmp_path / "in", {"n2/messages": "".join([*diagnosis.start(100, "ok"), "\0" * 500, edit])})]
     write_redacted_copy(paths, tmp_path / "copy.tar", Redaction(examine(paths).store, StandIns()))
     assert f"s/{HIDDEN}/{HIDDEN}/" in (tmp_path / "copy.tar").read_text()
+
+
+def test_a_directive_may_have_a_digit():
+    line = "com2sec local default marzipan"
+    assert hide_spans(line, list_hidden_spans(line, "unknown", lambda _: False)) == f"com2sec local default {HIDDEN}"

@@ -45,7 +45,9 @@ def _choose_repeat(store: Store, change: LostChange) -> Undo:
     if kind == "mount" and parse_mount(call).may_be_exclusive:
         return Undo("redo-disk-mount")
     # The numbers of nftables' rules do not outlast a boot.
-    if _has_relative_path(change) or {"handle", "position"}.intersection(call.operands):
+    has_rule_number = not {"handle", "position"}.isdisjoint(call.operands)
+    has_secret = kind == "mount" and SECRET.search(",".join(parse_mount(call).options))  # the report hides it
+    if _has_relative_path(change) or has_rule_number or has_secret:
         return Undo("redo-change")
     is_own = kind == "address" and change.target in identify_node(store, change.node).addresses
     return Undo("redo-change", "repeat-change" if is_own else REPEATS.get(kind, "repeat-change"))

@@ -3,6 +3,7 @@
     sed -i s/OLD/NEW/ FILE      sed -i '$ a TEXT' FILE      sed -i /TEXT/d FILE      perl -pi -e s/OLD/NEW/ FILE
     echo TEXT >> FILE           printf TEXT | tee FILE      tee FILE <<< TEXT        cat > FILE <<EOF ... EOF
     crudini --set FILE SECTION NAME VALUE, and other programs that set one value
+    vim -c SCRIPT FILE, awk -i inplace SCRIPT FILE and the like, of which the whole script counts
 
 A log may have the command without its quotes, or cut, so it cannot be split as a shell would.  sudo divides
 a long one into records, of which only the first names the program; so all that it continues counts as written.
@@ -21,6 +22,7 @@ from pcmklog.state.host.plain_values import IsPublic, Span, classify_files, list
 
 MARKS = (
     *(f"sed{rest}" for rest in (" -", "#040", " s/", " s|", " s#", " '", ' "', " \\", '"', "'")),
+    *(f"{editor} {sign}" for editor in ("vi", "vim", "ex", "awk", "ruby") for sign in "-+"),
     *(
         "(command continued)",
         "perl",
@@ -43,6 +45,7 @@ CONTINUED = compile_lazily(r"(?<=\(command )continued\) .+")
 """Its first word takes the place of a setting's name, which is shown."""
 PROGRAM = compile_lazily(
     rf"(?<![\w.-])(?:(?P<script>sed|perl)|(?P<printer>echo|printf)(?:{BLANK}-[neE]+)*|(?P<reader>cat|tee)"
+    r"|(?P<editor>(?:n?vim?|ex)(?= [-+])|g?awk(?= -i)|ruby(?= -\w*i))"
     r"|crudini(?: --\S+){0,8} --set(?: --\S+){0,8} (?P<file>\S+) \S+"
     rf"|augtool{OPTIONS} setm?|postconf{OPTIONS}(?= [^\s=]{{1,200}} ?=)"
     r"|yq(?: e| eval)? (?:-i|--inplace)(?: e| eval)?"
@@ -69,6 +72,7 @@ HERE_TEXT = compile_lazily(
 )
 SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path)=|&&|[.;] ).)*")
 FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
+SCRIPT_AND_FILE = compile_lazily(r"(?P<script>.*?) (?P<file>/[\w./-]+)(?!\S)")
 LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")
 MAX_COMMAND_CHARS = 4000
 FULL_RECORD_CHARS = 800  # a longer record of sudo may have its redirection in the next one
@@ -101,6 +105,8 @@ def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
             edit = _parse_script(rest)
         elif program["printer"]:
             edit = _parse_printed(rest, may_go_on=may_go_on)
+        elif program["editor"]:
+            edit = _parse_editor_call(rest)
         elif program["reader"]:
             edit = _parse_here_text(rest)
         else:
@@ -140,6 +146,13 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
         return [*texts, WrittenText((found.end(), end.start()))], end.start()
     found = DELETION.match(rest, place)
     return ([*texts, WrittenText((place, place))], found.end()) if found else None
+
+
+def _parse_editor_call(rest: str) -> FileEdit:
+    """All up to the file may be the script, in a language that is not parsed."""
+    found = SCRIPT_AND_FILE.match(rest)
+    end = max(found.end("script") if found else 0, _skip(SETTING, rest, 0))
+    return FileEdit([WrittenText((0, end))], [found["file"]] if found else [])
 
 
 def _parse_printed(rest: str, *, may_go_on: bool) -> FileEdit:

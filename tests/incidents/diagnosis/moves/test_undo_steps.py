@@ -94,3 +94,9 @@ def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
 def test_a_file_system_of_the_cluster_is_left_to_it(tmp_path, command, step):
     lines = *operate(80, "start", "ok", resource="volume"), ran(500, command)
     assert step in advise(tmp_path, *lines, error=MISSING.replace("/opt", "/srv"), resources=SHOP + VOLUME)
+
+
+def test_a_command_with_a_password_is_not_offered_for_pasting(tmp_path):
+    steps = advise(tmp_path, ran(50, "mount -t cifs -o user=a,pass=marzipan //nas/shop /opt/shop"), *BOOT)
+    assert "Make the change that the boot undid again" in steps
+    assert "`mount" not in steps
