@@ -51,14 +51,15 @@ def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
     """Analyse a bundle and return the report, as the JSON report has it."""
     done = _run_pipeline(paths, **options)
     secrets, redact, page = options.get("secrets", False), options.get("redact"), options.get("page", True)
-    return build_report(
-        done,
-        secrets=secrets,
-        redact=redact,
-        page=page,
-        application_lines=options.get("application_lines", True),
-        stories=options.get("stories", True),
-    )
+    with done.store.connection:  # else a saved database stays locked until the store is garbage-collected
+        return build_report(
+            done,
+            secrets=secrets,
+            redact=redact,
+            page=page,
+            application_lines=options.get("application_lines", True),
+            stories=options.get("stories", True),
+        )
 
 
 def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
