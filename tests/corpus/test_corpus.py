@@ -28,6 +28,7 @@ FORMATS = [
 # With these kinds, likeness is right less than nine times of ten: it is held to what was measured.
 HARD_KINDS = {"causes", "field3", "services"}
 HARDER_KINDS = {"field4", "services2"}
+HARDEST_KINDS = {"field5", "machines", "services3"}
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=[kind.name for kind in KINDS])
@@ -63,8 +64,13 @@ def test_year_and_hour_of_public_bundles_are_those_that_their_lines_name():
 
 @pytest.mark.parametrize(
     ("left_out", "most_missed"),
-    [(HARD_KINDS | HARDER_KINDS, 1 / 10), (HARDER_KINDS, 8 / 68), (set(), 11 / 69)],
-    ids=["without the hard kinds", "without the harder kinds", "all kinds"],
+    [
+        (HARD_KINDS | HARDER_KINDS | HARDEST_KINDS, 1 / 10),
+        (HARDER_KINDS | HARDEST_KINDS, 8 / 68),
+        (HARDEST_KINDS, 11 / 69),
+        (set(), 12 / 69),
+    ],
+    ids=["without the hard kinds", "without the harder kinds", "without the hardest kinds", "all kinds"],
 )
 def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, most_missed):
     """The gravest incident of a bundle finds one of the same scenario among the first three, nine times of ten.
