@@ -257,7 +257,8 @@ class _Screen:
             before = title
             for at, step in enumerate(steps):
                 lines = self._write_step(self._label("Also" if at else label), step, self.below_label)
-                rank = ALWAYS if leader else FOURTH if not is_first else SECOND if at else FIRST
+                yields_to_fix = at > 1 and label == "Now" and incident["fix"]
+                rank = ALWAYS if leader else FOURTH if not is_first else THIRD if yields_to_fix else SECOND
                 yield (before := LineBlock(rank, lines, before, leader, is_step=True))
                 leader = None
         for text in incident["prevention"][:1]:

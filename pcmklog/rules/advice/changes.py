@@ -9,7 +9,7 @@ from pcmklog.store import Store
 
 SET_COROSYNC = "set-corosync"
 """The edit of corosync.conf, with a path and a value; those of the CIB are in parsers/cib/edits.py."""
-MAY_UNFENCE = "In a cluster with fence_scsi or fence_mpath, this restarts the services."
+MAY_UNFENCE = "In a cluster with fence_scsi or fence_mpath, a change of a fence device restarts the services."
 
 
 class Edit(NamedTuple):

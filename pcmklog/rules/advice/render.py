@@ -63,7 +63,9 @@ class _Step:
 
     lines: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
     place: str | None = None  # of the command in the last line; None below a sentence
+    warning: str = ""  # of the last command
     references: int = 0
     available: int = 0
     commands: list[str] = field(default_factory=list)
@@ -229,12 +231,14 @@ class _Renderer:
             for line in part:
                 self._add_line(step, line)
             if step.refusal:
-                before.notes.append(f"{INDENT * bool(before.lines)}{step.refusal}")
+                before.lines.append(f"{INDENT * bool(before.lines)}{step.refusal}")
                 step = replace(before, references=0)
                 break
-        if not (step.lines or step.notes) or (step.references and not step.available):
+            step.lines += step.notes  # below the commands that they are about
+            step.notes.clear()
+        if not step.lines or (step.references and not step.available):
             return None
-        text = "\n".join((*step.lines, *step.notes))
+        text = "\n".join((*step.lines, *dict.fromkeys(step.additions)))
         return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=tuple(step.command_lines))
 
     def _add_line(self, step: _Step, line: str) -> None:
@@ -277,9 +281,11 @@ class _Renderer:
         if forecast.caution and not spelling.precondition:
             consequence, precondition = map(_flatten, forecast.caution)
             spelling = replace(spelling, consequence=consequence, precondition=precondition)
-        step.notes += [note for text in forecast.additions if (note := INDENT + _flatten(text)) not in step.notes]
+        step.additions += (INDENT + _flatten(text) for text in forecast.additions)
         warning = self._render_warning(spelling, lookup)
-        _introduce(step, warning, place, self.environment.describe_undecided(spelling.when))
+        is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
+        _introduce(step, "" if is_repeated else warning, place, self.environment.describe_undecided(spelling.when))
+        step.warning = warning
         step.lines += commands
         step.commands.append(reference.name)
         step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)

@@ -10,13 +10,13 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store, once
 
 FAILURES = """
-select node, min(ts) as since, max(ts) as until from resource_operation
+select node, min(ts) as since, max(ts) as until, bool_or(result = 'timed out') as timed_out from resource_operation
 where stage in ('exit', 'result', 'confirmation') and ts is not null
   and (result in ('failed', 'timed out', 'not installed') or (result = 'not running' and task <> 'probe'))
 group by node, floor(ts / 60) order by since desc, node limit ?
 """
 MAX_FAILURES = 12  # minutes with failures, the latest
-BEFORE_S, AFTER_S = 60.0, 2.0
+BEFORE_S, BEFORE_TIMEOUT_S, AFTER_S = 60.0, 300.0, 2.0
 ERROR = compile_lazily(
     r"(?i)error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
     r"|\bnot\b|denied|refused"
@@ -42,10 +42,10 @@ def _list_hosts(store: Store) -> frozenset[str]:
 
 @once
 def _list_error_words(store: Store) -> frozenset[str]:
-    failures = store.rows(FAILURES, MAX_FAILURES)
-    lines = (
-        line for row in failures for line in read_lines(store, row.node, row.since - BEFORE_S, row.until + AFTER_S)
-    )
+    lines: list[LogLine] = []
+    for row in store.rows(FAILURES, MAX_FAILURES):
+        since = row.since - (BEFORE_TIMEOUT_S if row.timed_out else BEFORE_S)
+        lines += read_lines(store, row.node, since, row.until + AFTER_S)
     return frozenset(word.rstrip(".") for line in filter(_is_error, lines) for word in WORD.findall(line.message))
 
 

@@ -44,3 +44,12 @@ def test_the_whole_cluster_keeps_quorum_until_its_resources_have_stopped():
 @pytest.mark.parametrize("name", ["stop-cluster", "restart-cluster", "reboot-node"])
 def test_a_command_that_takes_a_vote_away_asks_for_the_quorum_of_the_others(name):
     assert "the other nodes keep quorum" in render(f"@{name}").text
+
+
+def test_a_note_stands_below_its_own_command():
+    text = render("@stop-all-nodes\nThen start it again:\n@start-all-nodes").text
+    assert text.index("Finish each command") < text.index("Then start it again")
+
+
+def test_two_like_commands_share_their_caution():
+    assert render("@remove-location constraint=a\n@remove-location constraint=b").text.count("Caution:") == 1

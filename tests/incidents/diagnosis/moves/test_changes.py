@@ -31,7 +31,8 @@ def test_only_a_plain_substitution_has_an_inverse(command, inverse):
 
 
 def test_the_only_edit_is_taken_back_on_all_nodes_that_have_it(tmp_path):
-    told = tell(tmp_path, *STARTED, ran(500, EDIT, "n1"), ran(501, EDIT), *FAILED)
+    files = {f"{node}/etc/widgetd/main.conf": "mode loose\n" for node in ("n1", "n2")}
+    told = tell(tmp_path, *STARTED, ran(500, EDIT, "n1"), ran(501, EDIT), *FAILED, files=files)
     assert any('"mode strict" became "mode loose"' in text for text in told.said("cause"))
     assert "/etc/widgetd/main.conf back on n1 and n2" in told.steps
     assert told.steps.index("'s|mode loose|mode strict|' /etc/widgetd/main.conf`") < told.steps.index("--cleanup")
@@ -90,7 +91,7 @@ def test_the_edit_before_a_failed_start_of_corosync_is_taken_back(tmp_path):
     started = line(101, "corosync[87]:   [MAIN  ] Completed service synchronization, ready to provide service.")
     edit = ran(500, "sed -i 's/transport: knet/transport: kent/' /etc/corosync/corosync.conf")
     told = tell(tmp_path, started, edit, *(line(2000, text) for text in failed))
-    assert "'s|transport: kent|transport: knet|' /etc/corosync/corosync.conf`" in told.steps
+    assert 'corosync.conf back on n2: put "transport: knet" again in the place of "transport: kent"' in told.steps
 
 
 def test_a_new_password_of_the_refused_account_is_the_cause(tmp_path):
