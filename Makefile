@@ -23,6 +23,11 @@ PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-load
 LOWEST := .venv-lowest
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.
 OLD_CPU := $(if $(and $(filter x86_64,$(shell uname -m)),$(shell command -v qemu-x86_64)),qemu-x86_64 -cpu kvm64)
+# OPENBLAS_CORETYPE makes NumPy use the instructions of the processor that it names, also under emulation.
+ifdef OPENBLAS_CORETYPE
+OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old processor." && \
+    $(OLD_CPU) $(LOWEST)/bin/python -c 'import duckdb; duckdb.sql("select 1").fetchall()' || exit 2;
+endif
 OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
 
 .PHONY: demo test test-all lowest lint lint-types lint-rest format score lab golden gallery docs offline clean
