@@ -28,26 +28,21 @@ CRASH = re.compile(
 
 def detect(head: bytes) -> bool:
     """Return whether the text shows such a crash."""
-    return [*_convert(lines := head.split(b"\n"))] != lines
+    return next(apply(iter([head]), Context())) != head
 
 
 def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
     """Turn the line of the shell into a record."""
-    return (b"\n".join(_convert(block.split(b"\n"))) for block in blocks)
-
-
-def _convert(lines: list[bytes]) -> Iterator[bytes]:
     command = None
-    for line in lines:
-        text = line.strip()
-        if command and CRASH.fullmatch(text):
-            yield format_undated_record(
-                b"localhost", command["program"], b"", b" %s ended in the shell with: %s" % (command["program"], text)
-            )
-            command = None
-            continue
-        if prompt := PROMPT.match(text):
-            command = COMMAND.fullmatch(prompt["command"])
-        elif HEADER.match(text):  # which says more
-            command = None
-        yield line
+    for block in blocks:
+        lines = block.split(b"\n")
+        for index, text in enumerate(map(bytes.strip, lines)):
+            if command and CRASH.fullmatch(text):
+                message = b" %s ended in the shell with: %s" % (command["program"], text)
+                lines[index] = format_undated_record(b"localhost", command["program"], b"", message)
+                command = None
+            elif prompt := PROMPT.match(text):
+                command = COMMAND.fullmatch(prompt["command"])
+            elif HEADER.match(text):  # which says more
+                command = None
+        yield b"\n".join(lines)
