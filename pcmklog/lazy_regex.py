@@ -3,8 +3,14 @@
 from __future__ import annotations
 
 import re
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any, AnyStr, cast
+
+UNUSUAL_SYNTAX = re.compile(r"\(\?(?:#|[a-z]*x)|\\[xuUN0-9]")  # comments, and escapes of more than one character
+CLASS_OR_ESCAPE = re.compile(r"\[\^?\]?(?:\\.|[^\]\\])*\]|\\.", re.DOTALL)
+INNER_GROUP = re.compile(r"\([^()]*\)")
+REPEATED = re.compile(r".(?:[?*]|\{[0-9,]*\})", re.DOTALL)
+PLAIN_TEXT = re.compile(r"[a-zA-Z0-9_ :=,'/-]+")
 
 
 class LazyPattern:
@@ -33,3 +39,26 @@ def compile_lazily(pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
     ['1', '20']
     """
     return cast("re.Pattern[AnyStr]", LazyPattern(pattern, flags))
+
+
+def may_match(expression: str, text: str) -> bool:
+    """Return False if a text lacks the words of an expression, in any case; it must not be meant for `re.VERBOSE`.
+
+    For tables whose expressions are each tried on a few lines: this costs a tenth of compiling them.
+
+    >>> may_match("disk (?:is )?full|ENOSPC", "Disk full"), may_match("disk (?:is )?full|ENOSPC", "no route")
+    (True, False)
+    """
+    return not text.isascii() or any(map(text.lower().__contains__, _list_anchors(expression)))
+
+
+@cache
+def _list_anchors(expression: str) -> list[str]:
+    """Return for each alternative of an expression the longest text that all its matches have, in lower case."""
+    if UNUSUAL_SYNTAX.search(expression):
+        return [""]
+    outline, groups = CLASS_OR_ESCAPE.sub(".", expression), 1
+    while groups:
+        outline, groups = INNER_GROUP.subn(".", outline)
+    alternatives = REPEATED.sub(".", outline).split("|")
+    return [max(PLAIN_TEXT.findall(alternative), key=len, default="").lower() for alternative in alternatives]

@@ -2,10 +2,13 @@
 
 import importlib
 import re
+from contextlib import suppress
+from itertools import product
+from random import Random
 
 import pytest
 
-from pcmklog.lazy_regex import LazyPattern, compile_lazily
+from pcmklog.lazy_regex import LazyPattern, compile_lazily, may_match
 from tests.support.paths import ROOT
 
 
@@ -15,6 +18,35 @@ def test_it_is_compiled_on_first_use_with_its_flags():
     assert (word.pattern, word.groupindex) == (rb"(?P<word>lost)", {"word": 1})
     with pytest.raises(re.error):
         broken.match("")
+
+
+PIECES = [
+    *"abAk |?*+.^$()[]{}\\\n\u212a\u0130",
+    "ab",
+    "(?:",
+    "(?!",
+    "(?x:",
+    "(?#",
+    "[^",
+    "{0}",
+    "{,2}",
+    r"\x61",
+    r"\141",
+]
+
+
+@pytest.mark.filterwarnings("ignore::FutureWarning")
+def test_no_text_that_matches_is_ruled_out_by_its_words():
+    random, ruled_out = Random(1), 0
+    texts = ["".join(letters) for length in range(3) for letters in product("aBki |]\u212a", repeat=length)]
+    for _ in range(3000):
+        expression = "".join(random.choices(PIECES, k=random.randint(1, 6)))
+        with suppress(re.error):
+            pattern = re.compile(expression, re.IGNORECASE)
+            impossible = [text for text in texts if not may_match(expression, text)]
+            assert not any(map(pattern.search, impossible)), expression
+            ruled_out += bool(impossible)
+    assert ruled_out > 200
 
 
 def find_patterns(value):

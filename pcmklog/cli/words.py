@@ -9,17 +9,18 @@ from pathlib import Path
 from typing import NoReturn, TypeVar
 
 from pcmklog.cli.options import TimeRangeOptions
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 
 Range = TypeVar("Range", bound=TimeRangeOptions)
 TIMES = {"around": "around", "at": "around", "since": "since", "from": "since", "until": "until", "to": "until"}
 TIMES |= {"within": "within"}
 """Words with a time behind them, and the options that they stand for."""
-AT = re.compile(r"f\d+|\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)?", re.IGNORECASE)
+AT = compile_lazily(r"f\d+|\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)?", re.IGNORECASE)
 """A finding or a time of day, which needs no word before it."""
 NOUNS = frozenset(("about", "diff", "host", "log", "node", "of", "resource", "show"))
 """Words that other tools want before a name; here it speaks for itself."""
-FILE = re.compile(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
+FILE = compile_lazily(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
 OTHERS = {
     "whois BUNDLE NAME": "about describe node resource rsc who",
     "transition BUNDLE": "latest peinputs scheduler transitions",

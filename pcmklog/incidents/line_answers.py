@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
@@ -14,6 +13,7 @@ from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import list_records
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import parse_operation_key, strip_instance
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED
@@ -26,9 +26,9 @@ Verdict = Literal["incident", "finding", "harmless", "known", "recognised", "unk
 """It is part of an incident, or of a finding outside any; it is harmless; known problems fit it; the catalogue has its
 wording, but nothing ties it to a fault; nothing is known about it."""
 ALARMING = (*ERROR_LEVELS, "warning")
-MARKED = re.compile(r"(?<![\w'(/-])(?:(?i:emerg|alert|crit|critical|fatal|error|warning|warn)[:\]>]|ERROR |WARN )")
+MARKED = compile_lazily(r"(?<![\w'(/-])(?:(?i:emerg|alert|crit|critical|fatal|error|warning|warn)[:\]>]|ERROR |WARN )")
 """How a line that is no event says that it is a warning or an error."""
-NUMBER = re.compile(r"0x[0-9a-fA-F]+|\d+")
+NUMBER = compile_lazily(r"0x[0-9a-fA-F]+|\d+")
 SLACK_S = 60.0  # around an incident
 
 

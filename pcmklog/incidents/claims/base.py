@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Literal, NamedTuple, TypedDict, dataclass_transform
+from functools import cache
+from threading import Lock
+from typing import Literal, NamedTuple, Self, TypedDict, dataclass_transform
 
 from pcmklog.model import Finding, Line
 
@@ -22,12 +24,26 @@ class LogSpan(NamedTuple):
     until: float | None = None
 
 
+_defining = Lock()
+
+
+@cache
+def _define_fields(value_type: type) -> None:
+    """Make a subclass of `_Value` a dataclass, after those from which it inherits fields."""
+    if value_type is not _Value:
+        for base in value_type.__bases__:
+            _define_fields(base)
+        dataclass(frozen=True, kw_only=True, eq=False, repr=False)(value_type)
+
+
 @dataclass_transform(kw_only_default=True, frozen_default=True)
 class _Value:
-    """Makes each subclass a frozen dataclass.  Sharing comparison and `repr` halves the time to import them."""
+    """Makes each subclass a frozen dataclass at its first instance: that takes 0.4 ms, and a bundle needs few."""
 
-    def __init_subclass__(cls) -> None:
-        dataclass(frozen=True, kw_only=True, eq=False, repr=False)(cls)
+    def __new__(cls, **_fields: object) -> Self:
+        with _defining:
+            _define_fields(cls)
+        return super().__new__(cls)
 
     def __eq__(self, other: object) -> bool:
         return type(self) is type(other) and vars(self) == vars(other)

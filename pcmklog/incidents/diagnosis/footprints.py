@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import posixpath
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.subjects import RUNNING
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.peer_files import read_etc_files
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource
 
 UNIT_CLASSES = ("systemd", "service")
-CREATED = re.compile(r"(?i)pid|lock|sock|log(?:_?file)?$|state|^link$")
+CREATED = compile_lazily(r"(?i)pid|lock|sock|log(?:_?file)?$|state|^link$")
 """The parameters that name a file which the service creates itself."""
-RUNTIME = re.compile(r"(?i)\w*(?:pid|socket)(?:_?file)?")
-ACCOUNT = re.compile(r"(?i)(?:run_?as_?)?(?:user|group)|pgdba")
-INTERFACE = re.compile(r"nic|interface")
+RUNTIME = compile_lazily(r"(?i)\w*(?:pid|socket)(?:_?file)?")
+ACCOUNT = compile_lazily(r"(?i)(?:run_?as_?)?(?:user|group)|pgdba")
+INTERFACE = compile_lazily(r"nic|interface")
 
 
 class Need(NamedTuple):

@@ -10,7 +10,7 @@ from operator import itemgetter
 from typing import Literal, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.lazy_regex import compile_lazily, may_match
 
 PACKAGE = "pcmklog.incidents.diagnosis"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -57,7 +57,8 @@ class Reason(NamedTuple):
 
 def classify_reason(message: str) -> Reason | None:
     """Return the class of the reason that a message gives; None if it has none, or if that is in doubt."""
-    fitting = (reason for reason in _load_reasons() if reason.pattern.search(message))
+    possible = (reason for reason in _load_reasons() if may_match(reason.pattern.pattern, message))
+    fitting = (reason for reason in possible if reason.pattern.search(message))
     return next((reason for reason in fitting if not (reason.unless and reason.unless.search(message))), None)
 
 
@@ -136,10 +137,10 @@ def _load_reasons() -> list[Reason]:
     return [
         Reason(
             entry["name"],
-            re.compile(entry["pattern"], re.IGNORECASE),
+            compile_lazily(entry["pattern"], re.IGNORECASE),
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
-            re.compile(entry["brought_about_by"]) if "brought_about_by" in entry else None,
-            re.compile(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
+            compile_lazily(entry["brought_about_by"]) if "brought_about_by" in entry else None,
+            compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
             entry.get("is_shared", False),
         )
         for entry in (*limits, *packaged.table(PACKAGE, "reasons.toml")["reason"])

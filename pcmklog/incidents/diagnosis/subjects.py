@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from pcmklog.ingest.files.cib_text import read_cib_text
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.operations import Results
@@ -31,13 +32,15 @@ from event where ts is not null and (kind in ('resource.execution_requested', 'r
 order by ts, id
 """,
 )
-PRIMITIVE = re.compile(r"<primitive\s([^>]*?)(?:/>|>(.*?)</primitive>)", re.DOTALL)
-ATTRIBUTE = re.compile(r'([\w-]+)="([^"]*)"')
-NVPAIR = re.compile(r"<nvpair\s([^>]*)>")
-PLACE = re.compile(r"/(?!dev/null)[\w.+-][^\s;,]*|\d{1,3}(?:\.\d{1,3}){3}|[0-9a-f]{1,4}:[0-9a-f:]*:[0-9a-f]{1,4}")
+PRIMITIVE = compile_lazily(r"<primitive\s([^>]*?)(?:/>|>(.*?)</primitive>)", re.DOTALL)
+ATTRIBUTE = compile_lazily(r'([\w-]+)="([^"]*)"')
+NVPAIR = compile_lazily(r"<nvpair\s([^>]*)>")
+PLACE = compile_lazily(r"/(?!dev/null)[\w.+-][^\s;,]*|\d{1,3}(?:\.\d{1,3}){3}|[0-9a-f]{1,4}:[0-9a-f:]*:[0-9a-f]{1,4}")
 """Values that a service's own lines may repeat, whatever their parameter: paths and addresses."""
-NAMING = re.compile(r"(?i)(?!.*(?:user|pass|pcmk_))(?:.*(?:nic|interface|device|name|resource|pool|iqn)|sid|instance)")
-RUNNING = re.compile(r"(?:\w*_)?(?:bin(?:ary|file|path)?|exe(?:cutable)?|daemon|program)|httpd|slapd|named|pgctl")
+NAMING = compile_lazily(
+    r"(?i)(?!.*(?:user|pass|pcmk_))(?:.*(?:nic|interface|device|name|resource|pool|iqn)|sid|instance)"
+)
+RUNNING = compile_lazily(r"(?:\w*_)?(?:bin(?:ary|file|path)?|exe(?:cutable)?|daemon|program)|httpd|slapd|named|pgctl")
 """The parameters that name a thing, and those that name a program (resource-agents 4.18.0: heartbeat/*)."""
 MIN_VALUE = 3  # characters
 

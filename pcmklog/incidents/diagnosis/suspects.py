@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.reasons import classify_reason
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import ON_NAMES, Effect, is_within
 from pcmklog.state.host.commands.sweeps import may_sweep
 
@@ -22,10 +23,10 @@ NAMED_PARTS = {
     "link-down": "interface",
 }
 EXECUTED = ("agent", "program")
-NOT_EXECUTABLE = re.compile(r"[0-7]?[0246]{3}|a?-[rw]*x[rw]*|ugo-x")
-LETS_ALL_PASS = re.compile(r"[0-7]{2,3}[1357]|[ugoa]*-w")
-PACKAGE_SUFFIX = re.compile(r"(?:-(?:server|core|common|bin|base|daemon|full|light|[\d.]+))+$")
-OLD_FILE = re.compile(r"\.(?:log|gz|xz|bz2|old|bak|orig|tmp|pid|lock|\d+)$|\*.|~$")
+NOT_EXECUTABLE = compile_lazily(r"[0-7]?[0246]{3}|a?-[rw]*x[rw]*|ugo-x")
+LETS_ALL_PASS = compile_lazily(r"[0-7]{2,3}[1357]|[ugoa]*-w")
+PACKAGE_SUFFIX = compile_lazily(r"(?:-(?:server|core|common|bin|base|daemon|full|light|[\d.]+))+$")
+OLD_FILE = compile_lazily(r"\.(?:log|gz|xz|bz2|old|bak|orig|tmp|pid|lock|\d+)$|\*.|~$")
 """What is removed or written in the course of a day's work."""
 
 

@@ -6,10 +6,11 @@ import re
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Note
 from pcmklog.store import Row, Store
 
-MASK = re.compile(r"[xX]{3,}|[*#_-]{2,}|<?(?:redacted|masked|removed|hidden|anonymi[sz]ed)>?", re.IGNORECASE)
+MASK = compile_lazily(r"[xX]{3,}|[*#_-]{2,}|<?(?:redacted|masked|removed|hidden|anonymi[sz]ed)>?", re.IGNORECASE)
 # Two processes of one name that run at one time are on two nodes.
 RUNS = """
 select source, daemon, pid, min(local) as first, max(local) as last from raw_event

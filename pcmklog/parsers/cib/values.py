@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import re
+from pcmklog.lazy_regex import compile_lazily
 
 INFINITY = 1_000_000
 STARTED, PROMOTED, UNPROMOTED, STOPPED = "started", "promoted", "unpromoted", "stopped"
@@ -18,12 +18,12 @@ OLD_PROPERTY_NAMES = {
 }
 BOOLEANS = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(("false", "off", "no", "n", "0"), False)
 INFINITIES = {"infinity": INFINITY, "+infinity": INFINITY, "-infinity": -INFINITY}
-INTEGER = re.compile(r"\s*[+-]?[0-9]{1,18}")
-DURATION = re.compile(r"\s*\+?([0-9]{1,18})[0-9.]*\s*(?:(ms|us|s|m|h)|$)")  # a unit counts by its beginning
+INTEGER = compile_lazily(r"\s*[+-]?[0-9]{1,18}")
+DURATION = compile_lazily(r"\s*\+?([0-9]{1,18})[0-9.]*\s*(?:(ms|us|s|m|h)|$)")  # a unit counts by its beginning
 UNITS_MS = {None: 1000, "s": 1000, "ms": 1, "us": 0.001, "m": 60_000, "h": 3_600_000}
 # Pacemaker is not strict: the parts come in any order, and T only makes minutes of the months after it.
-ISO_DURATION = re.compile(r"P(?:T*[0-9]{1,10}[YMWDHS])+T*(?=$|[\s/])")
-ISO_PART = re.compile(r"([0-9]+)([YMWDHS])")
+ISO_DURATION = compile_lazily(r"P(?:T*[0-9]{1,10}[YMWDHS])+T*(?=$|[\s/])")
+ISO_PART = compile_lazily(r"([0-9]+)([YMWDHS])")
 ISO_UNITS_S = {"Y": 365 * 86_400, "M": 30 * 86_400, "W": 7 * 86_400, "D": 86_400, "H": 3600, "S": 1}
 
 

@@ -9,9 +9,9 @@ The record stands on the line of its MESSAGE, the first of a boot has a marker o
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.journal.fields import (
     FIELDS,
     MAX_RECORD_BYTES,
@@ -22,10 +22,10 @@ from pcmklog.parsers.journal.fields import (
 )
 from pcmklog.parsers.transform import Context
 
-FIELD = re.compile(rb"_{0,2}[A-Z][A-Z0-9_]{0,63}[=\n]")
-TEXT_RECORD = re.compile(rb"(?>(?:[^\n=]*+=.*+\n)+)\n")
-WANTED_FIELD = re.compile(rb"\n(%s)=(.*)" % "|".join(FIELDS).encode())
-NEXT = re.compile(rb"\n\n+(?=__CURSOR=)")
+FIELD = compile_lazily(rb"_{0,2}[A-Z][A-Z0-9_]{0,63}[=\n]")
+TEXT_RECORD = compile_lazily(rb"(?>(?:[^\n=]*+=.*+\n)+)\n")
+WANTED_FIELD = compile_lazily(rb"\n(%s)=(.*)" % "|".join(FIELDS).encode())
+NEXT = compile_lazily(rb"\n\n+(?=__CURSOR=)")
 Record = tuple[dict[bytes, bytes], dict[bytes, int], int]
 """The fields of a record, the line of each, and its end."""
 

@@ -12,19 +12,22 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.chain import clean_block
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.sampling import PAGE
 
-BREAK = re.compile(rb"<br ?/?>|</span>|&nbsp;", re.IGNORECASE)
+BREAK = compile_lazily(rb"<br ?/?>|</span>|&nbsp;", re.IGNORECASE)
 # A converter to Markdown sets a backslash before marks that could mean something there.
-ESCAPED_LIST = re.compile(rb"^[ \t]*\\[*-] |[a-z]\\_[a-z]", re.MULTILINE)
-ESCAPED = re.compile(rb"\\(?=[*_'\"\[\]|~<>#-])")
+ESCAPED_LIST = compile_lazily(rb"^[ \t]*\\[*-] |[a-z]\\_[a-z]", re.MULTILINE)
+ESCAPED = compile_lazily(rb"\\(?=[*_'\"\[\]|~<>#-])")
 # No log line begins like this: its program would count as the name of a host.
-CARRIER = re.compile(rb"[\w.-]+:[ \t]?|(?:[ \t>|+#\"'`-]|\d{1,6}[.:)]?|\d{4}-\d\d-\d\dT[\d:.,]+(?:Z|[+-]\d\d:?\d\d))+")
-LISTED = re.compile(rb"[ \t]*(?:\d{1,6}[.:)]?|-)[ \t]*")  # a single line of a list
-PIECES = re.compile(rb"\d+|[^\d]")
-ENDING = re.compile(rb"[ \t]*(?:[\"'`],?|\|)[ \t]*\r?$")
+CARRIER = compile_lazily(
+    rb"[\w.-]+:[ \t]?|(?:[ \t>|+#\"'`-]|\d{1,6}[.:)]?|\d{4}-\d\d-\d\dT[\d:.,]+(?:Z|[+-]\d\d:?\d\d))+"
+)
+LISTED = compile_lazily(rb"[ \t]*(?:\d{1,6}[.:)]?|-)[ \t]*")  # a single line of a list
+PIECES = compile_lazily(rb"\d+|[^\d]")
+ENDING = compile_lazily(rb"[ \t]*(?:[\"'`],?|\|)[ \t]*\r?$")
 # What web pages and word processors make of blanks and quotation marks.
 TYPED = (("\u00a0", " "), ("\u201c", '"'), ("\u201d", '"'), ("\u201e", '"'), ("\u2033", '"'), ("\u200b", ""))
 SAMPLED_LINES = 12  # lines behind the first one

@@ -7,25 +7,25 @@ When I look it says "Quorum: 2 Activity blocked" on both nodes.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise, takewhile
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.status.answers import ADVISED, CODE, RECORD
 
 TERMINAL = 80
 MIN_WIDTH = 60  # of terminals, and of mails whose lines are wrapped
 MAX_WRAPPED_LINES = 3  # lines of one that was wrapped
-BORDER = re.compile(r"[\s+|=\u2500-\u257f-]*$|.*[|\u2502\u250a]\s*$")
-RULE = re.compile(rf"[>\s]*-{{{MIN_WIDTH},}}\s*$")
+BORDER = compile_lazily(r"[\s+|=\u2500-\u257f-]*$|.*[|\u2502\u250a]\s*$")
+RULE = compile_lazily(rf"[>\s]*-{{{MIN_WIDTH},}}\s*$")
 # An entry, a heading, a prompt, a field of systemctl.
-BEGINS = re.compile(r"\s*(?:[*\u2022-] |[A-Z][\w ]*:\s*$|\[?[\w.-]+@|$)| {2,}[A-Z][\w ]*: ")
-FIELD = re.compile(r"(?:call=\d+,|status='?\w+'?,|(?:exit-?reason|last-rc-change|last-run)='|(?:queued|exec)=\d)")
-QUOTED = re.compile(
+BEGINS = compile_lazily(r"\s*(?:[*\u2022-] |[A-Z][\w ]*:\s*$|\[?[\w.-]+@|$)| {2,}[A-Z][\w ]*: ")
+FIELD = compile_lazily(r"(?:call=\d+,|status='?\w+'?,|(?:exit-?reason|last-rc-change|last-run)='|(?:queued|exec)=\d)")
+QUOTED = compile_lazily(
     r"\"(?P<a>[^\"]+)\"|\u201c(?P<b>[^\u201d]+)\u201d|\u201e(?P<c>[^\u201c]+)\u201c|`(?P<d>[^`]+)`"
     r"|(?<!\w)'(?P<e>.+)'(?!\w)|(?<=[a-z\d]): (?P<f>\S.*)$"
 )
-QUOTE = re.compile(r"^(?:[>|] ?)+")  # what a mail puts before each line
+QUOTE = compile_lazily(r"^(?:[>|] ?)+")  # what a mail puts before each line
 Recognises = Callable[[str], bool]
 
 

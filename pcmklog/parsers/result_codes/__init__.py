@@ -14,7 +14,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.lazy_regex import compile_lazily, may_match
 
 MAX_LINE_CHARS = 4000  # the rest of a line is not read
 NUMBER = r"(?P<number>-?\d{1,5})(?!\w|[.-]\d)"
@@ -91,7 +91,8 @@ def _decode_line(line: str, program: str) -> Iterator[DecodedNumber]:
     by_position: dict[int, list[DecodedNumber]] = {}
     for context in _load_contexts():
         if not context.program or re.fullmatch(context.program, program):
-            for match in (match for pattern in context.patterns for match in pattern.finditer(line)):
+            possible = (pattern for pattern in context.patterns if may_match(pattern.pattern, line))
+            for match in (match for pattern in possible for match in pattern.finditer(line)):
                 by_position.setdefault(match.start("number"), _decode_in_context(match["number"], context, line))
     for match in RESULT.finditer(line):
         by_position.setdefault(match.start("number"), _decode_by_text(match))
@@ -139,7 +140,7 @@ def _load_families() -> dict[str, Any]:
 def _load_contexts() -> list[_Context]:
     return [
         _Context(
-            tuple(re.compile(pattern.replace("<n>", NUMBER)) for pattern in entry["patterns"]),
+            tuple(compile_lazily(pattern.replace("<n>", NUMBER)) for pattern in entry["patterns"]),
             entry.get("program", ""),
             tuple(entry["families"]),
             entry.get("offset", 0),

@@ -8,13 +8,14 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps import stamps
 
-LONG_DATE = re.compile(
+LONG_DATE = compile_lazily(
     r"(?:[A-Z][a-z]{2},? )?(?P<month>[A-Z][a-z]{2}) +(?P<day>\d{1,2}) (?P<clock>\d\d:\d\d:\d\d)"
     r"(?: (?P<zone>[A-Z]{3,5}))? (?P<year>\d{4})"
 )
-ISO = re.compile(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?: ?(?:Z|[A-Z]{3,5}|[+-]\d\d:?\d\d)\b)?")
+ISO = compile_lazily(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?: ?(?:Z|[A-Z]{3,5}|[+-]\d\d:?\d\d)\b)?")
 LONGEST = 500  # letters of a name or a reason
 
 

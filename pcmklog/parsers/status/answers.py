@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 import ahocorasick_rs
 
 from pcmklog import packaged
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.status._snapshot import Fact
 
@@ -25,7 +26,7 @@ UNITS = (
     r"pve-ha-crm|pve-ha-lrm|watchdog-mux|cman|rgmanager|heartbeat|drbd|drbd-reactor|linstor-satellite|"
     r"linstor-controller|booth(?:@[\w-]+)?"
 )
-HOLE = re.compile(r"<(?P<name>\w+)(?::(?P<kind>\w+)|=(?P<text>[^>]+))?>")
+HOLE = compile_lazily(r"<(?P<name>\w+)(?::(?P<kind>\w+)|=(?P<text>[^>]+))?>")
 DAEMONS = (
     r"(?:the )?(?:CIB(?: API| manager)?|cluster|CRMd?|cib|attrd|pacemakerd|launcher|fencer|stonith|controller|executor)"
 )
@@ -40,17 +41,17 @@ KINDS = {
     None: r"[^\n]*?",
 }
 # What may stand before such a text: marks of mails and lists, programs, levels, stages of crmsh, and names of nodes.
-LEAD = re.compile(
+LEAD = compile_lazily(
     r"(?:`-|[\s>|*#+\u2591\u25cf\u25cb\u00d7-]|\d{1,4}[.:)]? )*"
     r"(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d+ )?(?:\(?[a-z]\w+\)?[ \t]+(?=(?:error|warning): ))?"
     r"(?:[A-Za-z][\w.-]*(?: \(rc=\d+\)|\[\d+\])?:[ \t]*|error |warning )*"
 )
-SAID = re.compile(
+SAID = compile_lazily(
     r"(?:[\"'`\u201c\u201d\u2018\u2019\u00ab\u00bb>(]|[:,.] |\b(?:with|says?|said|gets?|got|see|saw|shows?|prints?) )$"
 )
-RECORD = re.compile(r"\[\d+\]: |\d\d:\d\d:\d\d\.?\d* \S+ ")  # the header of a log line
-ADVISED = re.compile(r"(?i)\b(?:if|should|unless|in case|wenn|falls)\b")  # by a manual, for a trouble that may come
-CODE = re.compile(  # which prints the text or looks for it
+RECORD = compile_lazily(r"\[\d+\]: |\d\d:\d\d:\d\d\.?\d* \S+ ")  # the header of a log line
+ADVISED = compile_lazily(r"(?i)\b(?:if|should|unless|in case|wenn|falls)\b")  # by a manual, for a trouble that may come
+CODE = compile_lazily(  # which prints the text or looks for it
     r"\b(?:echo|printf|e?grep|awk|sed|logger|assert\w*)\b.*[\"'`/]$|(?:\w\(|[=!]=?[ \t]*)[bfru]{0,2}[\"'`]$"
 )
 OF_ALL = ("pcs", "systemctl start")  # `pcs cluster start --all` puts the name of each node before what it printed
@@ -66,7 +67,7 @@ CLOSING = {
     "\u00ab": "\u00bb",
 }  # of quotation marks
 FIELDS = ("subject", "name", "state", "node", "action", "reason")
-NODE = re.compile(r"\s*(?!(?i:error|warning|info|notice|sudo|stderr|stdout):)(?P<name>[A-Za-z\d][\w.-]*):[ \t]")
+NODE = compile_lazily(r"\s*(?!(?i:error|warning|info|notice|sudo|stderr|stdout):)(?P<name>[A-Za-z\d][\w.-]*):[ \t]")
 
 
 class Template(NamedTuple):

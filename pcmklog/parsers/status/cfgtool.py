@@ -12,28 +12,30 @@ Source: tools/corosync-cfgtool.c of Corosync 1.4, 2.4, 3.0 and 3.1.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-cfgtool"
 HOLDS = ()
-ALONE = re.compile(
+ALONE = compile_lazily(
     r"[ \t]*(?:(?:RING|LINK) ID \d+|LINK: \d+ \S+ \(|status[ \t]*=.*\bFAULTY|nodeid: \d+ (?:un)?reachable"
     r"|nodeid:?[ \t]*\d+:[ \t]*(?:(?:dis)?connected|link enabled:))"
 )
-BEGINS = re.compile(r"(?:Printing (?:ring|link) status\.|Local node ID \d+)")
-LINK = re.compile(r"\s*(?:RING|LINK) ID (?P<link>\d+)")
-FAULTY = re.compile(r"\s*status\s*=\s*(?P<said>.*FAULTY.*)$")
-PEER = re.compile(
+BEGINS = compile_lazily(r"(?:Printing (?:ring|link) status\.|Local node ID \d+)")
+LINK = compile_lazily(r"\s*(?:RING|LINK) ID (?P<link>\d+)")
+FAULTY = compile_lazily(r"\s*status\s*=\s*(?P<said>.*FAULTY.*)$")
+PEER = compile_lazily(
     r"\s*(?:nodeid:?|node)\s*(?P<node>\d+):\s*"
     r"(?P<said>connected|disconnected|link enabled:[01]\s+link connected:(?P<up>[01]))"
 )
-REACHED = re.compile(r"\s*nodeid:\s*(?P<node>\d+)\s+(?:un)?reachable")
-BRIEF = re.compile(r"\s*status\s*=\s*[0-3n?]*1[0-3n?]*\s*$")  # of each node: 1 enabled, 2 connected, 3 both, n itself
-LOOPBACK = re.compile(r"\s*(?:addr|id)\s*=\s*(?P<said>127\.\S+|::1)\s*$")
-WAY = re.compile(r"\s*LINK: (?P<link>\d+) \S+ \([^)]*\) ?(?P<said>.*)$")
+REACHED = compile_lazily(r"\s*nodeid:\s*(?P<node>\d+)\s+(?:un)?reachable")
+BRIEF = compile_lazily(
+    r"\s*status\s*=\s*[0-3n?]*1[0-3n?]*\s*$"
+)  # of each node: 1 enabled, 2 connected, 3 both, n itself
+LOOPBACK = compile_lazily(r"\s*(?:addr|id)\s*=\s*(?P<said>127\.\S+|::1)\s*$")
+WAY = compile_lazily(r"\s*LINK: (?P<link>\d+) \S+ \([^)]*\) ?(?P<said>.*)$")
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:

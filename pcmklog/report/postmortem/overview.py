@@ -18,7 +18,7 @@ from pcmklog.words import format_iso
 
 MAX_ROWS = 30
 NUMBER = re.compile(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
-COMMON_FIELDS = frozenset(field.name for field in fields(Claim))
+COMMON_FIELDS = frozenset(Claim.__annotations__)
 STATES = ("open", "unknown", "recovered")
 
 Numbered = tuple[int, IncidentReport]

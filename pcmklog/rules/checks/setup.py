@@ -9,6 +9,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import AdviceStep, Finding, Line
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 from pcmklog.parsers.cib.values import parse_duration_ms
@@ -22,12 +23,12 @@ from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
 
-SBD_OUTPUT = re.compile(r"sbd[^/]*(?:/[^/]*)?$|(?:^|[/!])ha\.txt")
+SBD_OUTPUT = compile_lazily(r"sbd[^/]*(?:/[^/]*)?$|(?:^|[/!])ha\.txt")
 """Files in which collectors keep what `sbd dump` prints, and the unit of sbd with its drop-ins."""
-CMAN_NODE = re.compile(r"cluster\.clusternodes\.clusternode[^.]*\.name")
+CMAN_NODE = compile_lazily(r"cluster\.clusternodes\.clusternode[^.]*\.name")
 FEW_FILES = 10  # in such an input somebody chose each file, whatever its name
 MAX_LINES = 50_000
-SPAN = re.compile(r"\d+\s*[a-z]*", re.IGNORECASE)
+SPAN = compile_lazily(r"\d+\s*[a-z]*", re.IGNORECASE)
 
 
 class UndecidedError(Exception):

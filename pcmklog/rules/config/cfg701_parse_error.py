@@ -25,6 +25,7 @@ import re
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.nodes.failed_starts import find_failed_start
@@ -48,7 +49,7 @@ STATUS = {
     "9": "its configuration of the log",
 }
 # What other rules report: names, node ids, permissions, the user, `config_version`.
-OTHERS = re.compile(
+OTHERS = compile_lazily(
     r"Nodeid \S+ appears twice|Permission denied|is not found in /etc/(?:passwd|group)"
     r"|node ?name|no nodeid in cluster\.conf|No nodeid specified|resolves to localhost|my config version",
     re.IGNORECASE,

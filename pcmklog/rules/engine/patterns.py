@@ -9,6 +9,7 @@ from functools import cache
 from typing import Literal, NamedTuple
 
 from pcmklog import packaged
+from pcmklog.lazy_regex import may_match
 from pcmklog.model import Event
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.store import Store, once
@@ -42,6 +43,8 @@ class EventPattern(NamedTuple):
     def match(self, event: Event) -> dict[str, str] | None:
         """Return the fields of a matching event together with the named groups of `text`, else None."""
         if event.kind not in self.kinds or (self.level and event.level != self.level):
+            return None
+        if not may_match(self.text, event.text):
             return None
         found = compile_regex(self.emitter).search(event.daemon) and compile_regex(self.text).search(event.text)
         return {**event.fields, **found.groupdict("")} if found else None

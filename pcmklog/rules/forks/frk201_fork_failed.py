@@ -31,6 +31,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -40,11 +41,11 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 300.0
 NEAR = 10.0  # seconds between the kernel's word and the face that it explains
-REFUSED = re.compile(
+REFUSED = compile_lazily(
     r"temporarily unavailable|cannot allocate memory|\bEAGAIN\b|\bENOMEM\b|fork rc=(?:11|12)\b", re.IGNORECASE
 )
-REASON = re.compile(r"Resource temporarily unavailable|Cannot allocate memory")
-OURS = re.compile(r"pacemaker|corosync|cman|heartbeat|sbd", re.IGNORECASE)
+REASON = compile_lazily(r"Resource temporarily unavailable|Cannot allocate memory")
+OURS = compile_lazily(r"pacemaker|corosync|cman|heartbeat|sbd", re.IGNORECASE)
 FACES = {
     "parent": "could not create a process and aborted",
     "agent": "could not create a process for a resource agent",

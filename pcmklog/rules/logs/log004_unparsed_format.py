@@ -21,6 +21,7 @@ from collections.abc import Iterator
 
 from pcmklog.ingest.files.cluster_lines import has_daemon_header
 from pcmklog.ingest.files.other_logs import CLUSTER_LOG
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.host.logs.service_logs import find_service_logs
@@ -29,13 +30,13 @@ from pcmklog.store import Store
 LEAST = 20  # lines
 ALIKE = 0.9  # the part of the lines that has one shape
 SHOWN = 40
-NOT_LOGS = re.compile(
+NOT_LOGS = compile_lazily(
     r"(?:^|[/!])(?:etc|proc|sys|usr|lib|boot|sos_(?:commands|logs|reports)|pengine|cib|cores)/"
     r"|ha-cluster-bootstrap\.log$"  # crmsh's record of a setup
     r"|\.(?:txt|conf|xml|info|bz2|gz|dot|html|json|js|css|out|service|socket|target|rules|cfg|cf|sh|py|md|csv|key|pem|sum)$",
     re.IGNORECASE,
 )
-CLUSTER_WORD = re.compile(r"corosync|pacemaker|heartbeat|crmd|stonith", re.IGNORECASE)
+CLUSTER_WORD = compile_lazily(r"corosync|pacemaker|heartbeat|crmd|stonith", re.IGNORECASE)
 FILES = """
 select id, path, lines from source
 where role in ('log', 'text') and format is null and coalesce(parsed, 0) = 0 and lines >= ? and same_as is null

@@ -2,35 +2,35 @@
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_left
 from collections import Counter
 from typing import NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Query, Row, Store, once
 
-TROUBLE = re.compile(
+TROUBLE = compile_lazily(
     r"(?i)fail|unable|cannot|can't|could not|couldn't|denied|refused|tim(?:ed|e)[ -]?out|not found|unreachable|missing|"
     r"no (?:route|plug|such|power|response)|invalid|error|unauthori[sz]ed|forbidden|expired|credential|"
     r"not (?:permitted|allowed|responding|authori[sz]ed)|connection (?:lost|closed|reset)"
 )
-HARMLESS = re.compile(
+HARMLESS = compile_lazily(
     r"(?i)ignoring unknown option|unknown option|deprecat|please use '-h'|insecurerequestwarning|\b(?:debug|info)\b *:|"
     r"errors?=0|retry"
 )
 # What the operating system or the device answered, which says more than that the agent failed.
-SPECIFIC = re.compile(r"(?i)no such file|permission denied|connection refused|no route to host")
+SPECIFIC = compile_lazily(r"(?i)no such file|permission denied|connection refused|no route to host")
 # With these an agent gives up (fence-agents: `fail` in lib/fencing.py.py), Python ends it with an exception, or it says
 # that it did not get into its device.
-GIVING_UP = re.compile(
+GIVING_UP = compile_lazily(
     r"\bFailed: |^(?:.*ERROR: *)?Connection (?:timed out|lost)"
     r"|^(?:(?:\w+\.)+[A-Z]\w*(?<!Warning)|[A-Z]\w+(?:Error|Exception)): "
     r"|(?i:unable to (?:connect|establish|log ?in)|(?:authentication|login) failed|no route to host|connection refused)"
 )
 # What logging of the agent puts before its own sentence.
-LOG_PREFIX = re.compile(
+LOG_PREFIX = compile_lazily(
     r"(?:\d{4}-\d\d-\d\d[ T][\d:.,]+ *)?(?:(?:ERROR|CRITICAL|WARNING|Error)\b *:? *)?(?:Failed: *)?(?:Message: *)?"
 )
 AGENT_OUTPUT = Query(
@@ -50,7 +50,7 @@ order by ts nulls first, id
 """,
 )
 
-DEVICE_NAME = re.compile(r"(?i)stonith|fence_|fencing")
+DEVICE_NAME = compile_lazily(r"(?i)stonith|fence_|fencing")
 DEVICES = """
 select fields->>'device' as name from event where kind like 'fencing.device%'
 union select name from snapshot_fact where subject = 'resource' and action like 'stonith:%'

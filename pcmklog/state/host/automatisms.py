@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -22,11 +22,11 @@ PACKAGE_S = 60.0  # from the line about a package to the restart by its scripts
 PROMPT_S = 10.0  # from the begin of a job whose end is not logged to a stop that may be its own
 SLACK_S = 1.0  # timestamps of whole seconds
 MARKS = (b"orosync", b"acemaker")
-STACK = re.compile(r"(?i)\b(?:corosync|pacemaker)\b(?![-/]|\.(?:log|conf))")
-STOPS = re.compile(r"(?i)\b(?:restart|stop)(?:p?ing)?\b|state=(?:restarted|stopped)")
-MANAGES = re.compile(r"\b(?:systemctl|service|invoke-rc\.d) |/etc/init\.d/")
-RESTARTS_ANY = re.compile(r"\bneedrestart\b|\b(?:restart|stop) +\"?\$")
-BYSTANDERS = re.compile(r"(?i)systemd|sudo|cron|audit|kernel|corosync|pacemaker|pcs|crm|sbd|(?:ba)?sh$")
+STACK = compile_lazily(r"(?i)\b(?:corosync|pacemaker)\b(?![-/]|\.(?:log|conf))")
+STOPS = compile_lazily(r"(?i)\b(?:restart|stop)(?:p?ing)?\b|state=(?:restarted|stopped)")
+MANAGES = compile_lazily(r"\b(?:systemctl|service|invoke-rc\.d) |/etc/init\.d/")
+RESTARTS_ANY = compile_lazily(r"\bneedrestart\b|\b(?:restart|stop) +\"?\$")
+BYSTANDERS = compile_lazily(r"(?i)systemd|sudo|cron|audit|kernel|corosync|pacemaker|pcs|crm|sbd|(?:ba)?sh$")
 
 
 class Automatism(NamedTuple):

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -34,11 +35,13 @@ FIREWALLS = {  # by their kinds in runtime_changes.toml
     ),
     "firewalld-rule": Firewall(r"^<zone(?!.*ACCEPT)", r"^firewall-cmd --(?:complete-)?reload", "firewalld"),
 }
-ACCEPTS_PORTS = re.compile(
+ACCEPTS_PORTS = compile_lazily(
     r"\btcp dport [^$@]*\baccept\b|^-A INPUT .*-p tcp .*--dports? .*-j ACCEPT|^<port .*tcp|^<service name="
 )
-MAY_ACCEPT = re.compile(r"(?i)accept|jump|goto|include|define|elements|-[jg] (?!DROP|REJECT|LOG)|<source|<interface")
-PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
+MAY_ACCEPT = compile_lazily(
+    r"(?i)accept|jump|goto|include|define|elements|-[jg] (?!DROP|REJECT|LOG)|<source|<interface"
+)
+PORT_RANGE = compile_lazily(r"\b(\d+)[-:](\d+)\b")
 
 Files = Mapping[str, Sequence[FileLine]]
 

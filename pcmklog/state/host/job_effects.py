@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import posixpath
-import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import Effect, list_script_effects
 from pcmklog.state.host.jobs import JobRun, read_job_runs
 from pcmklog.state.host.peer_files import MAX_FILE_BYTES, read_etc_files
 from pcmklog.store import Row, Store, once
 
-PROGRAM_FILE = re.compile(r"(?:^|[/!])((?:etc|usr|opt|root|home|srv)/[^!]+)$")
-CALLED = re.compile(r"(?:^|[;&|({] *|\b(?:(?:ba|da)?sh|nice|run-parts)(?: -\S+)* )(/[\w./+-]+)")
-EXEC_START = re.compile(r"ExecStart(?:Pre|Post)?=[-+!@:]*(.+)")
+PROGRAM_FILE = compile_lazily(r"(?:^|[/!])((?:etc|usr|opt|root|home|srv)/[^!]+)$")
+CALLED = compile_lazily(r"(?:^|[;&|({] *|\b(?:(?:ba|da)?sh|nice|run-parts)(?: -\S+)* )(/[\w./+-]+)")
+EXEC_START = compile_lazily(r"ExecStart(?:Pre|Post)?=[-+!@:]*(.+)")
 KNOWN_UNITS = {"systemd-tmpfiles-clean.service": "systemd-tmpfiles --clean"}
 MAX_JOBS = 50  # the latest different ones
 MAX_LINES = 500  # of a script

@@ -5,18 +5,18 @@ The scripts of the packages restart the service: RPM after the old files are gon
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.state.host.packages import HISTORY, read_package_changes
 from pcmklog.store import Store, once
 
-PACKAGE = re.compile(r"(?:pacemaker|corosync)(?:-remote)?")  # those with a service; libraries restart nothing
-UPDATED = re.compile(rf"({PACKAGE.pattern})-(\d\S*)\.\w+$")
-UNIT = re.compile(r"\b(?:pacemaker|corosync)\.service|Pacemaker High|Corosync Cluster")
+PACKAGE = compile_lazily(r"(?:pacemaker|corosync)(?:-remote)?")  # those with a service; libraries restart nothing
+UPDATED = compile_lazily(rf"({PACKAGE.pattern})-(\d\S*)\.\w+$")
+UNIT = compile_lazily(r"\b(?:pacemaker|corosync)\.service|Pacemaker High|Corosync Cluster")
 LOGGED_LATE_S = 5.0  # yum logs a package after its scripts have run
 TRANSACTION_S = 300.0  # from the new package to the restart
 STOPS = ("pacemakerd.stopping", "corosync.stopped_by_signal", "corosync.unloading", "unit.stopping")

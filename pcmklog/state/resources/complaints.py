@@ -11,6 +11,7 @@ import re
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.agent_output import HARMLESS_WORDS, NOISE, SPECIFIC_WORDS
@@ -115,7 +116,7 @@ SAME_MOMENT_S = 1.0  # seconds
 MAX_RUNTIME_S = 120.0  # seconds from what an agent said to the result of that operation
 AGENT_KINDS = ("process.said", "agent.complained", "agent.signalled", "mount.failed")
 RESULTS = "stage = 'result' and kind <> 'resource.cancelled' or stage = 'exit' and kind = 'executor.operation'"
-TASK_PATTERNS = {task: re.compile(words, re.IGNORECASE | re.VERBOSE) for task, words in TASK_WORDS.items()}
+TASK_PATTERNS = {task: compile_lazily(words, re.IGNORECASE | re.VERBOSE) for task, words in TASK_WORDS.items()}
 
 
 @once

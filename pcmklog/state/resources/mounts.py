@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Store, once
 
-BUSY = re.compile(r"(?i)\bbusy\b|\bin use\b|u(?:n)?mount|filesystem|volume group")
-MOUNT_NAME = re.compile(r"(?i)(?:^|[_.-])(?:fs|vg|lv|lvm|mnt)(?:\d*$|[_.\d-])|filesystem|mount|lvm|_?fs\d*$")
+BUSY = compile_lazily(r"(?i)\bbusy\b|\bin use\b|u(?:n)?mount|filesystem|volume group")
+MOUNT_NAME = compile_lazily(r"(?i)(?:^|[_.-])(?:fs|vg|lv|lvm|mnt)(?:\d*$|[_.\d-])|filesystem|mount|lvm|_?fs\d*$")
 MOUNTS = r"""
 select name from snapshot_fact where subject = 'resource' and regexp_matches(action, ':(Filesystem|LVM\S*)$')
 union select fields->>'rsc' from event

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.fencing import agents
@@ -16,16 +17,18 @@ from pcmklog.store import Row, Store
 MAX_REASON_CHARS = 160
 SAME_RUN_S = 1.0  # the executor logs all output of an operation when it ends
 EXIT_REASON = "ocf-exit-reason:"
-NO_REASON = re.compile(
+NO_REASON = compile_lazily(
     r"(?i)\b(?:(?<!failed: )exit code \d+|called \S*drbdadm .*|command output: *)$"
 )  # errors of agents without a reason
-UNEXPLAINED = re.compile(r"\bfailed: \d+\W*$")
-SUMMARY = re.compile(r"^command failed, rc: \d+|did not (?:stop|start|activate) correctly")  # that it failed, not why
-ERROR_WORDS = re.compile(r"(?i)error|fail|denied|cannot|unable")
-ERROR = re.compile(r"(?i)error: ")
-BREAK = re.compile(r"#01[0-5]|\\n|[\t\r\n]| \| ")
+UNEXPLAINED = compile_lazily(r"\bfailed: \d+\W*$")
+SUMMARY = compile_lazily(
+    r"^command failed, rc: \d+|did not (?:stop|start|activate) correctly"
+)  # that it failed, not why
+ERROR_WORDS = compile_lazily(r"(?i)error|fail|denied|cannot|unable")
+ERROR = compile_lazily(r"(?i)error: ")
+BREAK = compile_lazily(r"#01[0-5]|\\n|[\t\r\n]| \| ")
 FAILED = "FAIL: "  # how `sapcontrol` names the process of an instance that did not start
-CODE_NAME = re.compile(  # the name of a result, which is no reason
+CODE_NAME = compile_lazily(  # the name of a result, which is no reason
     r"(?i)failed|inactive|(?:generic )?error(?: occurred)?|"
     r"invalid argument\S*|unspecified|program (?:is )?not \w+|unknown error(?:: \d+)?"
 )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
@@ -13,6 +12,7 @@ from pcmklog.incidents.diagnosis.ranking import list_own_lines, reports_trouble
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.ties import AGENT, unwrap
 from pcmklog.incidents.diagnosis.timeouts import EARLY_S, Timeout, find_configured_timeout, find_timeout
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -22,13 +22,13 @@ from pcmklog.state.resources.failures import Failure, find_failures
 MIN_STEPS = 3
 LONGEST_PAUSE = 0.5  # of the timeout, between two steps and after the last
 FACTOR = 3  # by which the timeout is to be raised
-WAITING = re.compile(
+WAITING = compile_lazily(
     r"(?i)\b(?:wait\w*|retr(?:y|ies|ying)|try(?:ing)? again|attempt|reconnect\w*|sleep\w*|not (?:yet )?ready"
     r"|still|pending|blocked|stuck|stalled|keep-?alive|heartbeat|ping)\b"
 )
-PASSING = re.compile(r"\d+:\d\d(?::\d\d)?[\d.]*|\d[\d.]* ?(?:m?s|sec\w*|min\w*)\b|(?i:\bpid)\W{1,2}\d+")
+PASSING = compile_lazily(r"\d+:\d\d(?::\d\d)?[\d.]*|\d[\d.]* ?(?:m?s|sec\w*|min\w*)\b|(?i:\bpid)\W{1,2}\d+")
 """What changes from line to line without any work: times, durations and process ids."""
-NUMBER = re.compile(r"\d+")
+NUMBER = compile_lazily(r"\d+")
 USUAL_S = 600.0  # before an operation, in which a running service shows its ordinary work
 
 

@@ -7,24 +7,24 @@ Source: src/sbd-md.c of sbd.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "sbd"
 HOLDS = ()
-BEGINS = re.compile(
+BEGINS = compile_lazily(
     r"==Dumping header on disk |Timeout \((?:watchdog|msgwait)\)[ \t]*:|Discovered \d+ watchdog devices:"
 )
-ALONE = re.compile(
+ALONE = compile_lazily(
     r"[ \t]*\d{1,3}[ \t]+[A-Za-z][\w.-]*[ \t]+"
     r"(?:clear[ \t]*(?:[A-Za-z][\w.-]*[ \t]*)?$|(?:reset|off|crashdump)[ \t]+[A-Za-z][\w.-]*[ \t]*$)"
 )
-SLOT = re.compile(r"\s*\d+\s+(?P<name>\S+)\s+(?P<message>reset|off|crashdump)\s+(?P<by>\S+)\s*$")
+SLOT = compile_lazily(r"\s*\d+\s+(?P<name>\S+)\s+(?P<message>reset|off|crashdump)\s+(?P<by>\S+)\s*$")
 
 TIMEOUTS = ("watchdog", "msgwait")
-TIMEOUT = re.compile(rf"\s*Timeout \((?P<name>{'|'.join(TIMEOUTS)})\)\s*:\s*(?P<seconds>\d+)")
+TIMEOUT = compile_lazily(rf"\s*Timeout \((?P<name>{'|'.join(TIMEOUTS)})\)\s*:\s*(?P<seconds>\d+)")
 OTHERWISE = "msgwait ({msgwait} s) has to be longer than watchdog ({watchdog} s)"
 
 

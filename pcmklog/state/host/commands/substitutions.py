@@ -6,19 +6,20 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.values import SECRET
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import split_logged
 
-SCRIPT = re.compile(
+SCRIPT = compile_lazily(
     r"s(?P<mark>[/|#,@!%])"
     r"(?P<old>(?:\\.|(?!(?P=mark))[^\\])+)(?P=mark)(?P<new>(?:\\.|(?!(?P=mark))[^\\])*)(?P=mark)(?P<flags>g?)"
 )
 """One substitution on all lines."""
-WHOLE_SCRIPT = re.compile(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
-TOKEN_TIMEOUT = re.compile(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
-ESCAPED = re.compile(r"\\([/.#,@!% ])")
-PLAIN = re.compile(r"[\w ./:=,;@%#\"-]+", re.ASCII)
+WHOLE_SCRIPT = compile_lazily(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
+TOKEN_TIMEOUT = compile_lazily(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
+ESCAPED = compile_lazily(r"\\([/.#,@!% ])")
+PLAIN = compile_lazily(r"[\w ./:=,;@%#\"-]+", re.ASCII)
 
 
 class Substitution(NamedTuple):

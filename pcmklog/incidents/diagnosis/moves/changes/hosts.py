@@ -17,19 +17,20 @@ from pcmklog.incidents.diagnosis.reasons import list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects import OLD_FILE, PACKAGE_SUFFIX
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert, read_shown_substitution
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activities import Activity
 from pcmklog.state.host.commands.effects import Effect, is_on, is_within, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.store import Store
 
-ACCOUNT = re.compile(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")
-TOKEN = re.compile(r"[\w./-]+")
+ACCOUNT = compile_lazily(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")
+TOKEN = compile_lazily(r"[\w./-]+")
 MIN_TOKEN_CHARS = 4
-COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
+COPIED_FROM = compile_lazily(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
 OF_PAIRS = (None, "key mismatch")
 """The classes of errors about one file that the change of another beside it may lead to."""
-CONFIGURATION_FILE = re.compile(r"\.(?:conf|cnf|cfg|ini|ya?ml|toml|properties)$")
+CONFIGURATION_FILE = compile_lazily(r"\.(?:conf|cnf|cfg|ini|ya?ml|toml|properties)$")
 
 
 class HostChange(NamedTuple):

@@ -19,6 +19,7 @@ from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyFoun
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout, find_interval
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.activities import Activity
@@ -35,9 +36,9 @@ QDEVICE_NOTICE_S = 30.0  # in which corosync-qdevice misses its server
 QNETD_PORT, REMOTE_PORT = "5403", "3121"
 REMOTE_AGENT = "ocf:pacemaker:remote"
 DEFAULT_TIMEOUT_S = 20.0
-LOADED_FILE = re.compile(r"(?:^nft\b.* (?:-f|--file)|^ip6?tables\S*-(?:restore|apply)(?: -\S+)*) (/\S+)")
-DROPS = re.compile(r"(?i)\b(?:drop|reject)\b")
-SINGLE_PORT = re.compile(r"(?:\bdport |--remove-port=)(\d+)(?:[ /]|$)")
+LOADED_FILE = compile_lazily(r"(?:^nft\b.* (?:-f|--file)|^ip6?tables\S*-(?:restore|apply)(?: -\S+)*) (/\S+)")
+DROPS = compile_lazily(r"(?i)\b(?:drop|reject)\b")
+SINGLE_PORT = compile_lazily(r"(?:\bdport |--remove-port=)(\d+)(?:[ /]|$)")
 
 
 class Connection(NamedTuple):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
@@ -15,6 +14,7 @@ from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.diagnosis.reasons import Thing, classify_reason
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.subjects import load_results
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.accounts import FILES, read_account_ids
 from pcmklog.state.host.logs.programs import list_other_names
 from pcmklog.state.placement.needs import is_ordered_after, list_provided
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
 
 DENIED = ("permission", "owner or mode", "missing or unreadable")
 """The classes of errors that files of another owner lead to."""
-NO_ACCOUNT = re.compile(
+NO_ACCOUNT = compile_lazily(
     r"(?i)(?:unknown|invalid|no such|bad) (?:user|group)|\bget(?:pw|gr)nam\b|determine (?:user|group) credentials"
     r"|\b(?:user|group)\b.{0,60}(?:not exist|n.t exist|not found)|\b(?:217/USER|216/GROUP)\b"
 )
-NAME = re.compile(r"(?<![\w/.-])\w[\w-]*(?![\w/-])")  # no part of a path
+NAME = compile_lazily(r"(?<![\w/.-])\w[\w-]*(?![\w/-])")  # no part of a path
 
 
 def select_account(names: Collection[str], here: Mapping[str, int], there: Mapping[str, int]) -> str | None:

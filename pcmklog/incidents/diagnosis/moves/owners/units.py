@@ -7,13 +7,14 @@ from collections.abc import Sequence
 
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.subjects import Subject, find_stems, load_results
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.inventory import Inventory
 from pcmklog.store import Store
 
-LOOPBACK = re.compile(r"127\.\d+\.\d+\.\d+|localhost(?:\.localdomain)?|::1")
-LOCAL = re.compile(rf"(?<![\w.])(?:{LOOPBACK.pattern})\b|/run/\S*sock|\.sock(?:et)?\b")
+LOOPBACK = compile_lazily(r"127\.\d+\.\d+\.\d+|localhost(?:\.localdomain)?|::1")
+LOCAL = compile_lazily(rf"(?<![\w.])(?:{LOOPBACK.pattern})\b|/run/\S*sock|\.sock(?:et)?\b")
 CLUSTER_UNITS = frozenset({"pacemaker", "corosync", "sbd", "dlm", "pcsd", "booth", "hawk"})
 COMMON_STEMS = frozenset({"daemon", "error", "failed", "socket", "connect", "connection", "network", "local", "file"})
 MAX_CANDIDATES = 3
