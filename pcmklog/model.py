@@ -119,6 +119,15 @@ COLUMNS = (
 Columns = dict[str, list[object]]
 
 
+class FrameSecrets(NamedTuple):
+    """The secrets of a frame of text, and its two ends, where one may go on in the neighbouring frame."""
+
+    values: set[str]
+    has_words: bool  # that stand beside secrets
+    head: bytes
+    tail: bytes
+
+
 @dataclass
 class Block:
     """A parsed block of log lines: `columns` as in COLUMNS, the text as a zstd frame, and its `signs`."""
@@ -128,6 +137,7 @@ class Block:
     z: bytes
     columns: Columns
     signs: int
+    secrets: FrameSecrets | None = None
 
 
 class Event(NamedTuple):

@@ -31,7 +31,7 @@ from pcmklog.query.options import Options, list_message_folders, warn_of_unknown
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines
 from pcmklog.report.data.types import Report
-from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags
+from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
@@ -147,7 +147,9 @@ def _fill_store(
 def _read_files(bundle: Bundle, store: Store, catalog: Catalog, options: Options) -> None:
     """Read a bundle; a paste without a cluster log is taken all the same if its lines can be answered."""
     try:
-        read_bundle(bundle, store, catalog, options.get("progress"), options.get("jobs", 0))
+        read_bundle(
+            bundle, store, catalog, options.get("progress"), options.get("jobs", 0), secrets=get_secret_search(store)
+        )
     except NoClusterLogError:
         if not is_worth_answering(store):
             raise

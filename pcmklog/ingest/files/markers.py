@@ -67,6 +67,8 @@ EXACT = (
     | dict.fromkeys(CAPITALS, Marker.SECRET)
 )
 CASELESS = tuple(word.encode() for word in chain(BESIDE_SECRETS, ABOVE_SECRETS))
+SECRET_WORDS = (*CAPITALS, *CASELESS)
+"""The last of all words."""
 REPEATED = range(len(EXACT), len(EXACT) + len(BESIDE_SECRETS) - 1)
 """Numbers of those that tell nothing new in a line that was there before; a private key stands on the next lines."""
 MARKER_BITS = tuple(map(int, (*EXACT.values(), *(Marker.SECRET for _ in CASELESS))))

@@ -8,11 +8,12 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from io import BytesIO
 from itertools import islice
-from typing import IO, cast
+from typing import IO, TYPE_CHECKING, cast
 
 from pcmklog.bundle import LEFT_OUT, Bundle
 from pcmklog.bundle.files import is_archived_cib
 from pcmklog.bundle.limits import LimitNote, format_size
+from pcmklog.database.store import Clock
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
@@ -20,10 +21,13 @@ from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
-from pcmklog.model import STATUS_FORMAT, ConfigResult, Member, Note, PcmklogError, Setting
+from pcmklog.model import STATUS_FORMAT, Block, ConfigResult, Member, Note, PcmklogError, Setting
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
 from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.ingest.scanner.secrets import SecretCollector
 
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log
 LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
@@ -57,26 +61,28 @@ class NoClusterLogError(PcmklogError):
     """The files were read and stored, but none is a log, configuration or status of a cluster."""
 
 
-def read_bundle(
+def read_bundle(  # noqa: PLR0913 - all but three are optional
     bundle: Bundle,
     store: Store,
     catalog: Catalog,
     progress: Progress | None = None,
     jobs: int = 0,
     engine: str = "",
+    *,
+    secrets: SecretCollector | None = None,
 ) -> None:
     """Read a bundle into the store.
 
     `progress` is called with the bytes that were read and the bytes in all; `jobs` is with how many processes large
-    logs are read (0: what the machine has), `engine` is the name of a matcher.  Raises PcmklogError when the bundle
-    holds no line of any cluster daemon.
+    logs are read (0: what the machine has), `engine` is the name of a matcher, and `secrets` searches all text that
+    is stored.  Raises PcmklogError when the bundle holds no line of any cluster daemon.
     """
 
     def tick() -> None:
         if progress is not None:
             progress(bundle.bytes_read, bundle.bytes_total)
 
-    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES)
+    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES, secrets)
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _reduced_gc():
         for member in bundle:
@@ -187,7 +193,7 @@ class _Reader:
             stream = PeekableStream(source.quoted_messages or b"", stream)
         before, late_markers = None, 0
         for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
-            self.store.add_block(self.count, block, before or summary.first, summary.last)
+            self._store_block(block, before or summary.first, summary.last)
             before = summary.last
             late_markers |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
             self.tick()
@@ -204,7 +210,7 @@ class _Reader:
         for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary):
             if summary.bytes > cib.MAX_CIB_BYTES:
                 break
-            self.store.add_block(self.count, block)
+            self._store_block(block)
         self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
 
     def _store_text(self, source: Source, kind: SourceKind, summary: SourceSummary) -> None:
@@ -212,13 +218,18 @@ class _Reader:
         if source.cib is not None and source.cib.xml:
             limit += cib.MAX_CIB_BYTES
         is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
-        for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary):
+        for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary, is_log=is_log):
             if is_log or summary.bytes <= limit:
-                self.store.add_block(self.count, block)
+                self._store_block(block)
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
             self._note_limit(source.path, limit, "were searched for lines of a cluster")
         elif summary.bytes > limit and not is_log and (source.cib is None or source.cib.xml or source.cib.is_part):
             self._note_limit(source.path, limit, "were read, the limit for a file that does not begin as a log")
+
+    def _store_block(self, block: Block, first: Clock = None, last: Clock = None) -> None:
+        self.store.add_block(self.count, block, first, last)
+        if self.scanner.secrets and block.secrets:
+            self.scanner.secrets.add((self.count, block.first_line), block.secrets, block.z)
 
     def _store_settings(self, result: ConfigResult) -> None:
         self.store.add_settings(self.count, result.settings)

@@ -15,7 +15,16 @@ import numpy as np
 
 from pcmklog.ingest.catalog import Catalog, Template, is_plain
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.ingest.files.markers import CASELESS, EXACT, HARMLESS, MARKER_BITS, PIECE_BYTES, REPEATED, SeenLines
+from pcmklog.ingest.files.markers import (
+    CASELESS,
+    EXACT,
+    HARMLESS,
+    MARKER_BITS,
+    PIECE_BYTES,
+    REPEATED,
+    SECRET_WORDS,
+    SeenLines,
+)
 from pcmklog.ingest.recovery import plain_words
 from pcmklog.ingest.recovery.edited import EditedMessageMatcher
 from pcmklog.ingest.scanner.headers import (
@@ -77,17 +86,13 @@ class LineReader:
             tuple[int, int, bytes], RowValues
         ] = {}  # by style, number of candidates, and the line behind its timestamp
 
-    def clean(self, block: bytes) -> tuple[bytes, Hits, Mapping[int, int]]:
-        """Clean a block; return it with the hits of the automaton and its markers."""
+    def clean(self, block: bytes) -> tuple[bytes, Hits, Hits]:
+        """Clean a block; return it with the hits of the automaton in it, and those in the block as it was."""
         hits = self.matcher.find_hits(block)
         literals = hits[0]
         marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
         clean = clean_block(block, marked=marked)
-        return (
-            clean,
-            hits if clean is block or clean == block else self.matcher.find_hits(clean),
-            self.find_markers(block, hits),
-        )
+        return clean, hits if clean is block or clean == block else self.matcher.find_hits(clean), hits
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
@@ -108,13 +113,20 @@ class LineReader:
         numbers = hits[0] - self.signs_from
         ours = numbers >= 0
         for number, end in zip(numbers[ours].tolist(), hits[1][ours].tolist(), strict=True):
-            if block.startswith(HARMLESS, end):
-                continue
             piece, marker = (end - 1) // PIECE_BYTES, MARKER_BITS[number]
             known = found.get(piece, 0)
-            if not known & marker and (number not in REPEATED or self.seen.is_new(block, end)):
+            if known & marker or block.startswith(HARMLESS, end):
+                continue
+            # A short text with the marker is read again for wrapped lines; in a long one it costs less than this test.
+            if len(block) > PIECE_BYTES or number not in REPEATED or self.seen.is_new(block, end):
                 found[piece] = known | marker
         return found
+
+    def select_secret_words(self, hits: Hits) -> Hits:
+        """Return the hits of SECRET_WORDS, by their numbers there."""
+        numbers = hits[0] - (self.signs_from + len(MARKER_BITS) - len(SECRET_WORDS))
+        ours = numbers >= 0
+        return numbers[ours], hits[1][ours]
 
     def read(
         self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False

@@ -99,6 +99,13 @@ def _build_automaton(literals: tuple[bytes, ...]) -> ahocorasick_rs.BytesAhoCora
     return ahocorasick_rs.BytesAhoCorasick(literals) if literals else None
 
 
+def cut_hits(hits: Hits, begin: int, end: int) -> Hits:
+    """Return the hits that end in a part of the block, with offsets from its beginning."""
+    numbers, ends = hits
+    inside = (ends > begin) & (ends <= end)
+    return numbers[inside], ends[inside] - begin
+
+
 def build_matcher(literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = ()) -> Matcher:
     """Return the best engine that is installed; `engine` asks for one by name (`hyperscan`, `ahocorasick`).
 

@@ -31,9 +31,10 @@ from pcmklog.ingest.scanner.cut_records import read_divided
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
+from pcmklog.ingest.scanner.matcher import Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import Block, Columns
+from pcmklog.model import Block, Columns, FrameSecrets
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.cleanup import nul_bytes
@@ -43,6 +44,7 @@ from pcmklog.parsers.transform import Context
 
 if TYPE_CHECKING:
     from pcmklog.ingest.recovery.quoted import QuotedMessageFinder
+    from pcmklog.ingest.scanner.secrets import SecretCollector
 
 NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
 """A line that is no field of a journal record or of a JSON object."""
@@ -52,6 +54,7 @@ FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
 SINGLE_BLOCKS, JOINED_BLOCKS = 12, 3  # behind so many blocks of a source, so many are read as one
+NO_LINES, NO_ROWS = LineClassification(0, 0, [], []), BlockRows()
 MIN_BLOCKS_FOR_WORKERS = 12  # blocks that are read before other processes are worth their start
 
 
@@ -92,6 +95,7 @@ class _Task(NamedTuple):
     raw: bytes
     text: bytes | None
     begun: bool
+    has_events: bool = True
 
 
 class _Part(NamedTuple):
@@ -101,6 +105,7 @@ class _Part(NamedTuple):
     frame: bytes
     markers: int
     last: LineTime | None
+    secrets: FrameSecrets | None
 
 
 class _TaskResult(NamedTuple):
@@ -118,7 +123,15 @@ class Scanner:
     or never: only while this process has one thread.  `size` is that of the bundle, in bytes.
     """
 
-    def __init__(self, catalog: Catalog, engine: str = "", jobs: int = 1, size: int = LARGE_BUNDLE_BYTES) -> None:
+    def __init__(
+        self,
+        catalog: Catalog,
+        engine: str = "",
+        jobs: int = 1,
+        size: int = LARGE_BUNDLE_BYTES,
+        secrets: SecretCollector | None = None,
+    ) -> None:
+        self.secrets = secrets
         # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
         self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
@@ -154,17 +167,19 @@ class Scanner:
         """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
         return _SourceScan(self, summary, layout).blocks(stream)
 
-    def scan_text(self, stream: IO[bytes], summary: SourceSummary) -> Iterator[Block]:
-        """Yield the blocks of a file that is no log: raw text only."""
+    def scan_text(self, stream: IO[bytes], summary: SourceSummary, *, is_log: bool = False) -> Iterator[Block]:
+        """Yield the blocks of a file without events: raw text only.
+
+        The log of another program is shared out among the workers, so `summary.bytes` is ahead of its blocks.
+        """
         digest = sha256()
-        for block in read_blocks(stream, summary):
-            lines, frame = block.count(b"\n"), self.compress(block)
-            digest.update(frame)
-            markers = self.reader.find_markers(block, self.reader.matcher.find_hits(block))
-            yield Block(
-                summary.lines + 1, lines, frame, {}, combine_markers(markers, 0, len(block)) | _mark_reset(block)
-            )
-            summary.lines += lines
+        blocks = enumerate(read_blocks(stream, summary))
+        tasks = (_Task(block, None, begun=number > 0, has_events=False) for number, block in blocks)
+        for result in self.read_tasks(tasks) if is_log else map(self.read_task, tasks):
+            (part,) = result.parts
+            digest.update(part.frame)
+            yield Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets)
+            summary.lines += part.lines
         summary.digest = digest.hexdigest()
 
     def close(self) -> None:
@@ -184,8 +199,10 @@ class Scanner:
 
     def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
-        raw, text, begun = task
-        block, hits, markers = self.reader.clean(raw if text is None else text)
+        raw, text, begun, has_events = task
+        if not has_events:
+            return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS)
+        block, hits, raw_hits = self.reader.clean(raw if text is None else text)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
         starts = np.concatenate(([0], ends[:-1] + 1))
         self.reader.heads.reset_order()
@@ -203,18 +220,31 @@ class Scanner:
         if text is not None:  # what was rewritten may have lost a marker
             others = _join_other_lines(raw, starts == ends, headerless) if begun or len(raw) > BLOCK_BYTES // 2 else b""
             pasted = _find_pasted(join_headerless(0, len(ends)) + others)
-            return _TaskResult(
-                [_Part(len(ends), self.compress(raw), int(ALL_MARKERS) | pasted | reset, found.last)], sorts, found
-            )
+            signs = int(ALL_MARKERS) | pasted | reset
+            part = _Part(len(ends), self.compress(raw), signs, found.last, self._find_secrets(raw, None))
+            return _TaskResult([part], sorts, found)
+        markers, words = self.reader.find_markers(raw, raw_hits), self.reader.select_secret_words(raw_hits)
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
-        parts, view, begin, before = [], memoryview(raw), 0, 0
+        parts, begin, before = [], 0, 0
         for line in (*choose_cuts(stops, markers), len(stops)):
             end = int(stops[line - 1]) + 1
             last = self.reader.heads.find_last_time(block, starts[before:line], ends[before:line])
             part_signs = combine_markers(markers, begin, end) | _find_pasted(join_headerless(before, line))
-            parts.append(_Part(line - before, self.compress(view[begin:end]), part_signs | reset, last))
+            piece = raw[begin:end]
+            secrets = self._find_secrets(piece, None if reset else cut_hits(words, begin, end))
+            parts.append(_Part(line - before, self.compress(piece), part_signs | reset, last, secrets))
             begin, before = end, line
         return _TaskResult(parts, sorts, found)
+
+    def _read_text(self, raw: bytes) -> _Part:
+        hits, reset = self.reader.matcher.find_hits(raw), _mark_reset(raw)
+        markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw))
+        secrets = self._find_secrets(raw, None if reset else self.reader.select_secret_words(hits))
+        return _Part(raw.count(b"\n"), self.compress(raw), markers | reset, None, secrets)
+
+    def _find_secrets(self, raw: bytes, words: Hits | None) -> FrameSecrets | None:
+        """Search a frame as it will be quoted; one with a run of NUL has to come without `words`."""
+        return self.secrets.find(raw if words else nul_bytes.replace_runs(raw), words) if self.secrets else None
 
 
 class _SourceScan:
@@ -247,7 +277,7 @@ class _SourceScan:
                     before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
                 else:
                     summary.last = before or summary.first
-                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers)
+                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets)
                 columns = {}
                 summary.lines += part.lines
         summary.digest = digest.hexdigest()

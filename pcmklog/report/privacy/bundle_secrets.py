@@ -21,21 +21,20 @@ from pcmklog.report.privacy.search import SecretSearch
 from pcmklog.store import Store, once
 
 ONE_LINE_FILES = "select id, path from source where role = 'text' and lines = 1 order by id"
-SMALL = 1 << 20  # bytes of compressed text for which the engine counts that is made faster
 CHUNKS = """
-select place, size from (
-  select place, size, signs | lag(signs, 1, 0) over here | lead(signs, 1, 0) over here as near
+select source, first_line, place, size from (
+  select source, first_line, place, size, signs | lag(signs, 1, 0) over here | lead(signs, 1, 0) over here as near
   from chunk window here as (order by place)
 ) where near & ? <> 0 order by place
 """
 """With those beside them: a name may stand at the end of one, and its secret at the beginning of the next."""
 SHORT_TEXTS = """
-select c.source, list(c.place) as places from chunk c join source s on s.id = c.source
+select c.source, list(c.first_line) as first_lines from chunk c join source s on s.id = c.source
 where c.signs & ? <> 0 and s.role in ('log', 'text') and s.lines <= ? and coalesce(s.parsed, 0) < s.lines
 group by c.source order by c.source
 """
 """Those that may have a secret and wrapped lines."""
-UNSIGNED = "update chunk set signs = signs - ? where signs & ? <> 0 and not list_contains(?::bigint[], place)"
+SET_FLAGS = "update chunk set signs = (signs | $1) - if(place in (select unnest($2::bigint[])), 0, $1)"
 SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
 NUMERIC = re.compile(r"[\d.:/,_+-]+")
 GENERATED = re.compile(r"(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{24,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])\w{8,}", re.ASCII)
@@ -55,30 +54,37 @@ def collect_secrets(store: Store) -> frozenset[str]:
 def clear_unneeded_secret_flags(store: Store) -> None:
     """Clear the secret flag of log blocks that add no new secret, so that a saved database need not scan them."""
     if store.one("select 1 from duckdb_tables() where table_name = 'chunk' and database_name = 'memory'"):
-        secret, places = int(Marker.SECRET), sorted(_known(store)[1])
-        store.execute(UNSIGNED, secret, secret, places)
+        needed = _known(store)[1]
+        places = [chunk.place for chunk in store.table("chunk") if (chunk.source, chunk.first_line) in needed]
+        store.execute(SET_FLAGS, int(Marker.SECRET), places)
 
 
 @once
-def _known(store: Store) -> tuple[frozenset[str], frozenset[int]]:
-    """The secrets, and the places of the blocks in which each was found first."""
+def get_secret_search(_store: Store) -> SecretSearch:
+    """Return the search that belongs to a store, for the scanner to feed; what it finds stays in memory."""
+    return SecretSearch()
+
+
+@once
+def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
+    """The secrets, and source and first line of the chunks in which each was found first."""
     settings = store.rows("select distinct path, value from setting where value is not null")
     secret_paths = {*filter(is_secret, {row.path for row in settings})}
     found = {row.value for row in settings if row.path in secret_paths}
     names = {row.value.lower() for row in settings if row.path not in secret_paths}
     names |= {row.name.lower() for row in store.rows("select distinct coalesce(node, host, '') as name from source")}
     found.update(_read_password_files(store))
-    places: set[int] = set()
-    for blocks, values in _search_text(store):
-        if not values <= found:
-            found |= values
-            places.update(blocks)
+    search = get_secret_search(store)
+    if not search.has_begun:
+        search = _search_flagged_chunks(store)
+    found |= search.values
+    chunks = {*search.chunks}
     for row in store.rows(SHORT_TEXTS, int(Marker.SECRET), MAX_PASTE_LINES):
         if wrapped := {*find_wrapped_secrets(store, row.source)}:
             found |= wrapped
-            places.update(row.places)
+            chunks.update((row.source, line) for line in row.first_lines)
     known = (each for value in found if is_distinctive(value, names) for each in _spellings(value))
-    return frozenset(known), frozenset(places)
+    return frozenset(known), frozenset(chunks)
 
 
 def _read_password_files(store: Store) -> Iterator[str]:
@@ -139,12 +145,12 @@ def _spellings(value: str) -> set[str]:
     return {value, html.escape(value), quote(value, safe=""), value.replace("\\", "\\\\").replace('"', '\\"')}
 
 
-def _search_text(store: Store) -> Iterator[tuple[list[int], set[str]]]:
-    """Yield what each block of text shows as secrets, with the places of the blocks that it takes to see them."""
-    chunks = store.rows(CHUNKS, int(Marker.SECRET))
-    search = SecretSearch(is_small=sum(chunk.size for chunk in chunks) < SMALL)
-    for before, chunk in zip([None, *chunks], chunks, strict=False):
-        text = decompress_frame(store.frames.read(chunk.place, chunk.size))
-        if before and before.place + before.size == chunk.place:
-            yield [before.place, chunk.place], search.find_across(text)
-        yield [chunk.place], search.find(text)
+def _search_flagged_chunks(store: Store) -> SecretSearch:
+    """Search text that was scanned earlier: a saved database has no list of secrets, only flags on their chunks."""
+    search, end = SecretSearch(), 0
+    for chunk in store.rows(CHUNKS, int(Marker.SECRET)):
+        frame = store.frames.read(chunk.place, chunk.size)
+        secrets = search.find(decompress_frame(frame))
+        search.add((chunk.source, chunk.first_line), secrets, frame, follows=chunk.place == end)
+        end = chunk.place + chunk.size
+    return search

@@ -1,12 +1,15 @@
-"""Search the raw text of a bundle for secrets, block by block; only lines with a word that suggests one are read."""
+"""Search the raw text of a bundle for secrets, frame by frame; only lines with a word that suggests one are read."""
 
 from __future__ import annotations
 
 import re
+from functools import cached_property
 
-from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, SeenLines
-from pcmklog.ingest.scanner.matcher import build_matcher
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, SECRET_WORDS, SeenLines
+from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import FrameSecrets
 from pcmklog.report.privacy import multiline
 from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import IN_NAMES, is_random
@@ -16,7 +19,7 @@ TELLS = re.compile(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")
 LOWER, UPPER = re.compile(rb"\s*<?\w*value[>:]|[^\n]*\bsent:", re.IGNORECASE), re.compile(rb"[+-]?[ \t\r]*\n")
 BEFORE_VALUE = compile_lazily(r"value[>:]|sent:|:[ \t]*[|>][+-]?[ \t\r]*\n")
 """Part of each match of `multiline.BELOW`, and found in a fraction of its time."""
-FIRST_ABOVE = len(CAPITALS) + len(CASELESS) - len(ABOVE_SECRETS)  # number of the first of those words
+FIRST_ABOVE = len(SECRET_WORDS) - len(ABOVE_SECRETS)  # number of the first of those words
 IN_QUERY = compile_lazily(
     rb"(?i)[?&](?:(\w{0,20}(?:token|password|secret)|sig)|%s)=([\w-]{8,})(?=[&\s\"])" % PARAMETER.encode()
 )
@@ -25,43 +28,78 @@ MANY_HITS = 200  # in a block, from which on that pays
 AROUND = 1000  # bytes before and behind a name in which its value is sought
 LONGEST_LINE = 1 << 16
 BLOCK_MARKS = (b'"tokens"', b"PRIVATE KEY", b"SECRET KEY", b"Private-Lines: ")
+IN_BLOCK_MARKS = frozenset(
+    map(SECRET_WORDS.index, (b'"tokens"', b"private key-", b"key block-", b"secret", b"private-lines: "))
+)
+"""Numbers of the words of which one is at the beginning of each key and each list of tokens."""
+SMALL_BYTES = 1 << 23  # of text, for which the engine counts that is made faster
 
 
 class SecretSearch:
-    """Searches the raw text of a bundle for secrets, one block after the other."""
+    """Searches the frames of a bundle: `find` in any process, then `add` in one, in the order of the text.
 
-    def __init__(self, *, is_small: bool) -> None:
-        self._finder = build_matcher(CAPITALS, "ahocorasick" if is_small else "", CASELESS)
+    `values` are the secrets, and `chunks` the frames, by source and first line, that it takes to find them all again.
+    """
+
+    def __init__(self) -> None:
+        self.values: set[str] = set()
+        self.chunks: set[tuple[int, int]] = set()
         self._seen = SeenLines()
-        self._tail = b""  # what the next block may continue
+        self._before: tuple[tuple[int, int], FrameSecrets] | None = None
+        self._matched_bytes = 0
 
-    def find(self, text: bytes) -> set[str]:
-        """Return the secrets of a block."""
-        found: set[str] = set()
-        self._tail = text[-AROUND:]
-        if any(mark in text for mark in BLOCK_MARKS):
+    @property
+    def has_begun(self) -> bool:
+        """Whether a frame was added."""
+        return self._before is not None
+
+    def find(self, text: bytes, hits: Hits | None = None) -> FrameSecrets:
+        """Search the text of a frame; `hits` are those of SECRET_WORDS in it, if they are known."""
+        numbers, ends = hits = hits or self._find_words(text)
+        head, tail = text[: text.find(b"\n", AROUND) + 1 or AROUND], text[-AROUND:]
+        if all(text.startswith(HARMLESS, end) for end in ends.tolist()):
+            return FrameSecrets(set(), has_words=False, head=head, tail=tail)
+        found = self._find_in_lines(text, hits)
+        if not IN_BLOCK_MARKS.isdisjoint(numbers.tolist()) and any(mark in text for mark in BLOCK_MARKS):
             decoded = _decode(text)
             found.update(multiline.find_key_material(decoded))
             if (begin := multiline.find_unterminated_key(decoded)) is not None:
-                self._tail = decoded[min(begin, max(len(decoded) - AROUND, 0)) :].encode()
-        return found | self._find_in_lines(text)
+                tail = decoded[min(begin, max(len(decoded) - AROUND, 0)) :].encode()
+        return FrameSecrets(found, has_words=True, head=head, tail=tail)
 
-    def find_across(self, text: bytes) -> set[str]:
-        """Return the secrets that begin at the end of the last block and go on in this one."""
-        seam = self._tail + text[: text.find(b"\n", AROUND) + 1 or AROUND]
-        found = set(multiline.find_continued_secrets(*_read_pair(seam, len(self._tail) - 1))) if self._tail else set()
-        found.update(_find_below(_decode(seam[-3 * AROUND :])))
-        if b"-----BEGIN" in self._tail:
-            found.update(multiline.find_key_material(_decode(self._tail + text[: multiline.MAX_KEY_CHARACTERS])))
-        return found
+    def add(self, chunk: tuple[int, int], secrets: FrameSecrets, frame: bytes, *, follows: bool = True) -> None:
+        """Take over the secrets of a frame and, if it `follows` the last one, those that begin there."""
+        if self._before and follows:
+            last_chunk, last = self._before
+            if last.has_words or secrets.has_words:
+                self._keep(_find_across(last.tail, secrets.head, frame), last_chunk, chunk)
+        self._keep(secrets.values, chunk)
+        self._before = chunk, secrets
 
-    def _find_in_lines(self, text: bytes) -> set[str]:
+    def _keep(self, values: set[str], *chunks: tuple[int, int]) -> None:
+        if not values <= self.values:
+            self.values |= values
+            self.chunks.update(chunks)
+
+    def _find_words(self, text: bytes) -> Hits:
+        self._matched_bytes += len(text)
+        return (self._small_finder if self._matched_bytes < SMALL_BYTES else self._fast_finder).find_hits(text)
+
+    @cached_property
+    def _small_finder(self) -> Matcher:
+        return build_matcher(CAPITALS, "ahocorasick", CASELESS)
+
+    @cached_property
+    def _fast_finder(self) -> Matcher:
+        return build_matcher(CAPITALS, "", CASELESS)
+
+    def _find_in_lines(self, text: bytes, hits: Hits) -> set[str]:
         found: set[str] = set()
-        numbers, ends = self._finder.find_hits(text)
+        numbers, ends = hits
         if len(ends) > MANY_HITS and (parameters := IN_QUERY.findall(text)):
             found.update(value.decode() for name, value in parameters if name or is_random(value.decode()))
             text = IN_QUERY.sub(b"?", text)
-            numbers, ends = self._finder.find_hits(text)
+            numbers, ends = self._find_words(text)
         for end in ends[numbers >= FIRST_ABOVE].tolist():
             if text[end - 1 : end] == b"\n":
                 found |= multiline.find_continued_secrets(*_read_pair(text, end - 1))
@@ -81,6 +119,17 @@ class SecretSearch:
             if text.endswith((b"\\\n", b"\\\r\n"), 0, begin):
                 found |= multiline.find_continued_secrets(_read_command(text, begin), line)
         return found
+
+
+def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:
+    """Return the secrets that begin in the tail of a frame and go on in the next one, which begins with `head`."""
+    seam = tail + head
+    found = set(multiline.find_continued_secrets(*_read_pair(seam, len(tail) - 1))) if tail else set()
+    found.update(_find_below(_decode(seam[-3 * AROUND :])))
+    if b"-----BEGIN" in tail:
+        rest = decompress_frame(frame)[: multiline.MAX_KEY_CHARACTERS]
+        found.update(multiline.find_key_material(_decode(tail + rest)))
+    return found
 
 
 def _find_below(text: str) -> list[str]:

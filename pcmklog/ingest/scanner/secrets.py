@@ -1,0 +1,19 @@
+"""What the scanner needs of a search for secrets; `report/privacy/search.py` knows what a secret is."""
+
+from __future__ import annotations
+
+from typing import Protocol
+
+from pcmklog.ingest.scanner.matcher import Hits
+from pcmklog.model import FrameSecrets
+
+
+class SecretCollector(Protocol):
+    """Searches each frame in the process that scans it, and gathers the results in the one that stores them."""
+
+    def find(self, text: bytes, hits: Hits | None = None) -> FrameSecrets:
+        """Search the text of a frame; `hits` are those of `markers.SECRET_WORDS` in it, if they are known."""
+        ...
+
+    def add(self, chunk: tuple[int, int], secrets: FrameSecrets, frame: bytes) -> None:
+        """Take over what was found in the next frame; `chunk` is its source and first line."""

@@ -1,0 +1,67 @@
+"""The processes that scan a bundle find its secrets, and a saved database finds them again by its flags."""
+
+import pytest
+
+from pcmklog.bundle import open_bundle
+from pcmklog.database.rawtext import FrameSpool
+from pcmklog.ingest.files import blocks
+from pcmklog.ingest.files.markers import Marker
+from pcmklog.ingest.files.read import read_bundle
+from pcmklog.ingest.scanner import scan
+from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, collect_secrets, get_secret_search
+from pcmklog.store import Store
+from tests.support.reading import catalog
+
+HEADER = "Nov  2 10:15:01 node1 backup[7]: "
+EVENT = "Nov  2 10:15:01 node1 pacemakerd[51]:  notice: Forked child 7 for process cib\n"
+FILLER = f"{HEADER}copied {'a file, ' * 20}\n" * 3000
+KEY = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj"
+PLACES = {
+    "Xq7-plain-9z": f"{HEADER}login with password=Xq7-plain-9z\n",
+    "Xq7-escaped-9z": f"{HEADER}first#011second password=Xq7-escaped-9z\n",
+    "Xq7-reset-9z": f"{HEADER}cut{chr(0) * 40}{HEADER}password=Xq7-reset-9z\n",
+    KEY: f"{HEADER}-----BEGIN PRIVATE KEY-----\n{HEADER}{KEY}\n{HEADER}-----END PRIVATE KEY-----\n",
+}
+
+
+def read(folder, text, jobs=1):
+    (folder / "messages").write_text(text)
+    store = Store()
+    read_bundle(open_bundle([folder]), store, catalog(), jobs=jobs, secrets=get_secret_search(store))
+    return store
+
+
+def find_again(store):
+    """Return the secrets as a saved database does, which has only the text and the flags."""
+    clear_unneeded_secret_flags(store)
+    store.cached_results.clear()
+    return collect_secrets(store)
+
+
+@pytest.mark.parametrize("jobs", [1, 2])
+def test_secrets_are_known_without_reading_the_text_again(tmp_path, monkeypatch, jobs):
+    monkeypatch.setattr(scan, "MIN_BLOCKS_FOR_WORKERS", 0)
+    monkeypatch.setattr(scan, "count_threads", lambda: 1)
+    store = read(tmp_path, EVENT + "".join(2 * FILLER + line for line in [*PLACES.values()] * 2), jobs)
+    store.use(FrameSpool())
+    assert collect_secrets(store) == {*PLACES}
+    store.use(None)
+    assert find_again(store) == {*PLACES}
+    assert len(store.rows("from chunk where signs & ? <> 0", int(Marker.SECRET))) == len(PLACES)
+
+
+@pytest.mark.parametrize(
+    ("upper", "lower", "secret"),
+    [
+        ("mysql --password \\", "  Xq7-below-9z", "Xq7-below-9z"),
+        ("-----BEGIN PRIVATE KEY-----", KEY, KEY),
+        ("-----BEGIN PGP PRIVATE KEY BLOCK-----", KEY, KEY),
+        ("-----BEGIN SECRET KEY-----", KEY, KEY),
+    ],
+)
+def test_a_secret_may_begin_in_the_block_before(tmp_path, monkeypatch, upper, lower, secret):
+    first = f"{EVENT}{FILLER}{HEADER}{upper}\n"
+    monkeypatch.setattr(blocks, "BLOCK_BYTES", len(first))
+    store = read(tmp_path, f"{first}{HEADER}{lower}\n{FILLER}")
+    assert secret in collect_secrets(store)
+    assert secret in find_again(store)
