@@ -18,7 +18,7 @@ import tempfile
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
-from itertools import chain, product
+from itertools import chain, cycle, product
 from pathlib import Path
 from time import process_time
 from types import FrameType
@@ -30,6 +30,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import write_reports
 
 SAMPLE = Path(__file__).parent.parent / "sample_logs" / "bundles" / "corosync3-killed-and-fenced.tar.gz"
+SOSREPORT = SAMPLE.parent.parent / "lab" / "r1_04_still_standby" / "sosreport-pollux-2026-12-26-vmkiqfs.tar.xz"
 YEAR = 2026
 APART = timedelta(minutes=10)  # from one telling of the story to the next
 STAMP = re.compile(r"^(\w{3} [ \d]\d \d\d:\d\d:\d\d)")
@@ -52,15 +53,22 @@ BUSY = (
     "crmd[71]: notice: Result of stop operation for job{job} on {node}: ok",
     "crmd[71]: notice: State transition S_TRANSITION_ENGINE -> S_IDLE",
 )
+SMALL_FILES = {
+    "sys/devices/virtual/block/dm-{folder}/queue/limit{n}": "{n}\n",
+    "proc/{folder}/task/{n}/status": "Name:\tworker{n}\nState:\tS (sleeping)\nPid:\t{n}\nVmRSS:\t  {n} kB\n",
+    "etc/shop{folder}/part{n}.conf": "# Settings of part {n}\n[main]\nenabled = 1\nspool = /var/spool/part{n}\n",
+    "usr/lib/systemd/system/part{n}.service": "[Unit]\nDescription=Part {n}\n\n[Service]\nExecStart=/usr/bin/part {n}\n",
+    "sos_commands/block/udevadm_info_.dev.dm-{n}": "P: /devices/virtual/block/dm-{n}\nN: dm-{n}\nE: MINOR={n}\n",
+}
 Texts = dict[Path, list[str]]
 Tree = Mapping[Path, Iterable[str]]
 
 
-def story() -> Texts:
-    """The text files of a sample."""
-    with tarfile.open(SAMPLE) as archive:
+def story(sample: Path = SAMPLE) -> Texts:
+    """The files of a sample."""
+    with tarfile.open(sample) as archive:
         files = {Path(member.name): archive.extractfile(member) for member in archive if member.isfile()}
-        return {path: file.read().decode().splitlines(keepends=True) for path, file in files.items() if file}
+        return {path: file.read().decode(errors="surrogateescape").splitlines(keepends=True) for path, file in files.items() if file}
 
 
 def later(line: str, times: int) -> str:
@@ -109,15 +117,26 @@ def nodes(size: int) -> Texts:
     return found
 
 
+def add_small_files(count: int) -> Texts:
+    """A sosreport with so many small files more, all different."""
+    found = story(SOSREPORT)
+    root = next(iter(found)).parts[0]
+    for n, (path, text) in zip(range(count), cycle(SMALL_FILES.items())):
+        found[Path(root, path.format(n=n, folder=n // 100))] = [text.format(n=n)]
+    return found
+
+
 SETS: dict[str, tuple[int, Callable[[int], Tree]]] = {
     "incidents": (10, incidents),
     "month": (50, make_month),
     "lines": (100, lambda size: added(size, CHATTER)),
     "unexplained": (5, lambda size: added(size, UNKNOWN)),
     "events": (20, lambda size: added(size, *(f"{{at}} {{node}} {line}\n" for line in BUSY))),
-    "nodes": (7, nodes),
+    "nodes": (8, lambda size: incidents(6, nodes(size - 3))),
     "cluster": (8, lambda size: incidents(20, nodes(size - 3))),
+    "files": (1, add_small_files),
 }
+TIMES = {"files": 30_000}  # where the larger one is not four times the smaller
 
 
 class Cost(NamedTuple):
@@ -161,7 +180,7 @@ def measured(tree: Tree) -> Cost:
         bundle = Path(folder) / "bundle"
         for path, lines in tree.items():
             (bundle / path).parent.mkdir(parents=True, exist_ok=True)
-            with (bundle / path).open("w", encoding="utf-8") as file:
+            with (bundle / path).open("w", encoding="utf-8", errors="surrogateescape") as file:
                 file.writelines(lines)
         done = subprocess.run(
             [PYTHON, "-m", "benchmarks.growth", "--profile", str(bundle), folder], stdout=subprocess.PIPE, check=True
@@ -180,8 +199,8 @@ def outgrown(small: Cost, large: Cost, times: int) -> Iterator[tuple[str, float,
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("what", nargs="*", help=f"any of {', '.join(SETS)}; all when none is named")
-    arguments.add_argument("--size", type=int, help="of the smaller one: tellings, faults, thousand lines, or nodes")
-    arguments.add_argument("--times", type=int, default=4)
+    arguments.add_argument("--size", type=int, help="of the smaller one: tellings, faults, thousand lines, nodes, files")
+    arguments.add_argument("--times", type=int)
     arguments.add_argument("--profile", nargs=2, type=Path, help=argparse.SUPPRESS)
     wanted = arguments.parse_args()
     if wanted.profile:
@@ -189,15 +208,15 @@ def main() -> None:
         return
     for what in wanted.what or SETS:
         size, make = SETS[what]
-        size = wanted.size or size
-        small, large = measured(make(size)), measured(make(size * wanted.times))
+        size, times = wanted.size or size, wanted.times or TIMES.get(what, 4)
+        small, large = measured(make(size)), measured(make(size * times))
         print(
-            f"{what}: {size} -> {size * wanted.times}: {small.cpu:.1f} -> {large.cpu:.1f} CPU-s "
+            f"{what}: {size} -> {size * times}: {small.cpu:.1f} -> {large.cpu:.1f} CPU-s "
             f"(x {large.cpu / small.cpu:.1f}), {small.mb:.0f} -> {large.mb:.0f} MB, "
             f"{small.incidents} -> {large.incidents} incidents",
             flush=True,
         )
-        for name, before, cost in outgrown(small, large, wanted.times):
+        for name, before, cost in outgrown(small, large, times):
             print(f"  {cost:8.2f} CPU-s, x {cost / before:5.1f}  {name}", flush=True)
 
 
