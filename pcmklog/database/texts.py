@@ -11,7 +11,7 @@ import numpy as np
 from pcmklog.database.rawtext import FrameSource, decompress_frame
 from pcmklog.words import WESTERN
 
-CHUNKS_READ = 24  # megabytes of raw text at hand while reports are written
+MAX_KEPT_BYTES = 24 << 20  # of raw text at hand while reports are written
 
 
 class LineReader:
@@ -19,6 +19,7 @@ class LineReader:
 
     def __init__(self, chunks: Iterable[Any]) -> None:
         self._read: dict[int, tuple[bytes, np.ndarray]] = {}
+        self._kept_bytes = 0
         self._index: dict[int, tuple[list[Any], list[int]]] = {}  # the chunks of each source, and their first lines
         for chunk in sorted(chunks, key=lambda chunk: chunk.first_line):
             own, begins = self._index.setdefault(chunk.source, ([], []))
@@ -40,8 +41,9 @@ class LineReader:
     def _chunk(self, frames: FrameSource, chunk: Any) -> tuple[bytes, np.ndarray]:
         """The text of a chunk, and where its lines end: to cut all of them apart takes longer than to unpack them."""
         if chunk.place not in self._read:
-            if len(self._read) >= CHUNKS_READ:
-                self._read.pop(next(iter(self._read)))
+            while self._kept_bytes >= MAX_KEPT_BYTES:
+                self._kept_bytes -= len(self._read.pop(next(iter(self._read)))[0])
             text = decompress_frame(frames.read(chunk.place, chunk.size))
+            self._kept_bytes += len(text)
             self._read[chunk.place] = text, np.flatnonzero(np.frombuffer(text, np.uint8) == ord("\n"))
         return self._read[chunk.place]

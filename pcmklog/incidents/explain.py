@@ -20,6 +20,7 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.store import Store
 
+FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
 DIAGNOSIS_BUDGET_BYTES = 4e9
 """The first incidents are diagnosed, as many as this divided by the size of the bundle: each one reads its logs."""
@@ -63,7 +64,7 @@ def _explain_cluster(
     by_id = {finding.id: finding for finding in findings if not finding.is_only_quoted}
     if not (own := [incident for incident in incidents if incident.root in by_id]):
         return
-    read_line = _make_line_reader(store, by_id.values() if len(own) > MIN_DIAGNOSED and not only else ())
+    read_line = _make_line_reader(store, by_id.values() if len(by_id) > FEW_FINDINGS and not only else ())
     states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
     for state in find_end_states(store, own, by_id):
         for name in state.incidents:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from math import inf
 from typing import NamedTuple
 
@@ -12,11 +12,9 @@ from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Row, Store, once
 
 REJECTED = """
-select id, ts, node from event
-where kind in ('knet.packet_rejected', 'totem.packet_rejected') and regexp_replace(fields->>'address', ':\\d+$', '') = ?
-order by ts, id
+select id, ts, node, regexp_replace(fields->>'address', ':\\d+$', '') as address from event
+where kind in ('knet.packet_rejected', 'totem.packet_rejected') order by ts, id
 """
-ADDRESSES = "select unnest(addresses) as address from node where name = ?"
 
 
 class SharedId(NamedTuple):
@@ -49,7 +47,13 @@ def _pair(store: Store, first: Row, second: Row) -> SharedId:
 
 
 def _rejected(store: Store, row: Row) -> tuple[Row, ...]:
-    return tuple(event for own in store.rows(ADDRESSES, row.node) for event in store.rows(REJECTED, own.address))
+    addresses = (address for node in store.table("node") if node.name == row.node for address in node.addresses or ())
+    return tuple(event for address in addresses for event in _group_rejections(store).get(address, ()))
+
+
+@once
+def _group_rejections(store: Store) -> Mapping[str, list[Row]]:
+    return group_rows(store.rows(REJECTED), "address")
 
 
 def _ran(store: Store) -> Iterator[Row]:

@@ -26,6 +26,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import compress
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -140,11 +141,11 @@ order by m.ended
 
 # a side without quorum misses the others: it may not fence, and it is the one to be fenced
 UNHEEDED = "select node, observer, ts from departure where heeded = false"
-MET = """
-select 1 from event
-where node = ? and fields->>'node' = ? and ts < ?
+FIRST_MET = """
+select node, fields->>'node' as peer, min(ts) as ts from event
+where ts is not null
   and kind in ('node.state', 'node.status', 'node.peer_joined', 'plugin.member', 'join.updated', 'cpg.member')
-limit 1
+group by all
 """
 
 # Heartbeat takes over the resources of a dead peer all the same
@@ -285,8 +286,14 @@ def _needs(store: Store) -> Iterator[FencingNeed]:
     for loss in compress(lost, judge_losses(store, [(loss.observer, loss.ts) for loss in lost])):
         if any((loss.peer, loss.observer, round(loss.ts) + near) in unheeded for near in (-1, 0, 1)):
             continue
-        if loss.back > loss.ts and store.one(MET, loss.observer, loss.peer, loss.ts):
+        if loss.back > loss.ts and _map_first_meetings(store).get((loss.observer, loss.peer), inf) < loss.ts:
             yield FencingNeed(loss.ts, loss.peer, "dropped out of the cluster", loss.events)
+
+
+@once
+def _map_first_meetings(store: Store) -> dict[tuple[str, str], float]:
+    """Return when each node first logged the state of each peer."""
+    return {(row.node, row.peer): row.ts for row in store.rows(FIRST_MET)}
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -22,22 +22,19 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import islice
+from operator import attrgetter
 
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.membership.member_losses import find_partitions
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing
 
 Reign = tuple[Event, float, list[int]]
 HELD = 5.0  # seconds two may hold it while one gives way
-RING = """
-select arg_max(fields->>'ring', id) as ring from event
-where kind in ('totem.membership_formed', 'plugin.membership_stable')
-  and fields->>'ring' is not null and node = ? and ts <= ?
-"""
 # The last one bounds all: the end of the log.  A controller that takes over as Corosync starts is of the new life.
 ENDS = """
 select node, coalesce(ended, last) as ts, false as anew from life
@@ -120,5 +117,13 @@ def _end(ends: list[Row], taken: Event) -> float:
 
 def _one_ring(store: Store, nodes: list[str], ts: float) -> bool:
     """Whether both had last formed the same ring."""
-    rings = {row.ring for node in nodes for row in store.rows(RING, node, ts)}
+    formed = ([event for event in _group_rings(store).get(node, ()) if event.ts <= ts] for node in nodes)
+    rings = {max(events, key=attrgetter("id")).fields["ring"] if events else None for events in formed}
     return len(rings) == 1 and None not in rings
+
+
+@once
+def _group_rings(store: Store) -> Mapping[str, list[Row]]:
+    """Return by node the dated events that name the ring which it formed."""
+    events = store.events("totem.membership_formed", "plugin.membership_stable")
+    return group_rows((event for event in events if event.ts is not None and event.fields.get("ring")), "node")
