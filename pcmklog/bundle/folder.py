@@ -28,19 +28,20 @@ def read_folder(root: Path, count: Count, unreadable: Unreadable) -> Iterator[En
 
     for at, below, names in os.walk(real, onerror=failed):
         below.sort()
-        linked = [name for name in below if Path(at, name).is_symlink()]
+        folder = Path(at)
+        prefix = "".join(f"{part}/" for part in folder.parts[len(real.parts) :])
+        linked = [name for name in below if (folder / name).is_symlink()]
         whole = group_split_archives(names, partial(_head, at))
         parts = {part: stem for stem, found in whole.items() for part in found}
         for name in sorted(names + linked):
-            path = Path(at, name)
             stem = parts.get(name, "")
             try:
                 if not stem:
-                    yield make_entry(real, path, count)
+                    yield _inspect(real, folder / name, prefix + name, count)
                 elif name == whole[stem][0]:
-                    yield _joined(real, Path(at, stem), [Path(at, part) for part in whole[stem]], count)
+                    yield _joined(real, folder / stem, [folder / part for part in whole[stem]], count)
             except OSError as error:
-                unreadable(path.relative_to(real).as_posix(), error)
+                unreadable(prefix + name, error)
 
 
 def measure_folder(root: Path, most: int) -> int:
@@ -58,7 +59,10 @@ def measure_folder(root: Path, most: int) -> int:
 
 def make_entry(root: Path, path: Path, count: Count) -> Entry:
     """Build the entry for a path below `root`; raise OSError if it cannot be inspected."""
-    name = path.relative_to(root).as_posix()
+    return _inspect(root, path, path.relative_to(root).as_posix(), count)
+
+
+def _inspect(root: Path, path: Path, name: str, count: Count) -> Entry:
     info = path.lstat()
     if stat.S_ISREG(info.st_mode):
         return Entry(name, "file", partial(_open, path, count), info.st_size, info.st_mtime)

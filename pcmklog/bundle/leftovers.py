@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 
 ADDED = re.compile(
-    r"(?:^|[/\\])(?:__MACOSX(?:[/\\].*)?|\._[^/\\]*|\.DS_Store|\.(?:Spotlight-V100|Trashes|fseventsd)(?:[/\\].*)?"
+    r"[/\\](?:__MACOSX(?:[/\\].*)?|\._[^/\\]*|\.DS_Store|\.(?:Spotlight-V100|Trashes|fseventsd)(?:[/\\].*)?"
     r"|Thumbs\.db|ehthumbs\.db|desktop\.ini|\$RECYCLE\.BIN(?:[/\\].*)?|System Volume Information(?:[/\\].*)?)$",
     re.IGNORECASE,
 )
@@ -20,7 +20,7 @@ def is_os_metadata(name: str) -> bool:
     >>> is_os_metadata("case/._corosync.conf"), is_os_metadata("__MACOSX/a/b"), is_os_metadata("case/corosync.conf")
     (True, True, False)
     """
-    return ADDED.search(name) is not None
+    return ADDED.search(f"/{name}") is not None
 
 
 def has_backslashes(names: Iterable[str]) -> bool:

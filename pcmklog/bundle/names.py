@@ -19,7 +19,7 @@ def escape_unprintable(text: str) -> str:
     >>> escape_unprintable("mess\nages\udcff")
     'mess\\x0aages\\xff'
     """
-    return UNSAFE.sub(_escape, text)
+    return text if text.isprintable() else UNSAFE.sub(_escape, text)
 
 
 def _escape(found: re.Match[str]) -> str:
@@ -41,7 +41,7 @@ def sanitize_name(name: str) -> str:
 
 def was_renamed(name: str) -> bool:
     """Return whether `sanitize_name` changes more in a name than redundant parts such as `./`."""
-    return name.startswith("/") or ".." in name.split("/") or len(name) > LONGEST or bool(UNSAFE.search(name))
+    return name.startswith("/") or ".." in name.split("/") or len(name) > LONGEST or escape_unprintable(name) != name
 
 
 def resolve_symlink(path: str, target: str) -> str | None:

@@ -14,6 +14,7 @@ from typing import IO, NamedTuple
 from pcmklog.bundle import decode, kinds, names
 from pcmklog.bundle.containers import office
 from pcmklog.bundle.containers.foreign import (
+    KINDS,
     LibarchiveFormat,
     detect_libarchive_format,
     explain_missing_libarchive,
@@ -44,6 +45,7 @@ from pcmklog.bundle.text import is_text
 from pcmklog.model import Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16
+SHORT_BYTES = 1 << 14  # a shorter text needs no stream; a sosreport has tens of thousands
 SPOOLED_IN_MEMORY = 16 << 20
 MAX_MAIL_BYTES = 256 << 20
 MANY_ZEROS = 512
@@ -51,6 +53,11 @@ ZEROS = "It begins with {} zeros, as after a crash, or when it was truncated whi
 # Corosync, and libxml2 without a declaration, read UTF-8 only.
 CONFIGURATION = re.compile(r"(?:^|[/!_.-])(?:corosync|openais)\.conf$")
 ENCODED = "It is saved as {}, which Corosync cannot read: on the node this file has to be plain UTF-8."
+ASCII_TEXT = b"\t\n" + bytes(range(32, 127))
+MAGIC_STARTS = (
+    *(start for codec in decode.CODECS for start in codec.starts),
+    *(start for kind in KINDS for start in kind.starts),
+)
 # As for links of links in Linux, path_resolution(7).
 LONGEST_CHAIN = 40
 
@@ -66,6 +73,12 @@ class FileLocation(NamedTuple):
     path: str
     given: bool = False
     first_line: int = 1
+
+
+def _is_bare_text(content: bytes) -> bool:
+    """Return whether a file is ASCII lines in which there is nothing to unpack or to convert."""
+    is_packed = content.startswith(MAGIC_STARTS) or is_zip(content) or explain_unreadable_document(content)
+    return not (is_packed or content.translate(None, ASCII_TEXT) or is_mail(content) or has_sections(content))
 
 
 class BundleReader:
@@ -115,8 +128,8 @@ class BundleReader:
             self._bundle.notes.append(Note("", self._bundle.name, "Further notes were left out (limit `notes`)."))
 
     def mark(self, path: str) -> None:
-        """Looks whether a name tells which tool made the bundle."""
-        if not (found := kinds.find_tool_markers(path)) <= self._marks:
+        """Looks whether a name tells which tool made the bundle; a sosreport stays one, whatever it holds."""
+        if self._bundle.kind != "sosreport" and not (found := kinds.find_tool_markers(path)) <= self._marks:
             self._marks |= found
             self._bundle.kind = kinds.detect_bundle_kind(self._marks)
 
@@ -274,12 +287,16 @@ class BundleReader:
         return copy
 
     def _plain(self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None) -> Iterator[Member]:
-        path = names.make_unique(place.path, self._paths)
-        if path != place.path:
-            self.note("", path, f"There are several files named {place.path}; this one was renamed.")
-        self.mark(path)
         with io.BufferedReader(stream, HEAD) as buffered:
-            yield Member(path, size, mtime, buffered, place.first_line, stream.file)
+            yield Member(self._register_path(place.path), size, mtime, buffered, place.first_line, stream.file)
+
+    def _register_path(self, wanted: str) -> str:
+        """Return the path of a new member, which no other has."""
+        path = names.make_unique(wanted, self._paths)
+        if path != wanted:
+            self.note("", path, f"There are several files named {wanted}; this one was renamed.")
+        self.mark(path)
+        return path
 
     def _readable(self, stream: Stream, head: bytes, place: FileLocation, zeros: int) -> bool:
         """Whether a file that the user named can be a log."""
@@ -334,7 +351,7 @@ class BundleReader:
         path = self._named(entry, place)
         try:
             stream = entry.open()
-            if not stream.head(1) and stream.failure:
+            if not (head := stream.head(SHORT_BYTES)) and stream.failure:
                 raise stream.failure
         except BrokenError as error:
             self._damaged(path, error)
@@ -343,7 +360,10 @@ class BundleReader:
             self._unreadable(path, error)
             return
         with stream:
-            yield from self._open(stream, FileLocation(path, f"{path}!", path), entry.size, entry.mtime, layer)
+            if len(head) < SHORT_BYTES and _is_bare_text(head):
+                yield Member(self._register_path(path), entry.size, entry.mtime, io.BytesIO(head))
+            else:
+                yield from self._open(stream, FileLocation(path, f"{path}!", path), entry.size, entry.mtime, layer)
         self._ended(stream, path)
         if entry.target:
             self._bundle.links[path] = place.prefix + names.sanitize_name(entry.target)

@@ -12,6 +12,8 @@ from pcmklog.parsers import logs
 from pcmklog.parsers.plugins import load_plugins
 from pcmklog.parsers.sampling import ANY_TIME, has_cluster_hint
 
+INI_SECTION = re.compile(rb"\n\[[A-Za-z][a-z]{1,5}\](?=\r?\n)")  # resembles a subsystem of Corosync
+
 
 class Format(Protocol):
     """The interface of a log header format; the package `logs` documents the attributes."""
@@ -35,15 +37,19 @@ def may_have_records(text: bytes) -> bool:
 
     >>> may_have_records(b"Nov 22 07:00:00 erpdb2 sshd: x\n"), may_have_records(b"MemTotal: 16331208 kB\n")
     (True, False)
+    >>> may_have_records(b"[TOTEM ] A processor failed\n"), may_have_records(b"[Unit]\nDescription=Shop\n")
+    (True, False)
     """
-    return (
-        bool(ANY_TIME.search(text))
-        or has_cluster_hint(text)
-        or any(one.search(text) for one in _compile_untimed_headers())
+    if ANY_TIME.search(text):
+        return True
+    lines = b"\n" + text
+    return has_cluster_hint(INI_SECTION.sub(b"", lines)) or any(
+        header.search(lines) for header in _compile_untimed_headers()
     )
 
 
 @cache
 def _compile_untimed_headers() -> tuple[re.Pattern[bytes], ...]:
+    """Compile each behind a line feed, which is found far more quickly than `^`."""
     headers = (form.HEADER.pattern for form in formats() if form.STAMP == "none")
-    return tuple(re.compile(b"^(?:%s)" % header, re.MULTILINE) for header in headers)
+    return tuple(re.compile(b"\n(?:%s)" % header, re.MULTILINE) for header in headers)

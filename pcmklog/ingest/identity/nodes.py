@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
+from functools import cache
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
@@ -175,19 +176,20 @@ def attribute_sources(store: Store) -> None:
     members = group_rows((row for row in count_events_by_host(store) if row.member), "source")
     counted = unknown | {source: _count_hosts(rows) for source, rows in members.items()}
     busiest = {source: found.most_common(1)[0][0] for source, found in counted.items()}
-    sources = [s._replace(host=busiest.get(s.id) or s.host or ran.get(s.id)) for s in sources]
+    sources = [s._replace(host=host) if (host := busiest.get(s.id) or s.host or ran.get(s.id)) else s for s in sources]
     names = _collect_names(
         store, sources, [*(row.host for row in asked), *(host for found in unknown.values() for host in found)]
     )
     store.execute("create table node_alias (host varchar, node varchar)")
     store.insert("node_alias", {"host": [*names.alias], "node": [*names.alias.values()]})
-    owners: dict[int, str | None] = {s.id: _find_owner(s, names) for s in sources}
-    if hidden := masked_hosts.name_masked_nodes(store, [s for s in sources if not _find_folder_node(s, names)]):
+    by_folder = _attribute_by_folders(sources, names)
+    owners: dict[int, str | None] = {s.id: by_folder.get(s.id) or _find_owner(s, names) for s in sources}
+    if hidden := masked_hosts.name_masked_nodes(store, [s for s in sources if s.id not in by_folder]):
         owners |= hidden
         hosts = {s.host for s in sources if s.id in hidden}
         store.execute("delete from node_alias where node in (select unnest(?::varchar[]))", [*hosts])
     owners |= _name_unnamed_logs(store, sources, owners)
-    _note_foreign(store, {s.id for s in sources if _find_folder_node(s, names)})
+    _note_foreign(store, {*by_folder})
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources, owners)})
     _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(store.rows(MIXED)))
     found = find_rotations(sources)
@@ -288,9 +290,10 @@ def _list_node_folders(sources: list[Row], known: set[str]) -> list[str]:
     """Return the folders that hosts or configuration name as nodes, and their siblings with files of a node."""
     parents: dict[str, Counter[str]] = defaultdict(Counter)
     for source in sources:
-        parts = PurePosixPath(source.path.replace("!", "/")).parts
-        for depth, part in enumerate(parts[:-1]):
-            if NODE_FILE.search("/".join(parts[depth + 1 :])) or source.role == "log":
+        path = source.path.replace("!", "/")
+        if source.role == "log" or NODE_FILE.match(path.rpartition("/")[2]):
+            parts = PurePosixPath(path).parts
+            for depth, part in enumerate(parts[:-1]):
                 parents["/".join(parts[:depth])][part] += 1
     found: list[str] = []
     for children in parents.values():
@@ -313,27 +316,30 @@ def _parse_root(folder: str) -> str | None:
     return (match["sos"] or match["scc"]) if match else None
 
 
-def _find_folder_node(source: Row, names: NodeNames) -> str | None:
-    """Return the node that the deepest folder of a source names."""
-    for part in reversed(PurePosixPath(source.path.replace("!", "/")).parts[:-1]):
+def _attribute_by_folders(sources: list[Row], names: NodeNames) -> dict[int, str]:
+    """Return for each source the node that its deepest folder names, if any does."""
+
+    @cache
+    def name_node(part: str) -> str | None:
         name = names.alias.get(part) or names.alias.get(_shorten(part)) if _is_plausible_node(part) else None
-        name = name or names.alias.get(_parse_root(part) or "")
-        if name:
-            return name
-    return None
+        return name or names.alias.get(_parse_root(part) or "")
+
+    @cache
+    def find_deepest(folder: str) -> str | None:
+        return next(filter(None, map(name_node, reversed(folder.split("/")))), None)
+
+    return {s.id: node for s in sources if (node := find_deepest(s.path.replace("!", "/").rpartition("/")[0]))}
 
 
 def _find_owner(source: Row, names: NodeNames) -> str | None:
-    """Return the node of a source: the deepest folder that names one, else the host that dominates its lines."""
-    if name := _find_folder_node(source, names):
-        return name
-    parts = PurePosixPath(source.path.replace("!", "/")).parts
+    """Return the node of a source that no folder names, such as the host that dominates its lines."""
     if source.host and source.host in names.alias:
         return names.alias[source.host]
     if len(names.nodes) == 1:
         return names.nodes[0]
     if source.role != "log":
         return None
+    parts = PurePosixPath(source.path.replace("!", "/")).parts
     own = [part for part in parts[:-1] if _is_plausible_node(part)]
     if len(own) > 1 or (own and not names.nodes):
         return own[-1]

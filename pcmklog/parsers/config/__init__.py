@@ -16,8 +16,10 @@ import pkgutil
 from functools import cache
 from typing import NamedTuple
 
+import ahocorasick_rs
+
 from pcmklog.model import ConfigParser, ConfigResult
-from pcmklog.parsers.config._text import COPY
+from pcmklog.parsers.config._text import COPY, COROSYNC_OBJECTS
 
 MARKS = (b"totem", b"/cluster")  # no configuration without one of them
 BEFORE = b"\n\t\r\v\f "
@@ -36,6 +38,7 @@ HINTS = {
     "cib_xml": Hints(("cib.xml",), (b"<cib",)),
     "clock_files": Hints(("date", "time", "clock", "chronyc", "ntpq")),
     "cluster_conf": Hints(("cluster.conf",), (b"config_version",)),
+    "cmap_dump": Hints((), (b") = ", *(f"{name}.".encode() for name in COROSYNC_OBJECTS))),
     "corosync_conf": Hints((".conf", ".d/"), (b"totem",)),
     "ha_cf": Hints(("ha.cf", "haresources"), (b"deadtime",)),
     "hostname": Hints(("name", "sysstats")),
@@ -43,7 +46,12 @@ HINTS = {
     "localtime": Hints(("localtime",)),
     "marks": Hints(("dc", "running", "stopped", "members", "crm_node", "hb_uuid")),
     "pacemaker_env": Hints(("sysconfig", "default", "pacemaker.env", "sbd")),
-}
+    "packages": Hints(
+        ("sysinfo", "rpm", "-debs", "dpkg", "package"),
+        (b"Desired=", b"||/ ", b"ii  ", b".x86_64", b".i3", b".i4", b".i5", b".i6", b".noarch", b".aarch64", b".armv",
+         b".ppc64", b".s390", b".ia64"),
+    ),
+}  # fmt: skip
 
 
 @cache
@@ -51,6 +59,28 @@ def _list_modules() -> list[str]:
     return sorted(module.name for module in pkgutil.iter_modules(__path__) if not module.name.startswith("_"))
 
 
+class _HintFinder:
+    """Finds the keywords of all modules in one pass."""
+
+    def __init__(self, keywords: list[tuple[bytes, str]]) -> None:
+        self._automaton = ahocorasick_rs.BytesAhoCorasick([word for word, _ in keywords])
+        self._modules = [module for _, module in keywords]
+
+    def find(self, text: bytes) -> set[str]:
+        """Return the modules of which a text has a keyword."""
+        return {self._modules[hit[0]] for hit in self._automaton.find_matches_as_indexes(text, overlapping=True)}
+
+
+@cache
+def _build_hint_finders() -> tuple[_HintFinder, _HintFinder]:
+    """Return the finders for paths and for first bytes."""
+    return (
+        _HintFinder([(word.encode(), name) for name, hints in HINTS.items() for word in hints.path]),
+        _HintFinder([(word, name) for name, hints in HINTS.items() for word in hints.head]),
+    )
+
+
+@cache
 def _load_parsers(name: str) -> tuple[ConfigParser, ...]:
     module = importlib.import_module(f"{__name__}.{name}")
     return getattr(module, "PARSERS", (module,))
@@ -68,13 +98,13 @@ def load_parsers() -> tuple[ConfigParser, ...]:
 
 def find_parser(path: str, head: bytes) -> ConfigParser | None:
     """Return the parser for a file, given its `path` in the bundle and its first bytes, `head`."""
-    lower = path.lower()
-
-    def is_hinted(hints: Hints | None) -> bool:
-        return hints is None or any(word in lower for word in hints.path) or any(word in head for word in hints.head)
-
-    candidates = (parser for name in _list_modules() if is_hinted(HINTS.get(name)) for parser in _load_parsers(name))
-    return next((parser for parser in candidates if parser.wants(path, head)), None)
+    in_path, in_head = _build_hint_finders()
+    hinted = in_path.find(path.lower().encode(errors="replace")) | in_head.find(head)
+    for name in _list_modules():
+        for parser in _load_parsers(name) if name in hinted or name not in HINTS else ():
+            if parser.wants(path, head):
+                return parser
+    return None
 
 
 def parse_pasted_config(data: bytes) -> ConfigResult | None:

@@ -7,6 +7,10 @@ from collections.abc import Iterator
 
 LONGEST = 4096
 LONGEST_NAME = 255
+COROSYNC_OBJECTS = (
+    "totem", "logging", "quorum", "nodelist", "service", "uidgid", "aisexec", "amf", "cluster", "runtime",
+    "internal_configuration", "libccs",
+)  # fmt: skip
 # Copies that editors and packages leave beside the file that is in force.
 COPY = re.compile(
     r"(?:~|[._-](?:bak|backup|old|orig|save|saved|example|sample|template|rpmnew|rpmsave|rpmorig|dpkg-\w+|ucf-\w+|sw[po]|udpu))"

@@ -11,15 +11,11 @@ from __future__ import annotations
 import re
 
 from pcmklog.model import ConfigResult, Setting
-from pcmklog.parsers.config._text import is_text, number_lines
+from pcmklog.parsers.config._text import COROSYNC_OBJECTS, is_text, number_lines
 
 FILE = "cmap"
 CMAP = re.compile(r"(?P<path>[\w.:/-]+) \((?:str|flt|dbl|bin|[iu]\d{1,2})\) = (?P<value>.*)$")
-OBJECT = re.compile(
-    r"(?P<path>compatibility|(?:totem|logging|quorum|nodelist|service|uidgid|aisexec|amf|cluster|runtime"
-    r"|internal_configuration|libccs)\.[^=\s]+)"
-    r"=(?P<value>.*)$"
-)
+OBJECT = re.compile(rf"(?P<path>compatibility|(?:{'|'.join(COROSYNC_OBJECTS)})\.[^=\s]+)=(?P<value>.*)$")
 COUNTERS = re.compile(r"(?:runtime\.(?:connections|services|blackbox)|stats)\.")
 
 

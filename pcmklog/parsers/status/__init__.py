@@ -39,9 +39,9 @@ __all__ = [
 
 # What a mail, a chat or a ticket puts before each line.
 QUOTED = re.compile(r"^(?:[>|] ?)+")
-# A status may stand in it although no line begins one.
+# A status may stand in a text that has this in lower case, although no line begins one.
 WRAPPED = re.compile(
-    rb"(?i)(?:cluster|node|quorum|link|corosync|pacemaker)(?:[ ]|&nbsp;|=20)|_status|(?:online|offline): \["
+    rb"(?:cluster|node|quorum|link|corosync|pacemaker)(?:[ ]|&nbsp;|=20)|_status|(?:online|offline): \["
 )
 # `[root@db1 ~]# pcs status`, `admin@db1:~$ sudo crm_mon -1`, `db1:~ # crm status`, `# clustat`
 PROMPT = re.compile(
@@ -149,12 +149,17 @@ def _has_words(text: bytes) -> bool:
 
 def _recognises(line: str) -> bool:
     """Whether a line is status output by itself, or begins one."""
-    text = line.encode("utf-8", "replace")
+    return _begins_short_output(line.encode("utf-8", "replace"))
+
+
+def _begins_short_output(text: bytes) -> bool:
     words, begins = _words()
     found = {number for number, _, _ in words.find_matches_as_indexes(text, overlapping=True)}
+    if not found:
+        return False
     marked = {begin for number in found if number < len(begins) for begin in begins[number]}
     return any(_compile_start(begin).search(text) for begin in marked) or (
-        max(found, default=-1) >= len(begins) and answers.has_command_error(text)
+        max(found) >= len(begins) and answers.has_command_error(text)
     )
 
 
@@ -164,12 +169,14 @@ def is_status(text: bytes, *, by_hand: bool = True) -> bool:
     >>> is_status(b"$ pcs status\nCluster name: shop\nCurrent DC: node1\n"), is_status(b"Dear all,\n")
     (True, False)
     """
-    wrapped = (by_hand and len(text) <= SMALL) or WRAPPED.search(text) is not None
+    wrapped = (by_hand and len(text) <= SMALL) or WRAPPED.search(text.lower()) is not None
     return begins_output(text) or (wrapped and begins_output(unwrap_output(text, by_hand=by_hand)))
 
 
 def begins_output(text: bytes) -> bool:
     """Return whether a line begins status output as it stands; this is quick enough for long texts."""
+    if len(text) <= SMALL:
+        return _begins_short_output(text)
     return answers.has_command_error(text) or any(
         start.is_marked_in(text) and _compile_start(start).search(text) for start in _list_starts()
     )

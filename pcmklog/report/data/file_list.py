@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import UTC, datetime
+from functools import lru_cache
 from typing import Any
 
 from pcmklog.state.host.files import find_named_outputs
@@ -78,12 +79,15 @@ def _note_reading(row: Row, around: Mapping[int, str]) -> Row:
 
 
 def _listed(row: Row, whole: str | None) -> dict[str, Any]:
-    kept = {name: value for name, value in row._asdict().items() if name not in ("id", "same_as")}
+    listed: dict[str, Any] = row._asdict()
+    del listed["id"], listed["same_as"]
     said = [row.note, f"same as {row.same_as}" if row.same_as else None, f"extract of {whole}" if whole else None]
-    times = {name: _time(getattr(row, name)) for name in ("at", "began", "ended")}
-    return kept | {"note": "; ".join(filter(None, said)) or None} | times
+    note = "; ".join(filter(None, said)) or None
+    listed.update(note=note, at=_time(row.at), began=_time(row.began), ended=_time(row.ended))
+    return listed
 
 
+@lru_cache(256)  # a collector writes thousands of files in a second
 def _time(seconds: float | None) -> str | None:
     if seconds is None:
         return None

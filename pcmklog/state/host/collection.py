@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.bundle.kinds import SOSREPORT, SUPPORTCONFIG
+from pcmklog.database.rows import group_rows
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.outputs import MAX_LINE_LENGTH, CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
@@ -42,9 +43,13 @@ def has_original_lines(store: Store, node: str | None, path: str) -> bool:
 @once
 def map_collectors(store: Store) -> Mapping[str | None, str]:
     """Return `sosreport` or `supportconfig` for the nodes that one of them ran on."""
-    sources = store.table("source")
-    suse = {row.node: "supportconfig" for row in sources if is_section(row) or SUPPORTCONFIG.search(row.path)}
-    return suse | {row.node: "sosreport" for row in sources if SOSREPORT.search(row.path)}
+    collectors = {}
+    for node, rows in group_rows(store.table("source"), "node").items():
+        if any(SOSREPORT.search(row.path) for row in rows):
+            collectors[node] = "sosreport"
+        elif any(is_section(row) or SUPPORTCONFIG.search(row.path) for row in rows):
+            collectors[node] = "supportconfig"
+    return collectors
 
 
 @once

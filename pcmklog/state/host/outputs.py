@@ -12,6 +12,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import compress
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rawtext import decompress_frame
@@ -19,7 +21,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 
 # Not what went through grep, or is of another network namespace.
 FILE_NAME = r"(?:^|[/!])(?![^/!]*(?:grep|netns))(?:{})(?:[_. -][^/!]*)?$"
@@ -31,15 +33,19 @@ NumberedLines = list[tuple[Line, str]]
 
 
 class CommandOutput(NamedTuple):
-    """How to recognise a saved output: by its path.  One with a `mark` must have that in its first megabyte."""
+    """How to recognise a saved output: by its path.  One with a `mark` must have that in its first megabyte.
+
+    With `is_name`, the expression matches the name of a file from its beginning, so that folders need no search.
+    """
 
     path: re.Pattern[str]
     mark: bytes = b""
+    is_name: bool = False
 
     @classmethod
     def named(cls, *commands: str) -> CommandOutput:
         """Create it from expressions for how the command line begins; a blank stands for any separator."""
-        return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))))
+        return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))), is_name=True)
 
     @classmethod
     def copied(cls, path: str) -> CommandOutput:
@@ -49,11 +55,10 @@ class CommandOutput(NamedTuple):
 
 def find_outputs(store: Store, output: CommandOutput) -> Iterator[Row]:
     """Yield the files that hold an output; in a small bundle, one with a mark may have any name."""
-    if not output.mark:
-        return (row for row in store.table("source") if row.role != "binary" and output.path.search(row.path))
-    files = [row for row in store.table("source") if row.role in ("text", "config") and get_chunks(store, row.id)]
-    candidates = files if len(files) <= MAX_UNNAMED else [row for row in files if output.path.search(row.path)]
-    return (row for row in candidates if output.mark in _read_head(store, row))
+    found = _get_found_outputs(store)
+    if output not in found:
+        found[output] = _search_outputs(store, output)
+    return iter(found[output])
 
 
 def read_outputs(store: Store, output: CommandOutput) -> Iterator[tuple[Row, list[str]]]:
@@ -70,6 +75,37 @@ def number_lines(store: Store, source: Row, max_length: int | None = MAX_LINE_LE
     """Return the lines of a file with their addresses."""
     lines = store.raw_lines(source.id, 1, min(source.lines, MAX_LINES))
     return [(Line(source.id, number), text[:max_length]) for number, text in enumerate(lines, 1)]
+
+
+@once
+def _get_found_outputs(_store: Store) -> dict[CommandOutput, list[Row]]:
+    return {}
+
+
+def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
+    if not output.mark:
+        rows, names = _list_readable_files(store)
+        return [*compress(rows, map(output.path.match, names))] if output.is_name else _select_by_path(rows, output)
+    files = _list_stored_texts(store)
+    candidates = files if len(files) <= MAX_UNNAMED else _select_by_path(files, output)
+    return [row for row in candidates if output.mark in _read_head(store, row)]
+
+
+def _select_by_path(rows: list[Row], output: CommandOutput) -> list[Row]:
+    return [*compress(rows, map(output.path.search, map(attrgetter("path"), rows)))]
+
+
+@once
+def _list_readable_files(store: Store) -> tuple[list[Row], list[str]]:
+    """Return the files that are not binary, and their names without folders."""
+    rows = [row for row in store.table("source") if row.role != "binary"]
+    return rows, [row.path.replace("!", "/").rpartition("/")[2] for row in rows]
+
+
+@once
+def _list_stored_texts(store: Store) -> list[Row]:
+    stored = {chunk.source for chunk in store.table("chunk")}
+    return [row for row in store.table("source") if row.role in ("text", "config") and row.id in stored]
 
 
 def _read_head(store: Store, source: Row) -> bytes:
