@@ -57,7 +57,7 @@ SMALL_FILES = {
     "sys/devices/virtual/block/dm-{folder}/queue/limit{n}": "{n}\n",
     "proc/{folder}/task/{n}/status": "Name:\tworker{n}\nState:\tS (sleeping)\nPid:\t{n}\nVmRSS:\t  {n} kB\n",
     "etc/shop{folder}/part{n}.conf": "# Settings of part {n}\n[main]\nenabled = 1\nspool = /var/spool/part{n}\n",
-    "usr/lib/systemd/system/part{n}.service": "[Unit]\nDescription=Part {n}\n\n[Service]\nExecStart=/usr/bin/part {n}\n",
+    "usr/lib/systemd/system/part{n}.service": "[Unit]\nDescription=Part {n}\n\n[Service]\nExecStart=/bin/part {n}\n",
     "sos_commands/block/udevadm_info_.dev.dm-{n}": "P: /devices/virtual/block/dm-{n}\nN: dm-{n}\nE: MINOR={n}\n",
 }
 Texts = dict[Path, list[str]]
@@ -68,7 +68,11 @@ def story(sample: Path = SAMPLE) -> Texts:
     """The files of a sample."""
     with tarfile.open(sample) as archive:
         files = {Path(member.name): archive.extractfile(member) for member in archive if member.isfile()}
-        return {path: file.read().decode(errors="surrogateescape").splitlines(keepends=True) for path, file in files.items() if file}
+        return {
+            path: file.read().decode(errors="surrogateescape").splitlines(keepends=True)
+            for path, file in files.items()
+            if file
+        }
 
 
 def later(line: str, times: int) -> str:
@@ -199,7 +203,9 @@ def outgrown(small: Cost, large: Cost, times: int) -> Iterator[tuple[str, float,
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("what", nargs="*", help=f"any of {', '.join(SETS)}; all when none is named")
-    arguments.add_argument("--size", type=int, help="of the smaller one: tellings, faults, thousand lines, nodes, files")
+    arguments.add_argument(
+        "--size", type=int, help="of the smaller: tellings, faults, thousand lines, nodes, files"
+    )
     arguments.add_argument("--times", type=int)
     arguments.add_argument("--profile", nargs=2, type=Path, help=argparse.SUPPRESS)
     wanted = arguments.parse_args()

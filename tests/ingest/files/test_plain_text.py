@@ -1,0 +1,58 @@
+"""The short way for a collector's files takes only what the classifier calls mere text."""
+
+import io
+
+import pytest
+
+from pcmklog.bundle import open_bundle
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.classify import SourceKind, classify_source
+from pcmklog.ingest.files.plain_text import is_plain_text
+from pcmklog.ingest.files.source import HEAD_BYTES, PeekableStream, Source
+from pcmklog.ingest.scanner.scan import Scanner
+from pcmklog.parsers.chain import extract_records
+from tests.support.paths import SAMPLES
+
+
+@pytest.mark.parametrize("content", [b"", b"1\n", b"[Unit]\nDescription=Shop\n", b"Name:\tshopd\nPid:\t7\n"])
+def test_usual_small_files_are_plain(content):
+    assert is_plain_text("sys/block/x", content)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        b"Nov 22 07:00:00 alpha sshd: session opened\n",
+        b"[main]\n[TOTEM ] A processor failed, forming new configuration.\n",
+        b"[FAILED] Failed to start Shop.\n",
+        b"Starting shopd: [FAILED]\n",
+        b"Node alpha: UNCLEAN (offline)\n",
+        b"totem {\n  version: 2\n}\n",
+        b"totem.token (u32) = 1\ntotem.join (u32) = 2\ntotem.version (u32) = 2\n",
+        b"bash-5.1-1.el9.s390x\nsbd-1.5-1.el9.s390x\nsed-4.8-9.el9.s390x\n",
+        b'<cib epoch="1"><configuration/></cib>\n',
+        b"\x01\x02\x03",
+    ],
+)
+def test_a_log_or_paste_in_an_odd_place_is_not_plain(content):
+    assert not is_plain_text("sys/block/x", content)
+
+
+@pytest.mark.parametrize(
+    "path", ["var/log/shop/out", "messages", "analysis.txt", "pe-warn-1", "cib.xml.sig", "pcs_config", "fdata", "DC"]
+)
+def test_a_name_with_a_meaning_is_not_plain(path):
+    assert not is_plain_text(f"alpha/{path}", b"x\n")
+
+
+def test_the_classifier_agrees_on_a_sosreport_and_on_all_formats():
+    scanner, plain = Scanner(Catalog.load(), "ahocorasick"), 0
+    for member in open_bundle([*SAMPLES.glob("lab/r1_04*/*.tar.xz"), SAMPLES / "formats"]):
+        head = member.stream.read(HEAD_BYTES)
+        if is_plain_text(member.path, head):
+            source = Source(member, PeekableStream(head, member.stream), scanner)
+            assert classify_source(source) is SourceKind.TEXT, member.path
+            assert not any((source.known_type, source.cib, source.may_have_listing)), member.path
+            assert extract_records(head, io.BytesIO()) is None, member.path
+            plain += 1
+    assert plain > 50
