@@ -361,7 +361,8 @@ class BundleReader:
             return
         with stream:
             if len(head) < SHORT_BYTES and _is_bare_text(head):
-                yield Member(self._register_path(path), entry.size, entry.mtime, io.BytesIO(head))
+                with io.BytesIO(head) as content:
+                    yield Member(self._register_path(path), entry.size, entry.mtime, content)
             else:
                 yield from self._open(stream, FileLocation(path, f"{path}!", path), entry.size, entry.mtime, layer)
         self._ended(stream, path)
