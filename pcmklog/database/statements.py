@@ -8,8 +8,10 @@ import duckdb
 
 CHANGE = re.compile(
     r"(?:\s|--[^\n]*\n)*(?:insert into|update|delete from|drop (?:table|view)"
-    r"|create (?:or replace )?(?:temp )?(?:table|view)) (\w+)\b"
+    r"|create (?:or replace )?(?:temp )?(?:table|view|macro)) (\w+)\b"
 )
+DEFINITION = re.compile(r'(?:\s|--[^\n]*\n)*(create|drop) (?:or replace )?(table|view) "?(\w+)"?(?![\w".])')
+"""Creates or drops a lasting table or view of the current schema; the groups are verb, kind and name."""
 JSON_FIELD = re.compile(r"""--[^\n]*|'[^']*'|"[^"]*"|([\w.]+\s*->>\s*'[^']*')""")
 """A comment, a string, a quoted name, or (in the group) the access to a field of JSON."""
 IS_DUCKDB_1 = duckdb.__version__.startswith("1.")

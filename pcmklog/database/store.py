@@ -22,7 +22,7 @@ from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_k
 from pcmklog.database.rawtext import FrameSource, FrameSpool
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
 from pcmklog.database.rows import flatten_if_few, group_rows, make_row_type, to_array
-from pcmklog.database.statements import find_changed_table, parse_if_single, parse_statements
+from pcmklog.database.statements import DEFINITION, find_changed_table, parse_if_single, parse_statements
 from pcmklog.database.table_cache import TableCache
 from pcmklog.database.texts import LineReader
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES, WholeLine, join_broken_lines
@@ -64,6 +64,8 @@ class Store:
         self.frames: FrameSource = self._spool
         self.zone = IN_UTC
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
+        self.relations: dict[str, str] = {}
+        """What `execute` has created, by name: `table` or `view`.  To ask DuckDB's catalogue takes 2 ms."""
 
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:
@@ -80,6 +82,13 @@ class Store:
         if self._bare:
             self._bare = False
             self._create_tables()
+
+    def close(self) -> None:
+        """Free the tables and what was read from them now, whoever still refers to the store."""
+        self._invalidate("")
+        self.cached_results.clear()
+        vars(self).pop("_texts", None)
+        self.connection.close()
 
     def _create_tables(self) -> None:
         self.script("schema")
@@ -126,6 +135,19 @@ class Store:
             if self._meets_requirements(sql):
                 self._run(statement, values if statement is statements[-1] else ())
                 self._invalidate(find_changed_table(sql), sql)
+                if defined := DEFINITION.match(sql):
+                    self._note_definition(*defined.groups())
+
+    def _note_definition(self, verb: str, kind: str, name: str) -> None:
+        if verb == "create":
+            self.relations[name] = kind
+        else:
+            self.relations.pop(name, None)
+
+    def drop(self, name: str) -> None:
+        """Drop a table if there is one, or the view that stands for it where a saved database is attached."""
+        if kind := self.relations.get(name):
+            self.execute(f"drop {kind} {name}")
 
     def _invalidate(self, table: str, statement: str = "") -> None:
         """Forget what was read from a table that has changed; "" stands for any table."""
@@ -146,6 +168,7 @@ class Store:
             self._run(f"insert into {table} by name select {names} from batch")
             self.connection.unregister("batch")
         self._invalidate(table)
+        self._cache.get(table, "any", lambda: True)
 
     def add(self, table: str, rows: Sequence[Row]) -> None:
         """Append named tuples whose fields are columns of the table."""
@@ -207,6 +230,8 @@ class Store:
         return bool(match_kinds(self._events.kinds, [name]))
 
     def _collect_tags(self, table: str) -> set[str | None]:
+        if table == "setting" and not self.has(table):
+            return set()
         rows = self.rows("select distinct file from setting") if table == "setting" else self.table(table)
         return {tag for row in rows for tag in ROW_TAGS[table](row)}
 

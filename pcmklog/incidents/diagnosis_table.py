@@ -15,21 +15,16 @@ create table diagnosis (
   file varchar, line bigint
 )
 """
-EXISTING = """
-select case table_type when 'VIEW' then 'view' else 'table' end as kind from information_schema.tables
-where table_catalog = 'memory' and table_schema = 'main' and table_name = 'diagnosis'
-"""
 
 
 def has_diagnoses(store: Store) -> bool:
     """Return whether the store has the table, as it does from a saved database of this release."""
-    return bool(store.rows(EXISTING))
+    return "diagnosis" in store.relations
 
 
 def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
     """Replace the table `diagnosis`, which is a view if it came from a saved database."""
-    for existing in store.rows(EXISTING):
-        store.execute(f"drop {existing.kind} diagnosis")
+    store.drop("diagnosis")
     store.execute(CREATE)
     rows: list[tuple[object, ...]] = []
     for report in reports:

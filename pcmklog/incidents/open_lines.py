@@ -17,6 +17,8 @@ BATCH = 1000  # events that are fetched at once
 # The controller only warns that no action of a transition could be run any more, though some were left (`Transition
 # failed: terminated`), or no fencing.  Beside findings it is one of their consequences.
 LEFT = ("transition.failed", "transition.ended", "ipc.fencer_lost")
+ERRORS = "select kind, list(id) as ids from event where level in ('emerg', 'alert', 'crit', 'error') group by kind"
+"""Mostly shows that all are explained, in a tenth of the time of `OPEN`."""
 # Equal texts but for numbers are one; those of the cluster's own daemons tell more than those of the machine.  Of many
 # equal lines a finding has the first among its evidence: it explains the others of that node as well.
 OPEN = """
@@ -60,9 +62,10 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
     aftermath = sorted({*find_aftermath(store, findings)})
-    rows = store.rows(
-        OPEN, used, [] if findings else [*LEFT], sorted(list_usual_errors()), since, since, until, aftermath
-    )
+    left, usual, explained = [] if findings else [*LEFT], list_usual_errors(), {*used, *aftermath}
+    if not store.has(*left) and all(kind in usual or explained.issuperset(ids) for kind, ids in store.rows(ERRORS)):
+        return []
+    rows = store.rows(OPEN, used, left, sorted(usual), since, since, until, aftermath)
     first = store.known([row.event for row in rows])
 
     def is_harmless(row: Row) -> bool:

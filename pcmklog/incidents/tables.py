@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from pcmklog.incidents.findings.saved import OURS, load_saved_findings
+from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Evidence, Finding
 from pcmklog.state.config.changes import Change, read_changes
@@ -51,12 +51,9 @@ def write_finding_tables(
     """
     if load_saved_findings(store) == findings and len(incidents) == len(store.rows("select id from incident")):
         return
-    changed = True
-    for row in store.rows(OURS):  # views where they came from a kept database
-        if row.name == "change":
-            changed = False
-        else:
-            store.execute(f"drop {row.kind} {row.name}")
+    changed = "change" not in store.relations
+    store.drop("finding")
+    store.drop("incident")
     for statement in TABLES.split(";\n")[: 3 if changed else 2]:
         store.execute(statement)
     owners = {name: incident.id for incident in incidents for name in incident.findings}

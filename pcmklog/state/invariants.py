@@ -179,7 +179,10 @@ def _check_one_dc(store: Store) -> CheckResult:
 
 def _check_fenced_is_silent(store: Store) -> CheckResult:
     nodes_with_results = {
-        row.node for row in store.rows("select distinct node from event where kind like 'resource.%'")
+        row.node
+        for row in store.rows(
+            Query("select distinct node from event where kind like 'resource.%'", requires="resource.*")
+        )
     }
     done = (row for row in read_fencings(store) if row.is_done and row.ended is not None)
     checked = [row for row in done if row.target in nodes_with_results]

@@ -5,6 +5,7 @@ import gc
 import re
 import weakref
 
+import duckdb
 import pytest
 
 from pcmklog.database.requirements import parse_needs_comments
@@ -101,6 +102,26 @@ def test_a_query_needs_each_requirement_and_one_of_its_alternatives(store):
 
 
 @pytest.mark.slow
+def test_the_store_knows_the_tables_and_views_that_it_created():
+    store = Store(bare=True)
+    store.execute('-- why\ncreate table a (n int); create view "b" as from a; create temp table c (n int)')
+    store.execute("create schema other; create table other.d (n int)")
+    assert store.relations == {"a": "table", "b": "view"}
+    for name in ("b", "b", "a"):
+        store.drop(name)
+    assert store.relations == {}
+    store.execute("create table a (n int); create table b (n int)")
+
+
+def test_closing_frees_the_tables_although_a_cached_result_refers_to_the_store():
+    store = Store()
+    once(lambda own: [own])(store)
+    store.close()
+    assert not store.cached_results
+    with pytest.raises(duckdb.ConnectionException):
+        store.table("daemon")
+
+
 def test_our_own_requirements_are_known_names():
     """A misspelt kind in `requires` would lose the rows of its query; in a comment it would only cost time."""
     lines = []

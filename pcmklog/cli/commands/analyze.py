@@ -141,7 +141,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if ReportFormat.HTML in chosen:
             report = add_page_data()
             save_name_map(reading, options["redact"])
-        del done, clean, add_page_data  # frees the tables before the reports are rendered
+        done.store.close()  # rendering reuses its memory
+        del done, clean, add_page_data
         if to_stdout:
             _to_stdout(report, chosen[0], color)
         else:

@@ -8,16 +8,10 @@ from typing import Any
 from pcmklog.model import AdviceStep, Finding, Line, Link
 from pcmklog.store import Row, Store
 
-OURS = """
-select table_name as name, case table_type when 'VIEW' then 'view' else 'table' end as kind
-from information_schema.tables
-where table_catalog = 'memory' and table_schema = 'main' and table_name in ('finding', 'incident', 'change')
-"""
-
 
 def load_saved_findings(store: Store) -> list[Finding] | None:
     """Return the findings of a saved database in the order of the report; None if the rules must run."""
-    if not store.rows(OURS):
+    if "finding" not in store.relations:
         return None
     return [_of(row) for row in store.rows("from finding order by n")]
 

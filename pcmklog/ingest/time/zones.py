@@ -56,13 +56,16 @@ RULES = (
     "America/Los_Angeles", "America/Sao_Paulo", "Australia/Sydney", "Australia/Adelaide", "Pacific/Auckland",
     "Asia/Tehran", "Europe/Moscow", "America/Santiago", "Atlantic/Azores",
 )  # fmt: skip
-PROOFS = """
+PROOFS = Query(
+    requires="epoch_line",
+    sql="""
 select l.node, l.history, (case when l.year < 1000 then epoch(make_timestamp((l.local * 1000000)::bigint)
     + to_years((s.base_year + l.year - 2000)::integer)) else l.local end) as local_time, l.epoch
 from epoch_line l join source s on s.id = l.source
 where l.zone is null and l.node is not null and (l.year >= 1000 or s.base_year is not null)
 order by l.node, l.epoch
-"""
+""",
+)
 # What `date --utc` says is no zone of the node, but beside that of `date` it is one.
 FILES = Query(
     requires="setting:clock",

@@ -54,7 +54,7 @@ from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collection import describe_omissions, map_omissions, summarize_omissions
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
@@ -252,8 +252,11 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
 
 def _cluster(store: Store, nodes: list[Section]) -> Section:
     name = store.one(
-        "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
-        "and file not like '% backup' order by source, line limit 1"
+        Query(
+            "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
+            "and file not like '% backup' order by source, line limit 1",
+            requires="setting",
+        )
     )
     stacks = {node["stack"] for node in nodes if node["stack"]}
     stack = stacks.pop() if len(stacks) == 1 else None

@@ -130,7 +130,10 @@ def _mark(finding: Finding) -> Section:
 def list_memberships(store: Store) -> list[Section]:
     """Return the memberships that the cluster formed, in chronological order."""
     rows: list[Row] = store.rows(
-        "select m.*, e.logged from membership m join event e on e.id = m.event order by m.ts, m.ring, m.event"
+        Query(
+            "select m.*, e.logged from membership m join event e on e.id = m.event order by m.ts, m.ring, m.event",
+            requires="membership",
+        )
     )
     proofs = store.evidences([row.event for row in rows], most=1)
     return [

@@ -44,7 +44,7 @@ def build_coverage_keys(store: Store) -> Section:
 def _list_unread(store: Store) -> list[Section]:
     """Return the notes on files, but not that the format of a service's log is unknown: that is read near incidents."""
     read = {log.source.path for log in find_service_logs(store)}
-    notes = store.rows("select path, code, text from note order by path, code, text")
+    notes = store.rows(Query("select path, code, text from note order by path, code, text", requires="note"))
     return [
         row._asdict()
         for row in notes

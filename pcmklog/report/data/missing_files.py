@@ -25,11 +25,6 @@ COLLECTOR_COMMANDS = {"sosreport": "collect-sosreport", "supportconfig": "collec
 
 Scope = tuple[tuple[str, ...], tuple[int, int] | None]
 """The nodes of a request for logs, none for all, and its time range in whole seconds."""
-ADRIFT = """
-select c.node from clock c join node n on n.name = c.node
-where n.has_logs and c.anchors = 0 and not c.given and c.node <> c.reference
-order by c.node
-"""
 
 
 class MissingInput(NamedTuple):
@@ -98,7 +93,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
 
     A node whose log has no line of the cluster software was quiet; more of it is needed only if there was a fault.
     """
-    known = {row.name: row.has_logs for row in store.rows("select name, has_logs from node")}
+    known = {row.name: row.has_logs for row in store.table("node")}
     told = [finding for finding in findings if finding.severity in GRAVE]
     named = {one.node: False for one in told if known and one.node and " " not in one.node}  # but no `node 3`
     mute = sorted((name for name, logs in (named | known).items() if not logs and name != "localhost"), key=natural)
@@ -176,7 +171,9 @@ def _depends_on_clocks(findings: Sequence[Finding]) -> bool:
 
 def _clocks(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     """Nodes with logs that have no moment in common with others, and of which the user told nothing."""
-    adrift = [row.node for row in store.rows(ADRIFT)]
+    logged = {node.name for node in store.table("node") if node.has_logs}
+    unproved = (row for row in store.table("clock") if row.anchors == 0 and not row.given)
+    adrift = sorted(row.node for row in unproved if row.node in logged and row.reference not in (None, row.node))
     if adrift and (not is_excerpt(store) or _depends_on_clocks(findings)):
         whose = "its clock was" if len(adrift) == 1 else "their clocks were"
         yield MissingInput(

@@ -9,10 +9,12 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Section
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
 from pcmklog.state.sequences.lookup import list_sequences
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import format_iso
 
-STEPS = "select p.*, e.logged from step p left join event e on e.id = p.event order by sequence, n"
+STEPS = Query(
+    "select p.*, e.logged from step p left join event e on e.id = p.event order by sequence, n", requires="step"
+)
 
 
 def build_sequence_rows(store: Store) -> list[Section]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.model import Section
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 MOST = 400  # values; those that differ stand first
 # What is configured, and what is installed.  Of the CIB the options of the cluster: its resources are no setting of a
@@ -14,11 +14,14 @@ TOLD = r"""
   or (file = 'cib.xml' and regexp_matches(path, '^(property\..*|cib\.validate-with|cib\.crm_feature_set)$'))
 ) and not regexp_matches(lower(path), 'passw|secret|authkey')
 """
-SETTINGS = f"""
+SETTINGS = Query(
+    requires="setting",
+    sql=f"""
 select file, path, coalesce(node, '') as node, value from setting where {TOLD}
 order by list_position(['packages', 'corosync.conf', 'cluster.conf', 'pacemaker.env', 'cib.xml'], file), path, 3,
   source, line
-"""
+""",
+)
 
 
 def list_settings(store: Store) -> list[Section]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
+from operator import attrgetter
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
@@ -277,7 +278,7 @@ class Setup:
 
     @cached_property
     def _sbd_lines(self) -> list[tuple[Line, str]]:
-        sources = self.store.rows("select id, path, role from source order by id")
+        sources = sorted(self.store.table("source"), key=attrgetter("id"))
         texts = (
             row for row in sources if row.role == "text" and (len(sources) <= FEW_FILES or SBD_OUTPUT.search(row.path))
         )

@@ -107,7 +107,7 @@ def nodename_mismatch(store: Store) -> Iterator[Finding]:
 
 def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """What the logs of CMAN show of a `nodename` that was copied, where the file is not in the bundle."""
-    cman = {row.name for row in store.rows("select name from node where stack = 'cman'")}
+    cman = {row.name for row in store.table("node") if row.stack == "cman"}
     for row in store.rows(CALLED):
         if row.node not in told and config_files.shorten_name(row.name) != config_files.shorten_name(row.node):
             told.add(row.node)

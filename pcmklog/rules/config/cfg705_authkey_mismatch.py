@@ -29,6 +29,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -48,12 +49,6 @@ group by node
 order by began nulls first, node
 """,
 )
-KEYS = """
-select node, id, digest, path from source
-where regexp_matches(path, '(^|/)authkey$') and node is not null and digest <> ''
-order by node, id
-"""
-STACKS = "select name, stack, has_logs from node order by name"
 ADDRESSES = """
 select unnest(addresses) as address, name from node
 union all
@@ -72,7 +67,8 @@ CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
 def authkey_mismatch(store: Store) -> Iterator[Finding]:
     """Report that the nodes' keys or `secauth` settings differ, in one finding for the cluster."""
     keys: dict[str, Row] = {}
-    for row in store.rows(KEYS):
+    files = (row for row in store.table("source") if f"/{row.path}".endswith("/authkey"))
+    for row in sort_rows((row for row in files if row.node is not None and row.digest), "node", "id"):
         keys.setdefault(row.node, row)
     unequal = len({row.digest for row in keys.values()}) > 1
     unread = store.rows(UNREAD)
@@ -110,7 +106,7 @@ def _describe_symptom(odd: str | None, unread: list[Row]) -> str:
 
 def _list_equal(store: Store, keys: dict[str, Row]) -> Iterator[str]:
     """Yield `key` and `encryption` if the bundle shows that all nodes, at least two, have the same."""
-    nodes = {row.name for row in store.rows(STACKS)}
+    nodes = {row.name for row in sort_rows(store.table("node"), "name")}
     files = [file for file in config_files.read_files(store, "corosync.conf") if file.node is not None]
     settings = {tuple(file.get(path, "").lower() for path in (*CRYPTO, "totem.transport")) for file in files}
     if len(nodes) > 1 and nodes <= keys.keys():
@@ -159,7 +155,9 @@ def _secauth(store: Store) -> Secauth:
         for file in config_files.read_files(store, "corosync.conf")
         if file.node is not None
     }
-    for node in (row.name for row in store.rows(STACKS) if row.stack == "cman"):  # it reads cluster.conf only
+    for node in (
+        row.name for row in sort_rows(store.table("node"), "name") if row.stack == "cman"
+    ):  # it reads cluster.conf only
         rows = store.settings("cluster.conf", "%totem%secauth", node)[:1]
         found[node] = all(row.value.lower() not in OFF for row in rows), tuple(Line(r.source, r.line) for r in rows)
     return found if len({on for on, _ in found.values()}) > 1 else {}
@@ -167,7 +165,7 @@ def _secauth(store: Store) -> Secauth:
 
 def _mutual(store: Store, unread: list[Row], secauth: Secauth) -> bool:
     """Both sides suffer, with one format of packets and one setting of the encryption."""
-    logged = [row for row in store.rows(STACKS) if row.has_logs]
+    logged = [row for row in sort_rows(store.table("node"), "name") if row.has_logs]
     stacks = {(row.stack or "").removesuffix("-v0").removesuffix("-v1") for row in logged if row.stack}
     if not unread or (len(stacks) > 1 and stacks != {"cman", "plugin"}):  # these two are both Corosync 1.x
         return False

@@ -20,10 +20,6 @@ create table dropped_candidate (
   event bigint, source integer, source_line bigint   -- its first evidence: an event, or else another line
 )
 """
-EXISTING = """
-select case table_type when 'VIEW' then 'view' else 'table' end as kind from information_schema.tables
-where table_catalog = 'memory' and table_schema = current_schema() and table_name = 'dropped_candidate'
-"""
 GROUPED = """
 select d.code, d.origin, d.node, d.reason, d.detail, d.superseded_by, count(*) as often, min(d.ts) as first,
   max(d.ts) as last, min(d.ts_and_place) as place
@@ -68,8 +64,7 @@ class Dropped(NamedTuple):
 
 def save_dropped(store: Store, dropped: Sequence[Dropped]) -> None:
     """Replace the table `dropped_candidate`, which is a view if it came from a saved database."""
-    for row in store.rows(EXISTING):
-        store.execute(f"drop {row.kind} {TABLE}")
+    store.drop(TABLE)
     store.execute(CREATE)
     store.add(TABLE, dropped)
 
@@ -90,5 +85,5 @@ def report_dropped(store: Store) -> list[Section]:
             "file": row.place["file"],
             "line": row.place["line"],
         }
-        for row in (store.rows(Query(GROUPED, requires="dropped_candidate")) if store.rows(EXISTING) else ())
+        for row in (store.rows(Query(GROUPED, requires="dropped_candidate")) if TABLE in store.relations else ())
     ]

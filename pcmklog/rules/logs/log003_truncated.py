@@ -21,7 +21,7 @@ from pathlib import PurePosixPath
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 INSIDE = """
 select node from source where starts_with(path, ?) and node is not null
@@ -35,7 +35,9 @@ select id, lines from source where starts_with(path, ?) and role = 'log' and lin
 @rule("LOG003", "truncated", "warning")
 def truncated(store: Store) -> Iterator[Finding]:
     """Report the files and archives that were found to be truncated or damaged when the bundle was read."""
-    for note in store.rows("select distinct path, text from note where code = 'LOG003' order by path"):
+    for note in store.rows(
+        Query("select distinct path, text from note where code = 'LOG003' order by path", requires="note")
+    ):
         stem = PurePosixPath(note.path).name.split(".")[0]
         own = store.one(INSIDE, note.path) or store.one("select node from node_alias where host = ? limit 1", stem)
         last = store.one(LAST, note.path)

@@ -25,7 +25,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.host.logs.service_logs import find_service_logs
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 LEAST = 20  # lines
 ALIKE = 0.9  # the part of the lines that has one shape
@@ -57,7 +57,9 @@ def unparsed_format(store: Store) -> Iterator[Finding]:
             f"The format of {row.path} was not recognised ({row.lines} lines were not read).",
             evidence=tuple(Line(row.id, line) for line in range(1, 4)),
         )
-    for note in store.rows("select distinct path, text from note where code = 'LOG004' order by path"):
+    for note in store.rows(
+        Query("select distinct path, text from note where code = 'LOG004' order by path", requires="note")
+    ):
         if note.path not in told and not NOT_LOGS.search(note.path):
             yield Finding(None, f"{note.path} was not read: {note.text}", lead=f"{note.path} was not read.")
 

@@ -23,6 +23,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 
+from pcmklog.database.rows import coalesce
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -35,12 +36,6 @@ WITHIN = 120.0  # seconds
 STEP = 4  # between the numbers of two memberships
 # a ring that forms because a node comes or goes in order is no flapping
 AFTER, BEFORE = 6.0, 2.0  # seconds
-CHANGES = """
-select began as ts from life where role = 'messaging' and began is not null
-union all
-select coalesce(stopping, ended) from life where role = 'messaging' and how = 'stopped' and ended is not null
-order by 1
-"""
 
 
 @rule("MEM403", "membership-flapping", "warning", reads=("totem.membership_formed",))
@@ -48,7 +43,9 @@ def membership_flapping(store: Store) -> Iterator[Finding]:
     """Report each node's longest burst of membership changes; simultaneous bursts are one finding."""
     runs: list[list[Event]] = []
     per_node: dict[str, list[Event]] = {}
-    changes = [row.ts for row in store.rows(CHANGES)]
+    lives = [life for life in store.table("life") if life.role == "messaging"]
+    stops = (coalesce(life.stopping, life.ended) for life in lives if life.how == "stopped" and life.ended is not None)
+    changes = sorted([*(life.began for life in lives if life.began is not None), *stops])
     for event in store.events("totem.membership_formed"):
         if event.node is not None and event.ts is not None and not _explained(changes, event.ts):
             per_node.setdefault(event.node, []).append(event)

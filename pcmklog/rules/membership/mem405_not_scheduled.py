@@ -37,7 +37,7 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
     """Report that Corosync got no CPU time; a node's pauses within a minute are one finding."""
     groups: dict[str, list[list[Event]]] = {}
     # From 2.3 on this stands beside `not scheduled`, which says the same better.
-    new = {row.name for row in store.rows("select name from node where corosync not like '1.%'")}
+    new = {row.name for row in store.table("node") if row.corosync is not None and not row.corosync.startswith("1.")}
     for event in fill_in_times(store.events("totem.not_scheduled", "totem.paused")):
         if event.node is None or event.ts is None:
             continue

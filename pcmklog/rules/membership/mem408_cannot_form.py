@@ -36,7 +36,7 @@ from pcmklog.state.host.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.membership.members import map_node_ids, resolve_node_ids
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 BLOCKED = """1. Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes.
@@ -56,12 +56,15 @@ group by all having count(distinct node) > 1
 limit 1
 """
 # what Pacemaker knows of the peers, where Corosync's own file breaks off
-SEEN = """
+SEEN = Query(
+    requires="node.state | cpg.member",
+    sql="""
 select 1 from event
 where kind = 'node.state' and fields->>'state' = 'member' and fields->>'node' <> node
   or kind = 'cpg.member' and fields->>'node' <> node
 limit 1
-"""
+""",
+)
 PROOF = """
 select id, ts from event
 where list_contains(?, node) and ts between ? and ?

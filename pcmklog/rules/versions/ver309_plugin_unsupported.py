@@ -21,6 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -28,7 +29,6 @@ from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-NODES = "select name, stack, corosync, pacemaker from node order by name"
 BESIDE_CMAN = Query(
     requires="cman.started",
     sql="""
@@ -44,7 +44,7 @@ order by 2, p.node
 @rule("VER309", "plugin-unsupported", "error", reads=("corosync.started", "pacemakerd.started"))
 def plugin_unsupported(store: Store) -> Iterator[Finding]:
     """Report an unsupported Pacemaker plugin block, once for each node's own file or once for the cluster's."""
-    nodes = store.rows(NODES)
+    nodes = sort_rows(store.table("node"), "name")
     for file in config_files.read_files(store, "corosync.conf"):
         without = [node for node in nodes if file.node in (node.name, None) and _no_plugins(node)]
         for section, name, _ in config_files.list_services(file):
@@ -79,8 +79,11 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
             variant="other-build",
         )
     for event in store.rows(
-        "select node, min(ts) as at, list(id order by id) as ids from event where kind = 'plugin.unsupported' "
-        "group by node"
+        Query(
+            "select node, min(ts) as at, list(id order by id) as ids from event where kind = 'plugin.unsupported' "
+            "group by node",
+            requires="plugin.unsupported",
+        )
     ):
         yield Finding(
             event.node,

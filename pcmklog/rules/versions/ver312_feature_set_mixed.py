@@ -52,7 +52,6 @@ where kind = 'dc.set' and coalesce(fields->>'feature_set', '') <> '' and ts is n
 order by ts, id
 """,
 )
-RELEASES = "select name, pacemaker from node"
 
 
 @rule("VER312", "feature-set-mixed", "warning", reads=("attrd.set", "dc.set"))
@@ -82,7 +81,7 @@ def _published(store: Store) -> Iterator[NodeValue]:
 
 
 def _followed(store: Store) -> Iterator[Finding]:
-    own = {row.name: _by_release(row.pacemaker) for row in store.rows(RELEASES)}
+    own = {row.name: _by_release(row.pacemaker) for row in store.table("node")}
     rows = store.rows(FOLLOWED)
     own |= {row.node: row.value for row in rows if row.dc == row.node}
     others = [row for row in rows if row.dc != row.node and own.get(row.node) and own[row.node] != row.value]

@@ -87,7 +87,7 @@ class Change(NamedTuple):
 def read_changes(store: Store) -> tuple[Change, ...]:
     """Return all changes in order of time, as far as the logs and the inputs of the scheduler show them."""
     users = {f"{row.admin}.{row.epoch}": row for row in store.rows(USERS)}
-    nodes = {row.nodeid: row.name for row in store.rows("select nodeid, name from node where nodeid is not null")}
+    nodes = {row.nodeid: row.name for row in store.table("node") if row.nodeid is not None}
     history, seen = ElementHistory(store), set()
     found: list[Change] = []
     for update in list_updates(store):

@@ -44,11 +44,14 @@ update snapshot_fact set name = m.name from member_name m
 where subject in ('node', 'fencing') and snapshot_fact.name in (m.nodeid, 'node ' || m.nodeid);
 update snapshot_fact set node = m.name from member_name m where node in (m.nodeid, 'node ' || m.nodeid)
 """
-NODELIST_ADDRESSES = r"""
+NODELIST_ADDRESSES = Query(
+    requires="setting:corosync.conf",
+    sql=r"""
 select a.value as address, n.value as name from setting a join setting n on n.source = a.source
   and n.path = regexp_replace(a.path, '\.ring\d+_addr$', '.name')
 where a.file = 'corosync.conf' and a.path like 'nodelist.node[%].ring%!_addr' escape '!'
-"""
+""",
+)
 NAMELESS = frozenset({"", ".pending.", "<null>", "(null)", "unknown"})
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 
 MAX_CHECK_S = 2.0  # a check may log warnings before its last line
 MAX_STOP_S = 120.0  # from the last line about unloading to the exit
@@ -37,7 +37,12 @@ def mark_config_checks(store: Store) -> None:
 
     With a kind of their own, no later stage takes them for a stop or for a sign of life.
     """
-    if not store.one("select 1 as one from event where kind = 'corosync.exited' and pid is not null limit 1"):
+    if not store.one(
+        Query(
+            "select 1 as one from event where kind = 'corosync.exited' and pid is not null limit 1",
+            requires="corosync.exited",
+        )
+    ):
         return
     exits = store.rows(EXITS, [*MESSAGING_STOP_KINDS], MAX_CHECK_S, MAX_STOP_S)
     # An excerpt may have nothing but the last line of the daemon.
