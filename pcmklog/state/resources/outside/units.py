@@ -26,17 +26,14 @@ UNITS_OF_AGENTS = {
     "redis": ("redis", "redis-server"),
 }
 """OCF agents that start a program themselves, and the units that start the same one."""
-AGENTS = Query(
-    requires="setting:cib.xml | setting:scheduler input | snapshot_fact",
-    sql="""
+AGENTS = """
 select i.value as resource, c.value as class, t.value as agent from setting i
   join setting c on c.source = i.source and c.path = replace(i.path, '.id', '.class')
   join setting t on t.source = i.source and t.path = replace(i.path, '.id', '.type')
 where i.file in ('cib.xml', 'scheduler input') and i.path like 'primitive[%].id'
 union select name, split_part(action, ':', 1), split_part(action, ':', -1) from snapshot_fact
 where subject = 'resource' and contains(action, ':')
-""",
-)
+"""
 UNIT_STEPS = Query(
     requires="unit.starting | unit.started | unit.stopping | unit.failed",
     sql="""
@@ -63,7 +60,8 @@ class UnitDeath(NamedTuple):
 @once
 def map_units(store: Store) -> Mapping[str, tuple[str, ...]]:
     """Return the units that run each resource's program."""
-    return {resource: list_units_of_agent(kind, agent) for resource, kind, agent in sorted(store.rows(AGENTS))}
+    rows = store.rows(Query(AGENTS, requires="setting:cib.xml | setting:scheduler input | snapshot_fact"))
+    return {resource: list_units_of_agent(kind, agent) for resource, kind, agent in sorted(rows)}
 
 
 def list_units_of_agent(kind: str, agent: str) -> tuple[str, ...]:
