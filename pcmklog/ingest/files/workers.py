@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 
 Task = TypeVar("Task")
 Result = TypeVar("Result")
-MAX_WAITING_RESULTS = 8  # results that wait for an earlier one
-TASKS_PER_WORKER = 2  # tasks that a process has: the next one is there when it is done with the first
+MAX_WAITING_RESULTS = 16  # results that wait for an earlier one
+TASKS_PER_WORKER = 4  # tasks that a process has: enough for the time in which this one does a slow task, or stores rows
 SLOT_BYTES = 1 << 22  # bytes of memory for a task, and then for what became of it
 
 
@@ -59,25 +59,27 @@ class _Job(Generic[Task, Result]):
 class _Channel:
     """A pipe with memory beside it that both ends see: a megabyte through a pipe alone holds up both."""
 
-    def __init__(self, pipe: Connection, memory: mmap) -> None:
+    def __init__(self, pipe: Connection, slots: list[mmap]) -> None:
         self.pipe = pipe
-        self._memory = memory
+        self._slots = slots
 
     def send(self, place: int, value: object, *, whole: bool = False) -> bool:
         """Send a value by its place in memory; one for which there is no room only as a `whole` through the pipe."""
-        data = pickle.dumps(value, pickle.HIGHEST_PROTOCOL)
-        if len(data) <= SLOT_BYTES:
-            self._memory[place * SLOT_BYTES : place * SLOT_BYTES + len(data)] = data
-            self.pipe.send((place, len(data), b""))
-        elif whole:
-            self.pipe.send((place, 0, data))
-        return whole or len(data) <= SLOT_BYTES
+        slot = self._slots[place]
+        slot.seek(0)
+        try:
+            pickle.dump(value, slot, pickle.HIGHEST_PROTOCOL)
+        except ValueError:  # the slot is full
+            if whole:
+                self.pipe.send((place, pickle.dumps(value, pickle.HIGHEST_PROTOCOL)))
+            return whole
+        self.pipe.send((place, b""))
+        return True
 
     def receive(self) -> tuple[int, object]:
         """Return what was sent, and its place; EOFError or OSError if the other end is gone."""
-        place, size, data = self.pipe.recv()
-        with memoryview(self._memory) as memory, memory[place * SLOT_BYTES : place * SLOT_BYTES + size] as part:
-            return place, pickle.loads(data or part)  # noqa: S301 - a process of ours made it
+        place, data = self.pipe.recv()
+        return place, pickle.loads(data or self._slots[place])  # noqa: S301 - a process of ours made it
 
 
 class _Worker(Generic[Task, Result]):
@@ -129,13 +131,13 @@ class Workers(Generic[Task, Result]):
         pipes: list[Connection] = []
         self._hands: list[_Worker[Task, Result]] = []
         for _ in range(count - 1):
-            memory = mmap(-1, TASKS_PER_WORKER * SLOT_BYTES)
+            slots = [mmap(-1, SLOT_BYTES) for _ in range(TASKS_PER_WORKER)]
             ours, theirs = context.Pipe()
             pipes.append(ours)
-            process = context.Process(target=self._serve, args=(_Channel(theirs, memory), pipes), daemon=True)
+            process = context.Process(target=self._serve, args=(_Channel(theirs, slots), pipes), daemon=True)
             process.start()
             theirs.close()
-            self._hands.append(_Worker(_Channel(ours, memory)))
+            self._hands.append(_Worker(_Channel(ours, slots)))
 
     def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
         """Yield the results in the order of the tasks; what no other process is free for is done here."""

@@ -218,7 +218,7 @@ class HeadParser:
 
     def find_last_time(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> LineTime | None:
         """Return the last timestamp of some lines."""
-        places = zip(starts[:-LAST_LINES:-1].tolist(), ends[:-LAST_LINES:-1].tolist(), strict=True)
+        places = zip(map(int, starts[:-LAST_LINES:-1]), map(int, ends[:-LAST_LINES:-1]), strict=True)
         return next(filter(None, (self.split_line(block, start, end).time for start, end in places)), None)
 
     def get_head(self, block: bytes, parts: LineParts, timestamp: tuple[int, int], style: int) -> HeadWithPid:

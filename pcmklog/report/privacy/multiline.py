@@ -9,7 +9,7 @@ from itertools import pairwise
 from pcmklog.database.wrapped_lines import QUOTE_MARKS
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.privacy.masking import extract_secrets
-from pcmklog.report.privacy.patterns import KEY_BEGINS, KEY_ENDS, NAMES, is_random, is_unlike_password
+from pcmklog.report.privacy.patterns import IN_NAMES, KEY_BEGINS, KEY_ENDS, NAMES, is_random, is_unlike_password
 from pcmklog.store import Store
 
 KEY_BLOCK = compile_lazily(KEY_BEGINS)
@@ -32,6 +32,8 @@ OPEN_END = compile_lazily(
 )
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
 OPEN_QUOTE = compile_lazily(rf"""(?i){NAMES}[\w.-]{{0,60}}(?: +| ?[:=] ?)(["'])[^\s"'][^"']*$""")
+IN_OPEN_ENDS = (*IN_NAMES, "identified")
+"""One of them is part of each match of those three, and is found in a fraction of their time."""
 OPEN_END_REACH = 150  # characters at the end of a line that OPEN_END is sought in
 INDENT = compile_lazily(r"^(?:\s|#011)+")
 QUOTED_START = compile_lazily(r"""[EN]?(["'])(?:(?!\1).)+\1(?!\s*:)""")
@@ -62,6 +64,9 @@ def find_continued_secrets(line: str, below: str) -> set[str]:
     """
     line = line.rstrip()
     is_continued, end = line.endswith("\\"), line[-OPEN_END_REACH:]
+    low = end.lower()
+    if not is_continued and end.isascii() and not any(word in low for word in IN_OPEN_ENDS):
+        return set()
     is_announced = line.endswith(":") and ANNOUNCEMENT.search(end)
     unclosed = OPEN_QUOTE.search(end)
     if not (is_continued or is_announced or unclosed or OPEN_END.search(end)):
