@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import re
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from io import BytesIO
@@ -19,6 +20,7 @@ from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
 from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.markers import Marker
+from pcmklog.ingest.files.plain_text import is_plain_text
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
 from pcmklog.model import STATUS_FORMAT, Block, ConfigResult, Member, Note, PcmklogError, Setting
@@ -113,7 +115,7 @@ class _Reader:
         self.scanner = scanner
         self.notes: list[Note] = []
         self.cibs = CibCollector(store)
-        self.rows: dict[str, list[object]] = {}
+        self.rows: dict[str, list[object]] = defaultdict(list)
         self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
         self.digests: dict[str, int] = {}
         self.count = 0  # also the id of the source that is being read
@@ -124,6 +126,8 @@ class _Reader:
         head = member.stream.read(HEAD_BYTES)
         if is_journal(head):
             self._read_journal(member, head)
+        elif not by_hand and len(head) < HEAD_BYTES and is_plain_text(member.path, head):
+            self._read_plain_text(member, head)
         else:
             stream, note = self._extract(member, head)
             self._read_source(Source(member, stream, self.scanner, by_hand, alone), note)
@@ -146,6 +150,13 @@ class _Reader:
         if journal.failure:
             self.notes.append(Note("", member.path, journal.failure))
             self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
+
+    def _read_plain_text(self, member: Member, content: bytes) -> None:
+        self.count += 1
+        summary = SourceSummary()
+        for block in self.scanner.scan_text(BytesIO(content), summary):
+            self._store_block(block)
+        self._add_row(member, "text", summary, "")
 
     def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
@@ -280,7 +291,7 @@ class _Reader:
             "last_year": last[0], "last_local": last[1], "last_zone": last[2],
         }  # fmt: skip
         for name, value in row.items():
-            self.rows.setdefault(name, []).append(value)
+            self.rows[name].append(value)
 
     def finish(self, bundle: Bundle) -> None:
         """Write what is still held back; raise PcmklogError if there was no log."""

@@ -110,6 +110,8 @@ class LineReader:
     def find_markers(self, block: bytes, hits: Hits) -> Mapping[int, int]:
         """Return what later stages have to look for, by the number of the PIECE_BYTES of the block."""
         found: dict[int, int] = {}
+        if not len(hits[0]):
+            return found
         numbers = hits[0] - self.signs_from
         ours = numbers >= 0
         for number, end in zip(numbers[ours].tolist(), hits[1][ours].tolist(), strict=True):
@@ -124,6 +126,8 @@ class LineReader:
 
     def select_secret_words(self, hits: Hits) -> Hits:
         """Return the hits of SECRET_WORDS, by their numbers there."""
+        if not len(hits[0]):
+            return hits
         numbers = hits[0] - (self.signs_from + len(MARKER_BITS) - len(SECRET_WORDS))
         ours = numbers >= 0
         return numbers[ours], hits[1][ours]

@@ -16,6 +16,7 @@ import numpy as np
 from pcmklog.ingest.scanner.rare_windows import cut_after_rarest_window
 
 Hits = tuple[np.ndarray, np.ndarray]
+NO_HITS: Hits = np.empty(0, int), np.empty(0, int)
 MIN_TUNING_BYTES = 1 << 24  # bytes from which it pays to make the automaton anew for such text
 SAMPLE_STEP = 64  # of so many bytes one is taken as a sample of it
 
@@ -72,6 +73,8 @@ class HyperscanMatcher:
                 ends.append(end)
 
         self._database.scan(block, match_event_handler=note)
+        if not numbers:
+            return NO_HITS
         found = np.array(numbers, int)
         behind = np.array(ends, int) + self._lengths[found]
         order = behind.argsort(kind="stable")

@@ -86,7 +86,8 @@ class SourceSummary:
     @property
     def format(self) -> str:
         """How the source is laid out, or else the header format of most of its lines; empty if there was none."""
-        return self.layout or next((name for name, _ in (self.formats or self.sampled).most_common(1)), "")
+        counts = self.formats or self.sampled
+        return self.layout or (counts.most_common(1)[0][0] if counts else "")
 
 
 class _Task(NamedTuple):

@@ -32,8 +32,8 @@ OPEN_END = compile_lazily(
 )
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
 OPEN_QUOTE = compile_lazily(rf"""(?i){NAMES}[\w.-]{{0,60}}(?: +| ?[:=] ?)(["'])[^\s"'][^"']*$""")
-IN_OPEN_ENDS = (*IN_NAMES, "identified")
-"""One of them is part of each match of those three, and is found in a fraction of their time."""
+IN_OPEN_ENDS = compile_lazily("|".join((*sorted(IN_NAMES), "identified")))
+"""Part of each match of those three, and found in a fraction of their time."""
 OPEN_END_REACH = 150  # characters at the end of a line that OPEN_END is sought in
 INDENT = compile_lazily(r"^(?:\s|#011)+")
 QUOTED_START = compile_lazily(r"""[EN]?(["'])(?:(?!\1).)+\1(?!\s*:)""")
@@ -64,12 +64,10 @@ def find_continued_secrets(line: str, below: str) -> set[str]:
     """
     line = line.rstrip()
     is_continued, end = line.endswith("\\"), line[-OPEN_END_REACH:]
-    low = end.lower()
-    if not is_continued and end.isascii() and not any(word in low for word in IN_OPEN_ENDS):
-        return set()
-    is_announced = line.endswith(":") and ANNOUNCEMENT.search(end)
-    unclosed = OPEN_QUOTE.search(end)
-    if not (is_continued or is_announced or unclosed or OPEN_END.search(end)):
+    has_name = not end.isascii() or IN_OPEN_ENDS.search(end.lower())
+    is_announced = has_name and line.endswith(":") and ANNOUNCEMENT.search(end)
+    unclosed = OPEN_QUOTE.search(end) if has_name else None
+    if not (is_continued or is_announced or unclosed or (has_name and OPEN_END.search(end))):
         return set()
     rests = (each[_measure_header(line, each) :].rstrip() for each in below.split("\n"))
     rest = next(filter(None, rests), "")
