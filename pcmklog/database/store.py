@@ -40,7 +40,7 @@ CHUNK_COLUMNS = (
 )  # fmt: skip
 Clock = tuple[int, float, int | None] | None  # a stamp as in the table raw_event: year, local seconds, zone
 NO_STAMP = (None, None, None)
-CHUNK_BATCH = 512
+CHUNK_BATCH = 8192
 EVENT_BATCH = 20_000
 
 

@@ -26,7 +26,7 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
     ServiceDown,
 )
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect

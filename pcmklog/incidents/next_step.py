@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
 from pcmklog.incidents.impact import get_impact

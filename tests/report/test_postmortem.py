@@ -10,7 +10,7 @@ from pcmklog import report as reports
 from pcmklog.analyze import build_report, examine
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged, RuleStates
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts

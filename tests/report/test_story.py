@@ -11,7 +11,7 @@ from pcmklog import pipeline
 from pcmklog.analyze import analyze, build_report, examine
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NothingStandsOut
-from pcmklog.incidents.diagnosis.diagnose import Diagnosis
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
 from pcmklog.incidents.story.wording import summarize_cause
 from pcmklog.report import render

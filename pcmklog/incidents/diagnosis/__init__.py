@@ -1,6 +1,7 @@
 """Why an incident happened: from its harm, "why?" is asked until something is reached that can be changed.
 
 diagnose.py     the first questions about an incident, and what is said where no cause is found
+result.py       what a diagnosis holds
 chain.py        the loop that hands each question to its moves
 questions.py    the questions, and the links that answer them
 moves/          one module for each way to an answer

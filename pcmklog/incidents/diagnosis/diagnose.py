@@ -7,7 +7,7 @@ the first is only the trigger.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
@@ -31,6 +31,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
 from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, is_operation
 from pcmklog.incidents.diagnosis.ties import LOST_WITHIN_S
@@ -48,31 +49,6 @@ MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
 MAX_MACHINE_EVENTS = 2
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
-
-
-@dataclass(frozen=True)
-class Diagnosis:
-    """Why an incident happened, as far as the bundle tells.
-
-    `claims` are in the order of their roles, and `reason` is the class of the cause.  `not_covered` are sentences on
-    logs of the failed service that could not be used, or only on an assumption.
-
-    `root` is the finding with which the first chain begins; it `is_trigger` if the second one has the cause.  The
-    `remedies` undo the ends of the chains.
-    """
-
-    claims: tuple[AnyClaim, ...] = ()
-    reason: str | None = None
-    nothing_found: NothingStandsOut | None = None
-    ruled_out: tuple[AnyClaim, ...] = ()
-    not_covered: tuple[str, ...] = ()
-    root: Finding | None = None
-    is_trigger: bool = False
-    remedies: tuple[Remedy, ...] = ()
-
-    def select(self, *roles: Role) -> list[AnyClaim]:
-        """Return the claims that have one of these roles."""
-        return [claim for claim in self.claims if claim.role in roles]
 
 
 def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:

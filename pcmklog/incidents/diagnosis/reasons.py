@@ -14,6 +14,7 @@ from pcmklog.lazy_regex import compile_lazily, may_match
 
 PACKAGE = "pcmklog.incidents.diagnosis"
 LIMITS = "limits"  # the class of all entries of limits.toml
+DENIED = ("permission", "owner or mode", "missing or unreadable")
 QUOTED = compile_lazily(
     r"""(?<!\w)(?:"([^"]{1,300})"|['`]([^']{1,300})'(?!\w)|\[([^\[\]\s]{1,300})\])"""
     r"|[»«„“‘「] ?([^»«“”’」]{1,300}?) ?[»«“”’」]"  # noqa: RUF001 - the quotation marks of other languages

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
-from pcmklog.incidents.diagnosis.moves.owners.accounts import DENIED
+from pcmklog.incidents.diagnosis.reasons import DENIED
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.subjects import is_operation
 from pcmklog.incidents.incident_report import IncidentReport

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from math import inf
-from typing import Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
@@ -14,14 +14,15 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.fence_devices import name_agent
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.fencing.agents import is_fence_device
-from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import Input
-from pcmklog.state.placement.roots import describe_failure
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot
 from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
 
 REPEATED_WITHIN_S = 120
 """sbd and corosync-qdevice try again every few seconds and log each failure, but not always the success."""
@@ -196,6 +197,8 @@ def _read_history(placement: Placement, used: Input, name: str) -> Iterator[_Sig
         yield _Sighting(_to_time(used.ts))
     elif failed:
         last = max(failed, key=lambda one: one.entry.at)
+        from pcmklog.state.placement.roots import describe_failure  # noqa: PLC0415 - only a CIB needs it
+
         text, proof = f"{describe_failure(last)}, and it runs nowhere", Line(used.source, last.entry.element.line)
         yield _Sighting(last.entry.at or _to_time(used.ts), Fault("device", last.node, text, (proof,), name))
 

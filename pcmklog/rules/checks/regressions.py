@@ -12,7 +12,7 @@ from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.rules.checks.fencing import judge_nodes, report_answer
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup, Trap
-from pcmklog.state.placement.explain import explain
+from pcmklog.state.placement.history import explain_cib
 from pcmklog.state.placement.needs import map_predecessors
 from pcmklog.state.resources.blocked import list_blocked
 from pcmklog.words import listing
@@ -45,7 +45,7 @@ def list_defects(setup: Setup) -> Defects:
 
 def _find_blocked(cib: Cib) -> Iterator[tuple[tuple[str, ...], Trap]]:
     """Failures and absent nodes are left out: the other steps of the advice deal with them."""
-    placement = explain(replace(cib, has_status=False, has_quorum=True))
+    placement = explain_cib(replace(cib, has_status=False, has_quorum=True))
     for name, role in list_blocked(placement):
         trap = Trap(f"{name} cannot be {role.lower()}: {placement.chain(name, role)[0].text}.")
         yield ("placement", name, role), trap

@@ -19,8 +19,7 @@ from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fe
 from pcmklog.state.config.config_files import parse_number
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.config.token_timeout import compute_token_ms
-from pcmklog.state.placement.explain import explain
-from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.placement.history import explain_cib, find_input, load_placement
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
 
@@ -101,11 +100,11 @@ class Setup:
         self.placement = load_placement(store, self.input.source) if self.input else None
         if self.input and self.placement and self.placement.cib.has_status and not self.input.has_status:
             # An empty status is what cib.xml has on disk; to the scheduler it would mean that no node is there.
-            self.placement = explain(replace(self.placement.cib, has_status=False, has_quorum=True))
+            self.placement = explain_cib(replace(self.placement.cib, has_status=False, has_quorum=True))
         if self.placement and has_watchdog_fencing(self.cib) and "have-watchdog" not in self.cib.properties:
             # The DC writes this property, so the CIB has not been in use yet; sbd is taken to run then.
             properties = Values(self.cib.properties | {"have-watchdog": Value("true")})
-            self.placement = explain(replace(self.cib, properties=properties))
+            self.placement = explain_cib(replace(self.cib, properties=properties))
 
     def with_changes(self, cib: Cib | None = None, corosync: Mapping[str, str | None] = MappingProxyType({})) -> Setup:
         """Return the setup with another CIB, and with other settings by their paths in corosync.conf.
@@ -113,7 +112,7 @@ class Setup:
         None removes a setting or a section.  Without a corosync.conf in the bundle, its checks stay undecided.
         """
         changed = Setup(self.store, self.findings, self.missed_orders, at=self.at)
-        changed.placement = self.placement if cib is None else explain(cib)
+        changed.placement = self.placement if cib is None else explain_cib(cib)
         changed.corosync_configs = [config.with_settings(corosync) for config in self.corosync_configs]
         return changed
 

@@ -5,17 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
-from typing import Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.state.hana.attributes import CIB, guess_sid, is_database
 from pcmklog.state.hana.own_view import OwnView, list_own_views
 from pcmklog.state.hana.takeover import Secondary, list_synced_secondaries
-from pcmklog.state.placement.explain import Placement, explain
-from pcmklog.state.placement.history import SCHEDULER_INPUT, Input, find_input, load_placement
+from pcmklog.state.placement.history import SCHEDULER_INPUT, Input, explain_cib, find_input, load_placement
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot
 from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
 
 Kind = Literal["unmanaged", "barred", "maybe-barred"]
 SAME_STATE_S = 60.0  # in which a collector runs its status commands
@@ -86,7 +88,7 @@ def _is_current(secondary: Secondary, ts: float | None) -> bool:
 def _ask_placement(store: Store, secondary: Secondary, source: Input, placement: Placement) -> Iterator[Barrier]:
     cib = placement.cib
     if cib.has_status and not source.has_status:  # an empty status would mean that no node is there
-        placement = explain(replace(cib, has_status=False, has_quorum=True))
+        placement = explain_cib(replace(cib, has_status=False, has_quorum=True))
     is_current = source.kind != SCHEDULER_INPUT or _is_current(secondary, source.ts)
 
     def make_barrier(kind: Kind, text: str, ids: Sequence[str]) -> Barrier:

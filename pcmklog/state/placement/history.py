@@ -131,15 +131,21 @@ def _make_loader(store: Store) -> Callable[[int], Placement | str]:
     return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.table("source")}))
 
 
+def explain_cib(cib: Cib) -> Placement:
+    """Return the placement in a CIB, and load the model of the scheduler only for that."""
+    from pcmklog.state.placement.explain import explain  # noqa: PLC0415
+
+    return explain(cib)
+
+
 def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str:
     """Return the placement in a source, or why there is none."""
-    from pcmklog.parsers.cib.document import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need them
-    from pcmklog.state.placement.explain import explain  # noqa: PLC0415
+    from pcmklog.parsers.cib.document import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need it
 
     if problem := _list_unread(store).get(sources[source].path):
         return problem
     try:
         text = take_tree(store, source) or read_cib_text(store, source)
-        return explain(parse_cib(text, sources[source].mtime)) if text else "It has no CIB."
+        return explain_cib(parse_cib(text, sources[source].mtime)) if text else "It has no CIB."
     except PcmklogError as error:
         return str(error)

@@ -11,7 +11,7 @@ from pcmklog.incidents.diagnosis.moves.differences import find_good_peer
 from pcmklog.incidents.diagnosis.moves.owners.errors import Error
 from pcmklog.incidents.diagnosis.moves.owners.providers import list_providers
 from pcmklog.incidents.diagnosis.questions import Case, Link
-from pcmklog.incidents.diagnosis.reasons import Thing, classify_reason
+from pcmklog.incidents.diagnosis.reasons import DENIED, Thing, classify_reason
 from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.subjects import load_results
 from pcmklog.lazy_regex import compile_lazily
@@ -22,7 +22,6 @@ from pcmklog.state.placement.needs import is_ordered_after, list_provided
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
-DENIED = ("permission", "owner or mode", "missing or unreadable")
 """The classes of errors that files of another owner lead to."""
 NO_ACCOUNT = compile_lazily(
     r"(?i)(?:unknown|invalid|no such|bad) (?:user|group)|\bget(?:pw|gr)nam\b|determine (?:user|group) credentials"

@@ -1,0 +1,36 @@
+"""The result of a diagnosis, apart from the moves: a bundle without an incident does not load those."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.claims.observed import NothingStandsOut
+from pcmklog.incidents.diagnosis.remedies import Remedy
+from pcmklog.model import Finding
+
+
+@dataclass(frozen=True)
+class Diagnosis:
+    """Why an incident happened, as far as the bundle tells.
+
+    `claims` are in the order of their roles, and `reason` is the class of the cause.  `not_covered` are sentences on
+    logs of the failed service that could not be used, or only on an assumption.
+
+    `root` is the finding with which the first chain begins; it `is_trigger` if the second one has the cause.  The
+    `remedies` undo the ends of the chains.
+    """
+
+    claims: tuple[AnyClaim, ...] = ()
+    reason: str | None = None
+    nothing_found: NothingStandsOut | None = None
+    ruled_out: tuple[AnyClaim, ...] = ()
+    not_covered: tuple[str, ...] = ()
+    root: Finding | None = None
+    is_trigger: bool = False
+    remedies: tuple[Remedy, ...] = ()
+
+    def select(self, *roles: Role) -> list[AnyClaim]:
+        """Return the claims that have one of these roles."""
+        return [claim for claim in self.claims if claim.role in roles]
