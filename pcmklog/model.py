@@ -7,7 +7,7 @@ itself wrote.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import IO, Any, NamedTuple, Protocol
 
@@ -117,6 +117,12 @@ COLUMNS = (
 )  # fmt: skip
 """What is known of an event when its line was read: the columns of the table raw_event."""
 Columns = dict[str, list[object]]
+SHAPE_COLUMNS = (
+    "line", "last_line", "lines", "host", "program", "level", "shape",
+    "first_local", "first_zone", "first_zone_name", "last_local", "last_zone", "last_zone_name",
+)  # fmt: skip
+ShapeRow = tuple[int, int, int, str, str, str, int, float, float | None, str, float, float | None, str]
+"""The SHAPE_COLUMNS of a row of the table `raw_shape`, with lines counted from 0 in their block."""
 
 
 class FrameSecrets(NamedTuple):
@@ -138,6 +144,7 @@ class Block:
     columns: Columns
     signs: int
     secrets: FrameSecrets | None = None
+    shapes: Sequence[ShapeRow] = ()
 
 
 class Event(NamedTuple):

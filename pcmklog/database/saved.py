@@ -215,9 +215,11 @@ def _write_tables(store: Store, meta: Mapping[str, str], taken: set[str]) -> dic
 
 
 def _create_views(store: Store, tables: Mapping[str, Relation], taken: set[str]) -> list[Relation]:
-    """Create the views of `pcmklog sql` for DuckDB's own shell, except `log`, whose text is compressed."""
+    """Create the views of `pcmklog sql` for DuckDB's own shell, except those whose text is compressed."""
     scripts = {
-        f"{views.SCHEMA}.{name}": script for name, script in views.load_view_scripts().items() if name != views.LOG
+        f"{views.SCHEMA}.{name}": script
+        for name, script in views.load_view_scripts().items()
+        if name not in views.OF_TEXT
     }
     keys = [key for key in scripts if key not in taken]
     with store.connection.cursor() as cursor:
@@ -315,7 +317,7 @@ def attach_database(
     elif meta["deriving"] != today["deriving"] or said != before or anew:
         found.use = ReuseLevel.EVENTS
         store.begin()
-        _expose(store, [tables["raw_event"], tables["chunk"]])
+        _expose(store, [tables["raw_event"], tables["raw_shape"], tables["chunk"]])
         _copy_raw(store, tables)
     else:
         found.use = ReuseLevel.ALL

@@ -94,7 +94,7 @@ def test_every_view_and_column_is_described_in_the_database(kept, known):
         comments = shell.execute(
             "select table_name, column_name, comment from duckdb_columns() where schema_name = 'pcmklog'"
         ).fetchall()
-        assert {row[0] for row in comments} == views.load_view_scripts().keys() - {views.LOG}
+        assert {row[0] for row in comments} == views.load_view_scripts().keys() - views.OF_TEXT
         assert all(row[2] for row in comments)
         assert shell.execute("select count(*) from pcmklog.findings").fetchone()[0] == len(kept[1]["findings"])
 

@@ -76,6 +76,21 @@ create table raw_event (
   fields varchar         -- JSON object of the template's holes
 );
 
+-- lines of the host and the applications that differ only in numbers and random tokens, within one block and day of a
+-- large log; a rare line is a row of its own.  `shapes.sql` has them on the cluster's clock, with those of small logs
+create table raw_shape (
+  source integer,
+  line bigint,           -- the first of them
+  last_line bigint,
+  lines integer,         -- how many they are
+  host varchar,          -- as logged; like the program, it is empty in the log of a service
+  program varchar,
+  level varchar,
+  shape bigint,          -- a hash of the message without what varies; 0 for the rest of a flood of different lines
+  first_local double, first_zone integer, first_zone_name varchar,   -- the stamps of the two lines, as in raw_event
+  last_local double, last_zone integer, last_zone_name varchar
+);
+
 -- values of configuration and inventory files
 create table setting (
   source integer,

@@ -13,8 +13,9 @@ import duckdb
 SCHEMA = "pcmklog"
 ORDER = ("incidents", "causes", "findings", "changes", "events", "log", "nodes", "resources")
 """What people ask for first; the others follow by name."""
-LOG = "log"
-"""The view whose rows are in no table: they are unpacked when it is asked for."""
+LOG, LOG_SHAPES = "log", "log_shapes"
+OF_TEXT = frozenset({LOG, LOG_SHAPES})
+"""The views whose rows are in no table: their text is unpacked when they are asked for."""
 
 
 @cache

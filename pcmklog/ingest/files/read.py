@@ -23,6 +23,7 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.plain_text import is_plain_text
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
+from pcmklog.ingest.shapes.rows import ShapeWriter
 from pcmklog.model import STATUS_FORMAT, Block, ConfigResult, Member, Note, PcmklogError, Setting
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
@@ -116,6 +117,7 @@ class _Reader:
         self.notes: list[Note] = []
         self.cibs = CibCollector(store)
         self.rows: dict[str, list[object]] = defaultdict(list)
+        self.shapes = ShapeWriter(store)
         self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
         self.digests: dict[str, int] = {}
         self.count = 0  # also the id of the source that is being read
@@ -239,6 +241,7 @@ class _Reader:
 
     def _store_block(self, block: Block, first: Clock = None, last: Clock = None) -> None:
         self.store.add_block(self.count, block, first, last)
+        self.shapes.add(self.count, block.first_line, block.shapes)
         if self.scanner.secrets and block.secrets:
             self.scanner.secrets.add((self.count, block.first_line), block.secrets, block.z)
 
@@ -295,6 +298,7 @@ class _Reader:
 
     def finish(self, bundle: Bundle) -> None:
         """Write what is still held back; raise PcmklogError if there was no log."""
+        self.shapes.flush()
         self.store.flush()
         for number, shell in self.cibs.finish().items():
             if self.rows["role"][number - 1] == "text" and self.rows["format"][number - 1] != STATUS_FORMAT:

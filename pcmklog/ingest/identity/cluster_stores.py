@@ -33,6 +33,7 @@ select r.* from main.raw_event r where r.rowid in (select row from part_event) o
 """
 OTHERS = {
     "chunk": "select * from main.chunk where source in (select id from source)",
+    "raw_shape": "select * from main.raw_shape where source in (select id from source)",
     "setting": "select * exclude (node) from main.setting where source in (select id from source)",
     "config_error": "select * exclude (node) from main.config_error where source in (select id from source)",
     "note": "select * from main.note where path in (select path from source)",

@@ -33,8 +33,9 @@ from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
+from pcmklog.ingest.shapes.rows import BlockCounter
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import Block, Columns, FrameSecrets
+from pcmklog.model import Block, Columns, FrameSecrets, ShapeRow
 from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
 from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.cleanup import nul_bytes
@@ -97,6 +98,7 @@ class _Task(NamedTuple):
     text: bytes | None
     begun: bool
     has_events: bool = True
+    is_log: bool = True
 
 
 class _Part(NamedTuple):
@@ -115,6 +117,7 @@ class _TaskResult(NamedTuple):
     parts: list[_Part]
     sorts: LineClassification
     found: BlockRows
+    shapes: list[ShapeRow]
 
 
 class Scanner:
@@ -136,6 +139,7 @@ class Scanner:
         # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
         self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
+        self.shapes = BlockCounter()
         self.compress = zstandard.ZstdCompressor(level=1).compress
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
@@ -175,11 +179,11 @@ class Scanner:
         """
         digest = sha256()
         blocks = enumerate(read_blocks(stream, summary))
-        tasks = (_Task(block, None, begun=number > 0, has_events=False) for number, block in blocks)
+        tasks = (_Task(block, None, begun=number > 0, has_events=False, is_log=is_log) for number, block in blocks)
         for result in self.read_tasks(tasks) if is_log else map(self.read_task, tasks):
             (part,) = result.parts
             digest.update(part.frame)
-            yield Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets)
+            yield Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets, result.shapes)
             summary.lines += part.lines
         summary.digest = digest.hexdigest()
 
@@ -200,9 +204,10 @@ class Scanner:
 
     def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
-        raw, text, begun, has_events = task
+        raw, text, begun, has_events, is_log = task
         if not has_events:
-            return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS)
+            shapes = self.shapes.count(raw, None, len(raw), begun=begun) if is_log else []
+            return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, shapes)
         block, hits, raw_hits = self.reader.clean(raw if text is None else text)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
         starts = np.concatenate(([0], ends[:-1] + 1))
@@ -212,6 +217,7 @@ class Scanner:
             found = read_divided(self.reader, block, excerpt=not begun)
         else:
             found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
+        shapes = self.shapes.count(block, found.sampled, len(raw), begun=begun)
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
         def join_headerless(first: int, stop: int) -> bytes:
@@ -223,7 +229,7 @@ class Scanner:
             pasted = _find_pasted(join_headerless(0, len(ends)) + others)
             signs = int(ALL_MARKERS) | pasted | reset
             part = _Part(len(ends), self.compress(raw), signs, found.last, self._find_secrets(raw, None))
-            return _TaskResult([part], sorts, found)
+            return _TaskResult([part], sorts, found, shapes)
         markers, words = self.reader.find_markers(raw, raw_hits), self.reader.select_secret_words(raw_hits)
         stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
         parts, begin, before = [], 0, 0
@@ -235,7 +241,7 @@ class Scanner:
             secrets = self._find_secrets(piece, None if reset else cut_hits(words, begin, end))
             parts.append(_Part(line - before, self.compress(piece), part_signs | reset, last, secrets))
             begin, before = end, line
-        return _TaskResult(parts, sorts, found)
+        return _TaskResult(parts, sorts, found, shapes)
 
     def _read_text(self, raw: bytes) -> _Part:
         hits, reset = self.reader.matcher.find_hits(raw), _mark_reset(raw)
@@ -263,7 +269,7 @@ class _SourceScan:
     def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
         summary = self.summary
         digest = sha256()
-        for parts, sorts, found in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
+        for parts, sorts, found, shapes in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
             self._count_lines(sorts)
             before, turns = summary.last, self._count_turns(found)
             columns = self._continue_columns(found, summary.lines + 1, turns)
@@ -279,7 +285,8 @@ class _SourceScan:
                     before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
                 else:
                     summary.last = before or summary.first
-                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets)
+                counts = shapes if number == 1 else ()
+                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
                 columns = {}
                 summary.lines += part.lines
         summary.digest = digest.hexdigest()

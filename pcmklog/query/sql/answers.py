@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
-from itertools import count
+from itertools import count, islice
 from pathlib import Path
 
 import duckdb
@@ -37,6 +37,13 @@ CATALOG = re.compile(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", re.I
 """In questions about the views themselves."""
 MANY = 200_000  # lines
 SLACK = 0.001  # seconds, for times that are rounded
+SHAPE_BATCH = 20_000
+INSERT_SHAPES = """
+insert into filled.log_shapes
+select to_timestamp(first_ts), to_timestamp(last_ts), node, program, level, shape, lines, earlier,
+  path, above + line, text
+from batch
+"""
 ZONE = """
 select name from pg_timezone_names() where utc_offset = to_seconds(?) and not is_dst
 order by name not like 'Etc/%', name
@@ -112,7 +119,9 @@ class BundleSession(SqlSession):
         self._tables.execute(f"attach '{escape_sql_path(self._path(name))}' as filled")
         try:
             self._tables.execute(f"create or replace table filled.{name} as {views.get_view_query(name)}")
-            if self._clean:
+            if name == views.LOG_SHAPES:
+                self._insert_shapes()
+            elif self._clean:
                 self._clean_view(name, self._clean)
         finally:
             self._tables.execute("detach filled")
@@ -147,6 +156,21 @@ class BundleSession(SqlSession):
             columns = {"node": _texts(node), "file": _texts(file), "text": _texts(clean(some.text.tolist()))}
             self._tables.register("batch", columns | {"ts": some.ts, "line": some.line})
             self._tables.execute("insert into filled.log select to_timestamp(ts), node, file, line, text from batch")
+            self._tables.unregister("batch")
+
+    def _insert_shapes(self) -> None:
+        """Fill `log_shapes`; its lines are cleaned whole, like those of `log`."""
+        from pcmklog.state.host.logs.shapes import list_shape_rows  # noqa: PLC0415 - few questions are about lines
+
+        clean = self._clean or list
+        name = cache(lambda text: text and clean([text])[0])
+        found = list_shape_rows(self._store)
+        while some := [*islice(found, SHAPE_BATCH)]:
+            rows, texts = zip(*some, strict=True)
+            columns = dict(zip(rows[0]._fields, map(_texts, zip(*rows, strict=True)), strict=True))
+            columns |= {key: _texts([*map(name, columns[key])]) for key in ("node", "program", "path")}
+            self._tables.register("batch", columns | {"text": _texts(clean(texts))})
+            self._tables.execute(INSERT_SHAPES)
             self._tables.unregister("batch")
 
     def _clean_view(self, name: str, clean: Clean) -> None:

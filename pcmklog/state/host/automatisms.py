@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
@@ -12,7 +13,6 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.job_effects import find_crontab, list_job_lines
 from pcmklog.state.host.jobs import JobRun, read_job_runs
-from pcmklog.state.host.logs.records import split_known_header
 from pcmklog.state.host.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.packages import read_package_changes
 from pcmklog.store import Store

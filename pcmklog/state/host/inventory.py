@@ -11,13 +11,13 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple, TypeVar
 
+from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers.inventory import network, system
 from pcmklog.parsers.inventory.network import Address, Interface, Lines, Listener
 from pcmklog.parsers.inventory.system import Mount, Process
 from pcmklog.parsers.inventory.units import UnitState
 from pcmklog.state.host.boots.unit_states import map_unit_states
-from pcmklog.state.host.logs.records import split_known_header
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.marked_lines import find_in_service_log, find_in_system_logs, select_system_chunks
 from pcmklog.state.host.outputs import MAX_LINE_LENGTH, SYSSTATS, CommandOutput, read_node_outputs

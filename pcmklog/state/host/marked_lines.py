@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog
 from pcmklog.store import Row, Store, once
 
 MAX_CHUNKS = 32  # of about a megabyte: so much of each file is searched
-DAEMON_FORMATS = ("pacemaker", "corosync")  # how the names of formats begin that no other program writes
 Marks = tuple[bytes, ...]
 
 

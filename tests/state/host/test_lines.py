@@ -6,10 +6,10 @@ from math import inf
 import pytest
 
 from pcmklog.analyze import load
+from pcmklog.ingest.shapes.records import split_after_timestamp, split_known_header
 from pcmklog.ingest.time.dates import Given
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.host.logs.records import split_after_timestamp, split_known_header
 from pcmklog.store import Store
 from tests.support.logs import bundle, loaded
 from tests.support.surroundings import NODES, NOON

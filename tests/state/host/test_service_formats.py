@@ -4,9 +4,9 @@ from math import inf
 
 import pytest
 
+from pcmklog.ingest.shapes.records import split_after_timestamp
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.host.logs.records import split_after_timestamp
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from tests.support.logs import loaded
 from tests.support.surroundings import NODES, NOON

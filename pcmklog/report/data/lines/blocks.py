@@ -10,10 +10,11 @@ from typing import NamedTuple, Protocol
 
 import numpy as np
 
+from pcmklog.ingest.shapes.records import Record
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.report.data.lines.applications import identify_application
-from pcmklog.state.host.logs.records import LogLine, Record
+from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import ROUTINE, SplitChunk
 from pcmklog.store import Row, Store

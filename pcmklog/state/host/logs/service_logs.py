@@ -13,6 +13,7 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.ingest.files.other_logs import LOG_PATH
+from pcmklog.ingest.shapes.records import Record, split_after_timestamp
 from pcmklog.ingest.time.node_clock import NodeClock, get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import STATUS_FORMAT, Line
@@ -20,7 +21,7 @@ from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours
 from pcmklog.state.host.logs.programs import name_program
 from pcmklog.state.host.logs.readings import NEAR_S, choose_order, choose_zones, may_be_ambiguous
-from pcmklog.state.host.logs.records import LogLine, Record, split_after_timestamp
+from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
 from pcmklog.store import Row, Store, once
 

@@ -9,17 +9,11 @@ import numpy as np
 
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
+from pcmklog.ingest.shapes.records import Record, find_host, split_after_timestamp, split_cut_header, split_known_header
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_records
 from pcmklog.parsers import tidy
 from pcmklog.parsers.timestamps.finder import find_timestamp
-from pcmklog.state.host.logs.records import (
-    LogLine,
-    Record,
-    find_host,
-    split_after_timestamp,
-    split_cut_header,
-    split_known_header,
-)
+from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
 from pcmklog.store import Row, Store, once
 

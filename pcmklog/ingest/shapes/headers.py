@@ -1,0 +1,119 @@
+"""Read the writer, the message and the time of single lines, before year, zone and clock of their node are known."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple, Protocol
+
+import numpy as np
+
+from pcmklog.ingest.scanner.headers import HeaderFormat, classify_timestamps, find_timestamp_ends
+from pcmklog.ingest.shapes.records import Record, split_after_timestamp, split_message
+from pcmklog.parsers import formats
+from pcmklog.parsers.timestamps.finder import find_timestamp, remove_colours
+
+YEAR_2000 = (946684800.0, 978307199.0)
+"""Begin and end of the year into which timestamps without one are put."""
+MINUTES = re.compile(r":([0-5]\d):([0-5]\d)(?!:?\d)(?:[.,](\d{1,9}))?")
+MAX_PRIORITY_BYTES = 7  # `<191>1 `
+
+
+class WrittenTime(NamedTuple):
+    """A time in seconds since 1970 by the writer's clock, with the offset from UTC or the zone that it names."""
+
+    local: float
+    zone: float | None
+    zone_name: str = ""
+
+
+class _Hour(NamedTuple):
+    """The begin of an hour, and what its timestamps have before the minutes and behind the seconds."""
+
+    before: str
+    behind: str
+    begin: WrittenTime
+
+
+class Headers(Protocol):
+    """The way in which the lines of a log begin."""
+
+    def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:
+        """Return the offsets at which lines name their host and program."""
+
+    def split(self, line: bytes) -> tuple[str, Record] | None:
+        """Return the host and the record of a line; None unless it has a header with a time."""
+
+    def read_time(self, line: bytes) -> WrittenTime | None:
+        """Return the time of a line."""
+
+
+class SystemHeaders:
+    """The `Headers` of the formats that the scanner knows."""
+
+    def __init__(self) -> None:
+        self._formats = [HeaderFormat(form) for form in formats()]
+
+    def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:
+        data = np.frombuffer(block, np.uint8)
+        if (has_priority := data[starts] == ord("<")).any():
+            heads = data.take(starts[:, None] + np.arange(MAX_PRIORITY_BYTES), mode="clip")
+            behind = starts + (heads == ord(">")).argmax(1) + 1
+            behind += 2 * (data.take(behind + 1, mode="clip") == ord(" "))
+            starts = np.where(has_priority, np.minimum(behind, ends), starts)
+        stops = find_timestamp_ends(data, starts, classify_timestamps(data, starts))
+        return np.asarray(stops[(starts < stops) & (stops < ends)] + 1)
+
+    def split(self, line: bytes) -> tuple[str, Record] | None:
+        header = self._match(line)
+        if header is None or not (groups := header.groupdict()).get("ts"):
+            return None
+        return (groups.get("host") or b"").decode(errors="replace"), split_message(line, header, self._formats[0].prog)
+
+    def read_time(self, line: bytes) -> WrittenTime | None:
+        header = self._match(line)
+        time = self._formats[0].parse_time(header) if header else None
+        return WrittenTime(time.local, time.zone) if time else None
+
+    def _match(self, line: bytes) -> re.Match[bytes] | None:
+        """Return the header of a line, and move its format to the front."""
+        for position, form in enumerate(self._formats):
+            if header := form.match(line):
+                if position:
+                    self._formats.insert(0, self._formats.pop(position))
+                return header
+        return None
+
+
+class ServiceHeaders:
+    """The `Headers` of any other log, whose path tells the program; `order` is that of day and month."""
+
+    def __init__(self, order: str = "") -> None:
+        self._order = order
+        self._hour: _Hour | None = None
+
+    def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:  # noqa: ARG002
+        return starts[:0]
+
+    def split(self, line: bytes) -> tuple[str, Record] | None:
+        text = remove_colours(line.decode(errors="replace"))
+        timestamp = find_timestamp(text, YEAR_2000[1], self._order)
+        return ("", split_after_timestamp(text, timestamp, "")) if timestamp else None
+
+    def read_time(self, line: bytes) -> WrittenTime | None:
+        text, hour = remove_colours(line.decode(errors="replace")), self._hour
+        clock = MINUTES.search(text)
+        seconds = int(clock[1]) * 60 + float(f"{clock[2]}.{clock[3] or 0}") if clock else 0.0
+        if (
+            clock
+            and hour
+            and text.endswith(hour.before, 0, clock.start())
+            and text.startswith(hour.behind, clock.end())
+        ):
+            return WrittenTime(hour.begin.local + seconds, *hour.begin[1:])
+        if (found := find_timestamp(text, YEAR_2000[1], self._order)) is None:
+            return None
+        time = WrittenTime(found.local_time, found.utc_offset, found.zone_name)
+        if clock and found.start < clock.start() < found.end:
+            begin = WrittenTime(round(time.local - seconds), *time[1:])
+            self._hour = _Hour(text[found.start : clock.start()], text[clock.end() : found.end + 1], begin)
+        return time

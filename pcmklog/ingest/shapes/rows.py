@@ -1,0 +1,61 @@
+"""Decide which blocks are counted while the logs are read, and store their rows in the table `raw_shape`.
+
+A small log is counted when somebody asks, so a small bundle does not even load the counter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING
+
+from pcmklog.ingest.files.blocks import BLOCK_BYTES
+from pcmklog.model import SHAPE_COLUMNS, ShapeRow
+
+if TYPE_CHECKING:
+    from pcmklog.ingest.shapes.counter import ShapeCounter
+    from pcmklog.store import Store
+
+DAEMON_FORMATS = ("pacemaker", "corosync")  # how the names of formats begin that no other program writes
+BATCH_ROWS = 20_000
+
+
+class BlockCounter:
+    """Counts the shapes in the blocks of large logs."""
+
+    def __init__(self) -> None:
+        self._counters: dict[bool, ShapeCounter] = {}
+
+    def count(self, block: bytes, formats: Collection[str] | None, size: int, *, begun: bool) -> list[ShapeRow]:
+        """Return the rows of a block that has `size` bytes in its file, and is its first unless `begun`.
+
+        `formats` are those of a sample of its lines, or None for the log of a service.
+        """
+        is_of_daemons = formats and all(name.startswith(DAEMON_FORMATS) for name in formats)
+        if is_of_daemons or (not begun and size < BLOCK_BYTES // 2):
+            return []
+        if (is_system_log := formats is not None) not in self._counters:
+            from pcmklog.ingest.shapes.counter import make_counter  # noqa: PLC0415 - only for a large log
+
+            self._counters[is_system_log] = make_counter(is_system_log=is_system_log)
+        return self._counters[is_system_log].count(block)
+
+
+class ShapeWriter:
+    """Inserts the rows of blocks in batches."""
+
+    def __init__(self, store: Store, table: str = "raw_shape") -> None:
+        self._store, self._table = store, table
+        self._rows: list[tuple[object, ...]] = []
+
+    def add(self, source: int, first_line: int, rows: Sequence[ShapeRow]) -> None:
+        """Add the rows of the block that begins with this line of a source."""
+        self._rows += ((source, first_line + row[0], first_line + row[1], *row[2:]) for row in rows)
+        if len(self._rows) >= BATCH_ROWS:
+            self.flush()
+
+    def flush(self) -> None:
+        """Insert the rows that were held back."""
+        if self._rows:
+            columns = zip(*self._rows, strict=True)
+            self._store.insert(self._table, dict(zip(("source", *SHAPE_COLUMNS), columns, strict=True)))
+            self._rows = []

@@ -1,0 +1,125 @@
+"""Reduce log lines to their shapes: the text without numbers, dates and random tokens.
+
+A word of ASCII letters and digits is variable if it has a digit, or changes its case as no name does (`AbC`, `aBCd`).
+`make_shape` is the definition.  `mask_block` does most of that for all lines of a block at once, so that only one of
+each group of equal results needs a closer look.
+"""
+
+from __future__ import annotations
+
+from hashlib import blake2b
+
+import numpy as np
+
+from pcmklog.lazy_regex import compile_lazily
+
+MARK = "#"
+PIECE_BYTES = 1 << 18  # whose arrays stay in the processor's cache
+VARIABLE_WORD = compile_lazily(r"(?<![A-Za-z0-9])[A-Za-z]*?(?:[0-9]|[A-Z][a-z][A-Z]|[a-z][A-Z]{2}[a-z])[A-Za-z0-9]*")
+# What has no digit by chance: a part of an id or an address, and the end of a temporary name.
+RANDOM = r"([-.:])(?:[a-f]{2,4}|(?![A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,})*\b|[A-Z]+\b)[A-Za-z]{6,})\b"
+RANDOM_IN_TEXT, RANDOM_IN_BYTES = compile_lazily(f"(?a){RANDOM}"), compile_lazily(RANDOM.encode())
+VARIABLE_LETTERS = compile_lazily(
+    r"\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|[a-f]{8,}|[a-f]{2}(?=:#))\b"
+)
+VARIABLE_RUN = compile_lazily(r"-?#(?:[-+/.,: ]*#)*")
+
+
+def make_shape(message: str) -> str:
+    """Return a message with one mark for each run of variable words.
+
+    >>> make_shape("Wrote 12 kB from 192.0.2.7:514 to /tmp/cib.XbQrtZ on Mon Nov  2")
+    'Wrote # kB from # to /tmp/cib.# on #'
+    """
+    masked = RANDOM_IN_TEXT.sub(rf"\1{MARK}", VARIABLE_WORD.sub(MARK, " ".join(message.split())))
+    return VARIABLE_RUN.sub(MARK, VARIABLE_LETTERS.sub(MARK, masked))
+
+
+def identify_shape(message: str) -> int:
+    """Return the number that stands for the shape of a message in the tables; it is the same in each run."""
+    return int.from_bytes(blake2b(make_shape(message).encode(errors="replace"), digest_size=8).digest(), signed=True)
+
+
+def mask_block(block: bytes, names: np.ndarray) -> list[bytes]:
+    r"""Return the lines of a block with a NUL for each variable word.
+
+    At each of the offsets `names` stand a host and a program, which keep their digits.
+
+    >>> mask_block(b"10:15 n1 db2[77]: job x7f done\n", np.array([6]))
+    [b'\x00:\x00 n1 db2[\x00]: job \x00 done']
+    """
+    data, lines, begin = np.frombuffer(block, np.uint8), [], 0
+    while begin < len(block):
+        end = block.find(b"\n", begin + PIECE_BYTES) + 1 or len(block)
+        first, stop = names.searchsorted((begin, end))
+        lines += _mask_piece(data[begin:end], names[first:stop] - begin)[:-1].tobytes().split(b"\n")
+        begin = end
+    return lines
+
+
+def _mask_piece(data: np.ndarray, names: np.ndarray) -> np.ndarray:
+    digit, upper, lower = _find_range(data, b"09"), _find_range(data, b"AZ"), _find_range(data, b"az")
+    word = digit | upper | lower
+    rise = _shift(lower) & upper
+    seeds = digit | (_shift(_shift(upper)) & rise) | (_shift(_shift(rise) & upper) & lower)
+    variable = _mirror(_spread(_mirror(_spread(seeds, word)), _mirror(word)))
+    if len(names):
+        variable &= ~_find_names(data, names)
+    masked = data * _unpack(~variable, len(data))
+    return np.asarray(masked[_unpack(~(variable & _shift(variable)), len(data)).view(bool)])
+
+
+def mask_tokens(masked: bytes) -> bytes:
+    """Return a line of `mask_block` with a NUL for those random tokens too that only their place gives away."""
+    return RANDOM_IN_BYTES.sub(lambda token: token[1] + b"\0", masked)
+
+
+# The functions below work on sets of offsets with one bit a byte, 64 to a number.
+
+
+def _find_range(data: np.ndarray, bounds: bytes) -> np.ndarray:
+    return _pack(data - np.uint8(bounds[0]) <= bounds[1] - bounds[0])
+
+
+def _find_names(data: np.ndarray, offsets: np.ndarray) -> np.ndarray:
+    """Return the two words from each offset on, without a process id in brackets."""
+    begins = np.zeros(len(data), bool)
+    begins[offsets] = True
+    letters = _pack(data > ord(" ")) & _pack(data != ord("["))
+    first = _spread(_pack(begins) & letters, letters)
+    return np.asarray(first | _spread(_shift(_shift(first) & _pack(data == ord(" "))) & letters, letters))
+
+
+def _pack(flags: np.ndarray) -> np.ndarray:
+    packed = np.packbits(flags, bitorder="little").tobytes()
+    return np.frombuffer(packed + bytes(-len(packed) % 8), "<u8")
+
+
+def _unpack(bits: np.ndarray, count: int) -> np.ndarray:
+    return np.unpackbits(_view_bytes(bits), count=count, bitorder="little")
+
+
+def _view_bytes(bits: np.ndarray) -> np.ndarray:
+    return np.asarray(bits, "<u8").view(np.uint8)
+
+
+def _shift(bits: np.ndarray) -> np.ndarray:
+    """Return the offsets that follow these."""
+    shifted = bits << np.uint64(1)
+    shifted[1:] |= bits[:-1] >> np.uint64(63)
+    return shifted
+
+
+def _mirror(bits: np.ndarray) -> np.ndarray:
+    """Return the offsets as counted from the end."""
+    return np.packbits(np.unpackbits(_view_bytes(bits), bitorder="little")).view(">u8")[::-1].astype(np.uint64)
+
+
+def _spread(seeds: np.ndarray, runs: np.ndarray) -> np.ndarray:
+    """Extend each seed to the end of the run that it lies in: that is how far the carry of an addition goes."""
+    total = runs + seeds
+    carries = total < runs
+    if (passes := ~total == 0).any():  # a run of more than 64 hands the carry on
+        carries = carries[np.maximum.accumulate(np.where(passes, 0, np.arange(len(total))))]
+    total[1:] += carries[:-1]
+    return np.asarray(runs & ~total | seeds)

@@ -1,0 +1,128 @@
+"""Make the table `shape_count`: give the rows of `raw_shape` their nodes, and their times on the cluster's clock."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from math import isnan
+
+import numpy as np
+
+from pcmklog.database.rawtext import read_texts
+from pcmklog.database.rows import group_rows, sort_rows
+from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
+from pcmklog.ingest.shapes.counter import make_counter
+from pcmklog.ingest.shapes.headers import YEAR_2000
+from pcmklog.ingest.shapes.rows import DAEMON_FORMATS, ShapeWriter
+from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
+from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk
+from pcmklog.parsers import clean_block
+from pcmklog.parsers.timestamps.finder import DAY_S, UTC_NAMES, Timestamp
+from pcmklog.state.host.logs.search import get_chunks
+from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
+from pcmklog.store import Row, Store, once
+
+AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
+# The first and the last stamp of each row, in the order of the text.
+STAMPS = """
+select dense_rank() over (order by source, host) - 1 as writer, rowid * 2 + is_last::integer as number,
+  if(is_last, last_line, line) as at_line, if(is_last, last_local, first_local) as local,
+  coalesce(if(is_last, last_zone, first_zone), 'nan'::double) as zone,
+  if(is_last, last_zone_name, first_zone_name) as zone_name
+from written_shape, (values (false), (true)) ends (is_last)
+order by writer, at_line
+"""
+WRITERS = """
+select source, host, any_value(a.node) as node,
+  bool_or(any_value(a.node) is not null) over (partition by source) as is_shared
+from written_shape left join node_alias a using (host) group by source, host order by source, host
+"""
+PLACED = """
+create temp table placed_shape as
+select w.source, w.line, w.last_line, w.lines, w.level, w.shape, t.first_ts, t.last_ts,
+  $1[t.writer + 1]::varchar as node, coalesce(nullif(w.program, ''), $2[t.writer + 1]::varchar) as program
+from written_shape w join shape_times t on t.number = w.rowid
+"""
+
+
+@once
+def make_shape_table(store: Store) -> None:
+    """Create the temporary table `shape_count`, which `database/sql/shapes.sql` describes."""
+    chunks = sort_rows(find_chunks(store, -np.inf, np.inf), "first_line")
+    systems = dict(group_rows(chunks, "source"))
+    services = {log.source.id: log for log in find_service_logs(store)}
+    _gather_rows(store, systems, services)
+    writers, numbers, lines, local_times, zones, zone_names = store.arrays(STAMPS)
+    times, owners = np.empty(len(numbers)), np.empty(len(numbers) // 2, np.int64)
+    owners[numbers // 2] = writers
+    nodes, programs = [], []
+    for number, writer in enumerate(store.rows(WRITERS)):
+        own = slice(*writers.searchsorted((number, number + 1)))
+        written = Timestamps(lines[own], local_times[own], zones[own])
+        if log := services.get(writer.source):
+            node = log.source.node
+            times[numbers[own]] = _place_service_lines(store, log, written, zone_names[own])
+        else:
+            node = _name_node(writer, systems[writer.source][0].node)
+            times[numbers[own]] = _place_system_lines(store, systems[writer.source], writer.node, written)
+        nodes.append(node or "")
+        programs.append(log.program if log else "")
+    first_ts, last_ts = np.minimum(times[::2], times[1::2]), np.maximum(times[::2], times[1::2])
+    columns = {"number": np.arange(len(owners)), "writer": owners, "first_ts": first_ts, "last_ts": last_ts}
+    store.connection.register("shape_times", columns)
+    store.execute(PLACED, [*nodes, ""], [*programs, ""])  # an empty list has no type
+    store.connection.unregister("shape_times")
+    store.execute("drop table written_shape")
+    store.script("shapes")
+
+
+def _gather_rows(store: Store, systems: Mapping[int, Sequence[Row]], services: Mapping[int, ServiceLog]) -> None:
+    """Fill `written_shape` from `raw_shape`; count the small logs, and those whose dates could be read in two ways."""
+    valid = [*systems, *(source for source, log in services.items() if not log.clock.order)]
+    store.execute("create temp table written_shape as from raw_shape where source in (from unnest(?::int[]))", valid)
+    counted = {row.source for row in store.rows("select distinct source from written_shape")}
+    writer, counter = ShapeWriter(store, "written_shape"), make_counter(is_system_log=True)
+    for source in sorted(systems.keys() - counted):
+        for chunk in systems[source]:
+            if not (chunk.format or "").startswith(DAEMON_FORMATS):
+                writer.add(source, chunk.first_line, counter.count(clean_block(unpack_chunk(store, chunk).readable)))
+    for source in sorted(services.keys() - counted):
+        counter = make_counter(is_system_log=False, order=services[source].clock.order)
+        for chunk, text in read_texts(store.frames, get_chunks(store, source)):
+            writer.add(source, chunk.first_line, counter.count(text))
+    writer.flush()
+
+
+def _name_node(writer: Row, owner: str | None) -> str | None:
+    """Return the node of a host in a file of `owner`; a host that is no node, beside one that is, keeps its name."""
+    is_other = writer.host not in EMPTY_HOSTS and (writer.is_shared or owner is None or owner in EMPTY_HOSTS)
+    return writer.node or (is_other and writer.host) or owner
+
+
+def _place_system_lines(store: Store, chunks: Sequence[Row], node: str | None, written: Timestamps) -> np.ndarray:
+    inside = np.maximum(np.searchsorted([chunk.first_line for chunk in chunks], written.lines, "right") - 1, 0)
+    latest = np.array([chunk.first_local_time for chunk in chunks])[inside] + AHEAD_S
+    dated = written._replace(local_times=_add_years(written.local_times, latest))
+    return get_own_clock(store, node or chunks[0].node).convert_lines(store, chunks[0].source, dated)
+
+
+def _place_service_lines(store: Store, log: ServiceLog, written: Timestamps, zone_names: np.ndarray) -> np.ndarray:
+    clock = log.clock
+    local_times = _add_years(written.local_times, np.array(clock.latest))
+    if {*zone_names} <= {"", *UTC_NAMES}:
+        zones = written.utc_offsets if clock.zone else np.full(len(local_times), np.nan)
+        return clock.convert_lines(store, log.source.id, Timestamps(written.lines, local_times, zones))
+    stamps = zip(local_times.tolist(), written.utc_offsets.tolist(), zone_names, strict=True)
+    return np.array(
+        [clock.place(Timestamp(0, 0, at, None if isnan(zone) else zone, name)) for at, zone, name in stamps]
+    )
+
+
+def _add_years(local_times: np.ndarray, latest: np.ndarray) -> np.ndarray:
+    """Move the times that were put into the year 2000 to the last such date up to `latest`."""
+    months = local_times.astype("datetime64[s]").astype("datetime64[M]")
+    years = latest.astype("datetime64[s]").astype("datetime64[Y]") - np.datetime64("2000")
+    this_year, last_year = (
+        local_times + ((months + step).astype("datetime64[s]") - months).astype(float) for step in (years, years - 1)
+    )
+    is_yearless = (local_times >= YEAR_2000[0]) & (local_times < YEAR_2000[1] + 1)
+    return np.where(is_yearless, np.where(this_year <= latest, this_year, last_year), local_times)
