@@ -25,6 +25,7 @@ select distinct t.source, t.file as kind, s.path from setting t join source s on
 where t.file in ('corosync.conf', 'cluster.conf') and not regexp_matches(s.path, '(service|uidgid)\.d/') order by all
 """,
 )
+OWNERS = "select id, node from source where id in (select unnest(?::integer[]))"
 RENAME = "update setting set file = file || ? where file = ? and source in (select unnest(?::integer[]))"
 
 
@@ -54,7 +55,7 @@ def set_named_backups_aside(store: Store) -> list[Row]:
 
 def set_outranked_files_aside(store: Store, files: Sequence[Row]) -> None:
     """Set each file aside whose node has one with a more likely path."""
-    owners = {source.id: source.node for source in store.table("source")} if len(files) > 1 else {}
+    owners = dict(store.rows(OWNERS, [file.source for file in files])) if len(files) > 1 else {}
     ranks = {file: rank_path(file.path, file.kind) for file in files if owners.get(file.source)}
     best = {(owners[file.source], file.kind): ranks[file] for file in sorted(ranks, key=ranks.__getitem__)}
     _set_aside(store, [file for file, rank in ranks.items() if rank < best[owners[file.source], file.kind]])

@@ -218,14 +218,11 @@ def _nearly_all(cells: Sequence[bytes], fits: object) -> bool:
 
 def _score_messages(name: str, cells: Sequence[bytes], finder: Finder) -> float:
     """Score a column by its share of log records and sentences."""
-    records = [found for cell in cells if (found := finder.find(cell))]
-    headers = sum(2 if parse_time(found.text) else 1 for found in records)
     sentences = sum(WORDS.search(cell) is not None and not _is_time(cell) for cell in cells)
-    return (
-        2 * (headers + sentences) / max(1, len(cells)) + score_name("message", name)
-        if sentences * 2 > len(cells)
-        else 0
-    )
+    if sentences * 2 <= len(cells):
+        return 0
+    headers = sum(2 if parse_time(found.text) else 1 for cell in cells if (found := finder.find(cell)))
+    return 2 * (headers + sentences) / len(cells) + score_name("message", name)
 
 
 def _is_time(cell: bytes) -> bool:

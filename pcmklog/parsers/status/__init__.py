@@ -15,6 +15,7 @@ import importlib
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
+from operator import itemgetter
 from typing import Any, NamedTuple, Protocol
 
 import ahocorasick_rs
@@ -56,6 +57,7 @@ CRMSH = re.compile(r"(?:sudo )?crm (?:status|resource|node)\b")
 SHADOW = re.compile(r"\bpcs .*-f ")  # the configuration in a file, of which nothing runs
 ENDS = re.compile(rb"[ \t]*\n(?:[>|] ?)*[ \t]*")
 SMALL = 1 << 15  # bytes; what people wrap or quote is no longer
+PIECE_BYTES, LONGEST_WORD = 1 << 18, 1 << 10  # a long text is searched in pieces, so that the hits take little memory
 ADDRESS = re.compile(r"\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+")
 ELSEWHERE = re.compile(r"(?:sudo )?ssh (?:-\S+ )*(?:[\w.-]+@)?(?P<host>[\w.-]+) \S")
 
@@ -149,18 +151,7 @@ def _has_words(text: bytes) -> bool:
 
 def _recognises(line: str) -> bool:
     """Whether a line is status output by itself, or begins one."""
-    return _begins_short_output(line.encode("utf-8", "replace"))
-
-
-def _begins_short_output(text: bytes) -> bool:
-    words, begins = _words()
-    found = {number for number, _, _ in words.find_matches_as_indexes(text, overlapping=True)}
-    if not found:
-        return False
-    marked = {begin for number in found if number < len(begins) for begin in begins[number]}
-    return any(_compile_start(begin).search(text) for begin in marked) or (
-        max(found) >= len(begins) and answers.has_command_error(text)
-    )
+    return begins_output(line.encode("utf-8", "replace"))
 
 
 def is_status(text: bytes, *, by_hand: bool = True) -> bool:
@@ -175,10 +166,16 @@ def is_status(text: bytes, *, by_hand: bool = True) -> bool:
 
 def begins_output(text: bytes) -> bool:
     """Return whether a line begins status output as it stands; this is quick enough for long texts."""
-    if len(text) <= SMALL:
-        return _begins_short_output(text)
-    return answers.has_command_error(text) or any(
-        start.is_marked_in(text) and _compile_start(start).search(text) for start in _list_starts()
+    words, begins = _words()
+    found: set[int] = set()
+    for start in range(0, len(text), PIECE_BYTES):
+        piece = text[start : start + PIECE_BYTES + LONGEST_WORD]
+        found.update(map(itemgetter(0), words.find_matches_as_indexes(piece, overlapping=True)))
+    if not found:
+        return False
+    marked = {begin for number in found if number < len(begins) for begin in begins[number]}
+    return (max(found) >= len(begins) and answers.has_command_error(text)) or any(
+        _compile_start(begin).search(text) for begin in _list_starts() if begin in marked
     )
 
 

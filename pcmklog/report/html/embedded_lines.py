@@ -6,6 +6,7 @@ import base64
 import json
 import zlib
 from datetime import UTC, datetime
+from json.encoder import encode_basestring_ascii
 from typing import NamedTuple
 
 import numpy as np
@@ -17,6 +18,7 @@ from pcmklog.words import listing
 MAX_PACKED_BYTES = 1_100_000
 MAX_CHARACTERS = 2000  # of a line
 NAMES = ("nodes", "daemons", "levels", "files")
+AS_THEY_ARE, AS_DIFFERENCES = ("file", "node", "daemon", "level", "mark"), ("at", "line")  # columns of numbers
 NAMED_RANGES = 4
 COPIES = "Identical lines of several files are shown once."
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
@@ -65,7 +67,8 @@ def pack_lines(report: Report) -> PackedLines | None:
     raw = facts.get_section(report, "raw_lines")
     if not raw:
         return None
-    texts = [*map(_shorten, raw["texts"])]
+    texts = [*map(encode_basestring_ascii, map(_shorten, raw["texts"]))]
+    raw = {**raw, **{name: np.array(raw[name]) for name in (*AS_THEY_ARE, *AS_DIFFERENCES)}}
     count = len(texts)
     while len(data := _compress(raw, texts, count, _find_evidence(report))) > MAX_PACKED_BYTES:
         count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
@@ -103,10 +106,11 @@ def _find_evidence(report: Report) -> dict[str, dict[int, str]]:
 
 
 def _compress(raw: Row, texts: list[str], count: int, evidence: dict[str, dict[int, str]]) -> str:
-    """Return the first `count` lines in the order of their files, where neighbours are most alike."""
+    """Return the first `count` lines in the order of their files, where neighbours are most alike; `texts` are JSON."""
     order = np.lexsort((raw["line"][:count], raw["file"][:count]))
-    columns = {name: np.array(raw[name])[order].tolist() for name in ("file", "node", "daemon", "level", "mark")}
-    columns |= {name: np.diff(np.array(raw[name])[order], prepend=0).tolist() for name in ("at", "line")}
+    columns = {name: raw[name][order].tolist() for name in AS_THEY_ARE}
+    columns |= {name: np.diff(raw[name][order], prepend=0).tolist() for name in AS_DIFFERENCES}
     columns |= {name: [wording.escape_controls(value) for value in raw[name]] for name in NAMES}
-    columns |= {"evidence": evidence, "texts": [texts[row] for row in order.tolist()]}
-    return base64.b64encode(zlib.compress(json.dumps(columns, separators=(",", ":")).encode(), LEVEL)).decode()
+    others = json.dumps(columns | {"evidence": evidence}, separators=(",", ":")).removesuffix("}")
+    listed = ",".join([texts[row] for row in order.tolist()])
+    return base64.b64encode(zlib.compress(f'{others},"texts":[{listed}]}}'.encode(), LEVEL)).decode()

@@ -152,11 +152,9 @@ def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
 def _find_words(low: str) -> list[int]:
     """Return where the words and escapes begin of which one stands beside every secret."""
     data = low.encode() if low.isascii() else low.encode("ascii", "replace")  # each character is one byte
-    for word in ORDINARY:
-        data = data.replace(word, b"." * len(word))
     if b"op-secure-params" in data:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
-    found = [begin for _, begin, _ in _quick_finder().find_matches_as_indexes(data)]
+    found = [begin for word, begin, _ in _quick_finder().find_matches_as_indexes(data) if word >= len(ORDINARY)]
     found += (match.start() for sign in unnamed.SIGNS for match in sign.finditer(low))
     if not low.isascii():
         foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
@@ -166,7 +164,10 @@ def _find_words(low: str) -> list[int]:
 
 # Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
 NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>]*"')
-ORDINARY = (b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_", b"rc-code=")
+ORDINARY = (
+    b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_", b"rc-code=",
+    b": unassigning", b"unassign_resource)", b"_assign)", b"with signal", b"connected[", b"[knet", b"(passive)",
+)  # fmt: skip
 """Names in most lines of a detailed Pacemaker log that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 PLACES = (*PROGRAMS, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
@@ -186,9 +187,13 @@ def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasi
 
 @cache
 def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
-    """The same for many texts, where it pays to build a faster one."""
+    """The same for many texts, where it pays to build a faster one; an ORDINARY name covers the words in it."""
     words = [word.encode() for word in _finder()[0] if word.isascii()]
-    return ahocorasick_rs.BytesAhoCorasick(words, implementation=ahocorasick_rs.Implementation.DFA)
+    return ahocorasick_rs.BytesAhoCorasick(
+        [*ORDINARY, *words],
+        matchkind=ahocorasick_rs.MatchKind.LeftmostFirst,
+        implementation=ahocorasick_rs.Implementation.DFA,
+    )
 
 
 def _match_places(text: str) -> list[SecretSpan]:

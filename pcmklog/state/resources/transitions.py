@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Query, Row, Store, once
 
 PLANNED = Query(
     requires="resource.* | node.shutdown_scheduled | fencing.* | transition.calculated",
@@ -59,6 +59,15 @@ class Transition:
 
 def list_transitions(store: Store, since: float = -inf, until: float = inf) -> list[Transition]:
     """Return the transitions in order of time, each with the actions that its scheduler logged before its number."""
+    return [*_read_all(store)] if (since, until) == (-inf, inf) else _read_transitions(store, since, until)
+
+
+@once
+def _read_all(store: Store) -> list[Transition]:
+    return _read_transitions(store, -inf, inf)
+
+
+def _read_transitions(store: Store, since: float, until: float) -> list[Transition]:
     found: list[Transition] = []
     current: dict[str, Transition] = {}
     for row in store.rows(PLANNED, since, until):

@@ -36,7 +36,10 @@ def identify_application(program: str, text: str) -> str | None:
     """
     if not _is_own(program):
         return program
-    return OUTPUT_NAME if any(mark in text for mark in OUTPUT_MARKS) else None
+    for mark in OUTPUT_MARKS:
+        if mark in text:
+            return OUTPUT_NAME
+    return None
 
 
 @once
