@@ -72,7 +72,7 @@ def sample_beginning(text: bytes) -> bytes:
 @cache
 def _daemon_finder() -> Any:
     names = (name.encode() for name in daemons.get_roles() if daemons.get_family(name) != "system")
-    return ahocorasick_rs.BytesAhoCorasick([*names, *SUBSYSTEMS])
+    return ahocorasick_rs.BytesAhoCorasick([*names, *SUBSYSTEMS], implementation=ahocorasick_rs.Implementation.DFA)
 
 
 def find_cluster_record(text: bytes) -> int | None:

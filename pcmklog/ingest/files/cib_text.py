@@ -12,12 +12,11 @@ from pcmklog.store import Row, Store, once
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.tree import Element
 
-CHUNKS = "select place, size from chunk where source = ? order by first_line"
-
 
 def read_cib_text(store: Store, source: int) -> CibText | None:
     """Return the CIB in the stored text of a source."""
-    return find_cib(partial(_peek, store, store.rows(CHUNKS, source)))
+    chunks = [chunk for chunk in store.table("chunk") if chunk.source == source]
+    return find_cib(partial(_peek, store, sorted(chunks, key=lambda chunk: chunk.first_line)))
 
 
 def _peek(store: Store, chunks: list[Row], size: int) -> bytes:

@@ -14,6 +14,7 @@ from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
+from pcmklog.ingest.files.other_logs import is_log_of_other_program
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
 from pcmklog.parsers import Layout, apply_layout, config, detect_layout
@@ -21,6 +22,7 @@ from pcmklog.parsers.chain import take_lookahead
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.headers import may_have_records
 from pcmklog.parsers.pasted.cib import CibText, find_cib
+from pcmklog.parsers.sampling import ANY_TIME, find_cluster_record
 from pcmklog.parsers.transform import Context
 
 if TYPE_CHECKING:
@@ -224,7 +226,18 @@ class Source:
 
     def _peek_beside_cib(self, size: int) -> bytes:
         """Return the first bytes of the text without its CIB, whose lines are no log and may be very many."""
+        if size > HEAD_BYTES and self._is_known_by_head:
+            return self.head[: self.head.rfind(b"\n") + 1]
         return self.stream.peek(size) if self._beside_cib is None else self._beside_cib[:size]
+
+    @cached_property
+    def _is_known_by_head(self) -> bool:
+        """Whether it is a long, dated log of another program in /var/log, to which no cluster daemon has written."""
+        if len(self.head) < HEAD_BYTES or self.cib is not None or not is_log_of_other_program(self.path, self.head):
+            return False
+        lines = self.head.split(b"\n")[:-1]
+        is_dated = sum(ANY_TIME.search(line) is not None for line in lines) * 2 > len(lines)
+        return is_dated and find_cluster_record(self.stream.peek(MAX_TEXT_BYTES)) is None
 
     @cached_property
     def _beside_cib(self) -> bytes | None:

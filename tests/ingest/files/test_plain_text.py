@@ -1,4 +1,4 @@
-"""The short way for a collector's files takes only what the classifier calls mere text."""
+"""The short ways of the classifier lose no log and no paste."""
 
 import io
 
@@ -10,6 +10,7 @@ from pcmklog.ingest.files.classify import SourceKind, classify_source
 from pcmklog.ingest.files.plain_text import is_plain_text
 from pcmklog.ingest.files.source import HEAD_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import Scanner
+from pcmklog.model import Member
 from pcmklog.parsers.chain import extract_records
 from tests.support.paths import SAMPLES
 
@@ -56,3 +57,18 @@ def test_the_classifier_agrees_on_a_sosreport_and_on_all_formats():
             assert extract_records(head, io.BytesIO()) is None, member.path
             plain += 1
     assert plain > 50
+
+
+@pytest.mark.parametrize(
+    ("path", "end", "kind"),
+    [
+        ("var/log/shop/app.log", b"", SourceKind.OTHER_PROGRAM_LOG),
+        ("var/log/shop/app.log", b"Nov 22 07:00:00 alpha corosync[7]: [TOTEM ] Token lost\n", SourceKind.LOG),
+        ("ticket.txt", b"Node alpha: UNCLEAN (offline)\n", SourceKind.STATUS),
+    ],
+)
+def test_what_follows_the_long_log_of_an_application_is_found(path, end, kind):
+    stream = io.BytesIO(b'192.0.2.7 - - [22/Nov/2026:07:00:00 +0000] "GET / HTTP/1.1" 200 1\n' * 1200 + end)
+    scanner = Scanner(Catalog.load(), "ahocorasick")
+    source = Source(Member(path, None, None, stream), PeekableStream(b"", stream), scanner, by_hand=True)
+    assert classify_source(source) is kind
