@@ -7,7 +7,6 @@ from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
-from pcmklog.incidents.diagnosis.diagnose import diagnose_incident
 from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states
 from pcmklog.incidents.findings.clusters import Cluster
@@ -64,6 +63,8 @@ def _explain_cluster(
     by_id = {finding.id: finding for finding in findings if not finding.is_only_quoted}
     if not (own := [incident for incident in incidents if incident.root in by_id]):
         return
+    from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
+
     read_line = _make_line_reader(store, by_id.values() if len(by_id) > FEW_FINDINGS and not only else ())
     states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
     for state in find_end_states(store, own, by_id):
