@@ -1,7 +1,8 @@
 """Find the lines that tell why something failed, without knowing the program that wrote them.
 
 Only lines that are tied to the subject count.  One that reports trouble gets points for its tie, for being specific and
-for coming first; it loses points if it only closes the failure, or if it is logged when all is well too.
+for coming first; it loses points if it only closes the failure, or if it is logged when all is well too.  What a node
+logs day after day is no clue.
 """
 
 from __future__ import annotations
@@ -30,6 +31,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.routine import find_routine
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
 from pcmklog.state.resources.agent_output import is_noise
 from pcmklog.state.resources.operations import ROUNDING_S
@@ -82,7 +84,9 @@ def find_telling_lines(
     if not candidates and not own:
         return []
     usual = _read_usual(store, subject, ties, troubled)
-    best = _choose_best(_rank(candidates, subject, usual, told))
+    ranked = [*_rank(candidates, subject, usual, told)]
+    routine = find_routine(store, [clue.line for clue in ranked if not clue.is_cause], subject.since, troubled)
+    best = _choose_best(telling for telling in ranked if telling.line not in routine)
     if any(one.is_cause or one.line in own for one in best) or find_systemd_stop(store, subject):
         return best
     new = [line for line in _choose_new(own, subject, usual) if not _is_told(line, told)]

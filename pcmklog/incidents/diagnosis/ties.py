@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 from math import inf
 
 from pcmklog import packaged
@@ -169,7 +169,9 @@ def find_boot_end(store: Store, subject: Subject) -> float:
 
 def unwrap(line: LogLine) -> LogLine:
     """Return what an agent printed as its own line, where a daemon of the cluster passes it on."""
-    relayed = load_vocabulary("relayed").match(line.message) if is_of_cluster(line) else None
+    relayed = (
+        load_vocabulary("relayed").match(line.message) if line.message[-1:] == "]" and is_of_cluster(line) else None
+    )
     if relayed is None:
         return line
     text = relayed["text"].strip()
@@ -181,7 +183,12 @@ def unwrap(line: LogLine) -> LogLine:
 
 def is_of_cluster(line: LogLine) -> bool:
     """Return whether a daemon of the cluster wrote a line."""
-    return daemons.get_family(line.program) in CLUSTER_FAMILIES and bool(daemons.get_role(line.program))
+    return _is_cluster_daemon(line.program)
+
+
+@lru_cache(1024)
+def _is_cluster_daemon(program: str) -> bool:
+    return daemons.get_family(program) in CLUSTER_FAMILIES and bool(daemons.get_role(program))
 
 
 def names_any(text: str, names: Iterable[str]) -> bool:

@@ -89,12 +89,12 @@ def find_period(links: Sequence[StoryEntry], incident: Incident, incidents: Iter
     faults = [at for at in faults if incident.began is None or at >= incident.began - LOOK_BACK_S]
     if not faults:
         return None
-    spans = ((one.began - NEAR_S, one.ended + LOOK_AHEAD_S) for one in incidents if one.began and one.ended)
+    spans = [(one.began - NEAR_S, one.ended + LOOK_AHEAD_S) for one in incidents if one.began and one.ended]
     troubled = [(began, ended) for began, ended in spans if faults[0] - 2 * LOOK_BACK_S < ended < faults[0] - NEAR_S]
     since = max([faults[0] - LOOK_BACK_S, *(ended for _, ended in troubled)])
     until = max(incident.recovered or incident.ended or -inf, *(entry.at or -inf for entry in links)) + LOOK_AHEAD_S
     good = max((entry.at for entry in links if entry.kind == "good" and entry.at), default=-inf)
-    return Period(since, until, faults, good, troubled)
+    return Period(since, until, faults, good, troubled, [at for span in spans for at in span])
 
 
 def choose_entries(

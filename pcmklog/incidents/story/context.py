@@ -17,6 +17,7 @@ from pcmklog.state.host.activities import read_activities
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.commands.logged import READING
 from pcmklog.state.host.jobs import read_job_runs
+from pcmklog.state.host.logs.routine import find_routine
 from pcmklog.store import Store
 
 # Weights.
@@ -33,7 +34,7 @@ MAX_SPANS, MAX_SPAN_S = 3, 300.0
 class Period(NamedTuple):
     """The time of an incident's timeline, the times of its faults in order, and when the last `good` start ended.
 
-    `troubled` are the times of the incidents just before it.
+    `troubled` are the times of the incidents just before it, `all_trouble` the begins and ends of all incidents.
     """
 
     since: float
@@ -41,6 +42,7 @@ class Period(NamedTuple):
     faults: Sequence[float]
     good: float = -inf
     troubled: Sequence[Span] = ()
+    all_trouble: Sequence[float] = ()
 
 
 def list_context(store: Store, report: IncidentReport, period: Period) -> Iterator[StoryEntry]:
@@ -102,9 +104,12 @@ def _list_lines(store: Store, report: IncidentReport, period: Period) -> Iterato
     good_runs = {run: None for subject in subjects for run in subject.good_runs}
     is_explained = any(claim.role == "cause" and claim.finding is None for claim in report.cause)
     named = (report.root.node, *(one.node for one in report.findings), *report.incident.nodes)
-    for new in find_new_lines(
-        store, [*dict.fromkeys(filter(None, named))], _surround_faults(period), good_runs, period.troubled
-    ):
+    nodes = [*dict.fromkeys(filter(None, named))]
+    found = [*find_new_lines(store, nodes, _surround_faults(period), good_runs, period.troubled)]
+    routine = find_routine(
+        store, [new.line for new in found if not new.old_addresses], period.since, period.all_trouble
+    )
+    for new in (new for new in found if new.old_addresses or new.line not in routine):
         line = new.line
         yield StoryEntry(
             line.ts, line.node, "line", new, line.proof, _weigh(new) + EXPLAINED * is_explained, line.program

@@ -21,6 +21,7 @@ BOOT_S = 30.0  # after a boot, in which the kernel and the services report their
 STARTUP_S = 5.0  # after the begin of a node's startup, in which its daemons log their settings
 DETAIL_LOGS = ("pacemaker", "corosync")  # the formats of the files that have most lines, and that rules read
 ADDRESS = compile_lazily(r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)")
+ADDRESS_PART = compile_lazily(rb"\.\d{1,3}\.\d{1,3}\.\d")
 
 Span = tuple[float, float]
 Run = tuple[str | None, float, float]
@@ -113,9 +114,9 @@ def _read(store: Store, node: str | None, since: float, until: float) -> list[Lo
 
 
 def _read_startup(store: Store, startup: Row) -> list[LogLine]:
-    """Return the first lines of a startup, with those of Corosync's own log."""
-    since = startup.began
-    return read_lines(store, startup.node, since, since + STARTUP_S, limit=MAX_LINES, skipped_formats=("pacemaker",))
+    """Return the first lines of a startup that may have an address, with those of Corosync's own log."""
+    span = startup.began, startup.began + STARTUP_S
+    return read_lines(store, startup.node, *span, limit=MAX_LINES, skipped_formats=("pacemaker",), having=ADDRESS_PART)
 
 
 def _make_template(message: str) -> str:

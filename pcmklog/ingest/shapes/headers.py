@@ -10,11 +10,11 @@ import numpy as np
 from pcmklog.ingest.scanner.headers import HeaderFormat, classify_timestamps, find_timestamp_ends
 from pcmklog.ingest.shapes.records import Record, split_after_timestamp, split_message
 from pcmklog.parsers import formats
-from pcmklog.parsers.timestamps.finder import find_timestamp, remove_colours
+from pcmklog.parsers.timestamps.finder import CLOCK, find_timestamp, remove_colours
 
 YEAR_2000 = (946684800.0, 978307199.0)
 """Begin and end of the year into which timestamps without one are put."""
-MINUTES = re.compile(r":([0-5]\d):([0-5]\d)(?!:?\d)(?:[.,](\d{1,9}))?")
+MINUTES = re.compile(r":\d\d:\d\d(?!:\d\d\b)")
 MAX_PRIORITY_BYTES = 7  # `<191>1 `
 
 
@@ -24,14 +24,6 @@ class WrittenTime(NamedTuple):
     local: float
     zone: float | None
     zone_name: str = ""
-
-
-class _Hour(NamedTuple):
-    """The begin of an hour, and what its timestamps have before the minutes and behind the seconds."""
-
-    before: str
-    behind: str
-    begin: WrittenTime
 
 
 class Headers(Protocol):
@@ -89,7 +81,8 @@ class ServiceHeaders:
 
     def __init__(self, order: str = "") -> None:
         self._order = order
-        self._hour: _Hour | None = None
+        self._hour = ""  # the last timestamp up to its minutes
+        self._begins: dict[str, WrittenTime] = {}  # of that hour, by what follows the seconds
 
     def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:  # noqa: ARG002
         return starts[:0]
@@ -100,20 +93,17 @@ class ServiceHeaders:
         return ("", split_after_timestamp(text, timestamp, "")) if timestamp else None
 
     def read_time(self, line: bytes) -> WrittenTime | None:
-        text, hour = remove_colours(line.decode(errors="replace")), self._hour
-        clock = MINUTES.search(text)
-        seconds = int(clock[1]) * 60 + float(f"{clock[2]}.{clock[3] or 0}") if clock else 0.0
-        if (
-            clock
-            and hour
-            and text.endswith(hour.before, 0, clock.start())
-            and text.startswith(hour.behind, clock.end())
-        ):
-            return WrittenTime(hour.begin.local + seconds, *hour.begin[1:])
+        text = remove_colours(line.decode(errors="replace"))
+        clock = CLOCK.match(text, minutes.start()) if (minutes := MINUTES.search(text)) else None
+        seconds = int(clock["minute"]) * 60 + float(f"{clock['second']}.{clock['fraction'] or 0}") if clock else 0.0
+        if clock and text.endswith(self._hour, 0, clock.start()) and (begin := self._begins.get(clock["tail"])):
+            return WrittenTime(begin.local + seconds, begin.zone, begin.zone_name)
         if (found := find_timestamp(text, YEAR_2000[1], self._order)) is None:
             return None
-        time = WrittenTime(found.local_time, found.utc_offset, found.zone_name)
         if clock and found.start < clock.start() < found.end:
-            begin = WrittenTime(round(time.local - seconds), *time[1:])
-            self._hour = _Hour(text[found.start : clock.start()], text[clock.end() : found.end + 1], begin)
-        return time
+            if (hour := text[found.start : clock.start()]) != self._hour:
+                self._hour, self._begins = hour, {}
+            self._begins[clock["tail"]] = WrittenTime(
+                round(found.local_time - seconds), found.utc_offset, found.zone_name
+            )
+        return WrittenTime(found.local_time, found.utc_offset, found.zone_name)

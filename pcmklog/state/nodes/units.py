@@ -87,6 +87,8 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         if not known or (event.ts or 0.0) - (known[-1].events[-1].ts or 0.0) > EPISODE_S:
             known.append(UnitFailure(event.node, name))
         known[-1].events.append(event)
+    if not found:
+        return []
     starts = [event for event in store.events("unit.starting", "unit.started") if name_service(event)]
     every = [failure for known in found.values() for failure in known]
     database = TimeIndex(store.events("pmxcfs.database_failed"))

@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter
 
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.logs.system_logs import read_system_logs, sift_system_logs
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 
 __all__ = ["LogLine", "add_earlier_lines", "read_lines"]
 
 MAX_LINES = 10_000
 """Of a file with more lines in the time range, the last ones are returned."""
+CACHED_RANGES, CACHED_LINES = 32, 50_000  # many moves of the diagnosis ask for the same range
 SAME_LINE_S = 2.0  # within which the same message in another file is the same line
 
 
-def read_lines(
+def read_lines(  # noqa: PLR0913 - the last three narrow the range
     store: Store,
     node: str | None,
     since: float,
@@ -25,17 +27,24 @@ def read_lines(
     *,
     limit: int = MAX_LINES,
     skipped_formats: tuple[str, ...] = (),
+    having: re.Pattern[bytes] | None = None,
 ) -> list[LogLine]:
     """Return the lines of a node, or of all, in order of time; a line that several files have comes once.
 
     A service's log that cannot be attributed to a node is read for every node; its lines have no `node`.
-    Files are not read if the name of their format begins with one of the `skipped_formats`.
+    Files are not read if the name of their format begins with one of the `skipped_formats`.  Lines that lack
+    the pattern `having` may be left out, which saves splitting them.
     """
-    lines = [*read_system_logs(store, node, since, until, limit, skipped_formats)]
-    for log in find_service_logs(store):
-        if node is None or log.source.node in (node, None):
-            lines += log.read_last(store, since, until, limit)
-    return _merge(lines)
+    known, key = _get_ranges(store), (node, since, until, limit, skipped_formats, having)
+    if key not in known:
+        while len(known) >= CACHED_RANGES or sum(map(len, known.values())) > CACHED_LINES:
+            del known[next(iter(known))]
+        lines = [*read_system_logs(store, node, since, until, limit, skipped_formats=skipped_formats, having=having)]
+        for log in find_service_logs(store):
+            if node is None or log.source.node in (node, None):
+                lines += log.read_last(store, since, until, limit)
+        known[key] = _merge(lines)
+    return [*known[key]]
 
 
 def add_earlier_lines(
@@ -56,6 +65,12 @@ def add_earlier_lines(
         if log.lines > MAX_LINES and (node is None or log.source.node in (node, None)) and is_wanted(log.source.path):
             earlier += log.sift(store, since, until, MAX_LINES)
     return _merge({(line.proof, line.message): line for line in (*earlier, *lines)}.values()) if earlier else lines
+
+
+@once
+def _get_ranges(_store: Store) -> dict[tuple[object, ...], list[LogLine]]:
+    """Return the last results of `read_lines` by its arguments."""
+    return {}
 
 
 def _merge(lines: Iterable[LogLine]) -> list[LogLine]:

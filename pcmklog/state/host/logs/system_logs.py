@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
@@ -29,6 +30,7 @@ ROUTINE = {
 }
 """The formats of detail logs, and what marks their routine lines."""
 AGENT_OUTPUT = (b" output [", b":stdout [", b":stderr [")
+LEADING_TIME = re.compile(rb"(?:[A-Z][a-z]{2} [ 0-3]\d |\d{4}-\d\d-\d\dT)\d\d:\d\d:\d\d(?:\.\d{1,6})?")
 NO_RECORD = Record("", None, "", "")
 
 
@@ -37,8 +39,10 @@ class SplitChunk:
 
     def __init__(self, lines: ChunkLines) -> None:
         self._lines = lines
-        self._ends = np.flatnonzero(np.frombuffer(lines.readable, np.uint8) == ord("\n"))
+        is_same = lines.readable is lines.text
+        self._ends = lines.ends if is_same else np.flatnonzero(np.frombuffer(lines.readable, np.uint8) == ord("\n"))
         self._split: dict[int, LogLine] = {}
+        self._records: dict[bytes, Record] = {}  # by the text behind the time, for a log repeats itself
 
     def select(self, node: str | None, since: float, until: float) -> list[int]:
         """Return the indices of the lines of a node in a time range."""
@@ -66,58 +70,75 @@ class SplitChunk:
 
     def get_line(self, index: int) -> LogLine:
         """Return the line with this index; its message may be empty."""
-        if index not in self._split:
-            lines, chunk = self._lines, self._lines.chunk
+        if (line := self._split.get(index)) is None:
+            lines, chunk, text = self._lines, self._lines.chunk, self._get_text(index)
             owner = -1 if lines.owners is None else lines.owners[index]
             node = chunk.node if owner < 0 else lines.nodes[owner]
             if node in EMPTY_HOSTS:  # no line of the cluster names the host
-                node = find_host(self._get_text(index)) or node
-            proof = lines.get_proof(index)
-            record = self._split_header(index) or self._find_record_above(index).continue_with(self._decode(index))
-            self._split[index] = LogLine(float(lines.ts[index]), node, chunk.path, proof, *record)
-        return self._split[index]
+                node = find_host(text) or node
+            record = self._split_header(text) or self._find_record_above(index).continue_with(self._decode(index))
+            line = self._split[index] = LogLine(lines.ts.item(index), node, chunk.path, lines.get_proof(index), *record)
+        return line
+
+    def search(self, indices: Sequence[int], pattern: re.Pattern[bytes]) -> list[int]:
+        """Return those of these lines in which a pattern is found."""
+        if not indices:
+            return []
+        begin = self._ends.item(indices[0] - 1) + 1 if indices[0] else 0
+        found = pattern.finditer(self._lines.readable, begin, self._ends.item(indices[-1]))
+        return sorted({*self._ends.searchsorted([match.start() for match in found]).tolist()}.intersection(indices))
 
     def _get_text(self, index: int) -> bytes:
-        return self._lines.readable[self._ends[index - 1] + 1 if index else 0 : self._ends[index]]
+        return self._lines.readable[self._ends.item(index - 1) + 1 if index else 0 : self._ends.item(index)]
 
     def _decode(self, index: int) -> str:
         return self._get_text(index).decode(errors="replace")
 
-    def _split_header(self, index: int) -> Record | None:
-        text = self._get_text(index)
-        if (
-            record := split_known_header(text, self._lines.chunk.format)
-            or split_known_header(tidy(text + b"\n")[:-1])
-            or split_cut_header(text)
-        ):
+    def _split_header(self, text: bytes) -> Record | None:
+        time = LEADING_TIME.match(text)
+        rest = text[time.end() :] if time else b""
+        if record := self._records.get(rest):
             return record
-        stamp = find_timestamp(line := self._decode(index), self._lines.chunk.until)
+        if record := split_known_header(text, self._lines.chunk.format):
+            return self._records.setdefault(rest, record) if rest else record
+        if record := split_known_header(tidy(text + b"\n")[:-1]) or split_cut_header(text):
+            return record
+        stamp = find_timestamp(line := text.decode(errors="replace"), self._lines.chunk.until)
         return split_after_timestamp(line, stamp, "") if stamp else None
 
     def _find_record_above(self, index: int) -> Record:
         for above in range(index - 1, max(index - MAX_CONTINUED, 0) - 1, -1):
             if line := self._split.get(above):
                 return Record(line.program, line.pid, line.level, line.message)
-            if record := self._split_header(above):
+            if record := self._split_header(self._get_text(above)):
                 return record
         return NO_RECORD
 
 
-def read_system_logs(
-    store: Store, node: str | None, since: float, until: float, limit: int, skipped_formats: tuple[str, ...] = ()
+def read_system_logs(  # noqa: PLR0913 - as `read_lines`
+    store: Store,
+    node: str | None,
+    since: float,
+    until: float,
+    limit: int,
+    *,
+    skipped_formats: tuple[str, ...] = (),
+    having: re.Pattern[bytes] | None = None,
 ) -> Iterator[LogLine]:
-    """Yield the lines of a time range, file by file; of each file the last `limit`."""
+    """Yield the lines of a time range, file by file; of each the last `limit`, or those of them `having` a match."""
     for chunks in _group_chunks(store, node, since, until):
         if (chunks[0].format or "").startswith(skipped_formats):
             continue
         lines: list[LogLine] = []
-        newest_first = chunks[::-1]
+        newest_first, left = chunks[::-1], limit
         if len(newest_first) > MAX_DETAIL_CHUNKS:  # the margins of a dense log would use up the limit
             newest_first = [chunk for chunk in newest_first if (chunk.first_ts or since) <= until] or newest_first
         for chunk in newest_first[: MAX_DETAIL_CHUNKS if newest_first[0].format in ROUTINE else MAX_CHUNKS]:
-            if len(lines) < limit:
+            if left > 0:
                 split = _load_chunk(store, chunk)
-                lines[:0] = map(split.get_line, split.select(node, since, until)[len(lines) - limit :])
+                indices = split.select(node, since, until)[-left:]
+                left -= len(indices)
+                lines[:0] = map(split.get_line, split.search(indices, having) if having else indices)
         yield from lines
 
 
