@@ -32,7 +32,8 @@ OPEN_END = compile_lazily(
 )
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
 OPEN_QUOTE = compile_lazily(rf"""(?i){NAMES}[\w.-]{{0,60}}(?: +| ?[:=] ?)(["'])[^\s"'][^"']*$""")
-IN_OPEN_ENDS = compile_lazily("|".join((*sorted(IN_NAMES), "identified")))
+OPEN_END_WORDS = (*sorted(IN_NAMES), "identified")
+IN_OPEN_ENDS = compile_lazily("|".join(OPEN_END_WORDS))
 """Part of each match of those three, and found in a fraction of their time."""
 OPEN_END_REACH = 150  # characters at the end of a line that OPEN_END is sought in
 INDENT = compile_lazily(r"^(?:\s|#011)+")

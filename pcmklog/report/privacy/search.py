@@ -11,6 +11,7 @@ from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import FrameSecrets
 from pcmklog.report.privacy import multiline
+from pcmklog.report.privacy.line_sieve import may_show_secret
 from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import IN_NAMES, is_random
 from pcmklog.report.privacy.web import PARAMETER
@@ -96,7 +97,7 @@ class SecretSearch:
     def _find_in_lines(self, text: bytes, hits: Hits) -> set[str]:
         found: set[str] = set()
         numbers, ends = hits
-        if len(ends) > MANY_HITS and (parameters := IN_QUERY.findall(text)):
+        if len(ends) > MANY_HITS and (b"?" in text or b"&" in text) and (parameters := IN_QUERY.findall(text)):
             found.update(value.decode() for name, value in parameters if name or is_random(value.decode()))
             text = IN_QUERY.sub(b"?", text)
             numbers, ends = self._find_words(text)
@@ -110,13 +111,14 @@ class SecretSearch:
             if end <= done or text.startswith(HARMLESS, end):
                 continue
             begin, done = _find_line(text, end - 1)
-            if not self._seen.is_new(text, end):
+            is_continuation = text.endswith((b"\\\n", b"\\\r\n"), 0, begin)
+            if not (is_continuation or may_show_secret(text[begin:done])) or not self._seen.is_new(text, end):
                 continue
             line, below = _read_pair(text, end - 1)
             if TELLS.search(text, max(begin, end - 20), done):
                 found |= extract_secrets(line)
             found |= multiline.find_continued_secrets(line, below)
-            if text.endswith((b"\\\n", b"\\\r\n"), 0, begin):
+            if is_continuation:
                 found |= multiline.find_continued_secrets(_read_command(text, begin), line)
         return found
 

@@ -9,6 +9,7 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.scanner import scan
 from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, collect_secrets, get_secret_search
+from pcmklog.report.privacy.search import SecretSearch
 from pcmklog.store import Store
 from tests.support.reading import catalog
 
@@ -65,3 +66,18 @@ def test_a_secret_may_begin_in_the_block_before(tmp_path, monkeypatch, upper, lo
     store = read(tmp_path, f"{first}{HEADER}{lower}\n{FILLER}")
     assert secret in collect_secrets(store)
     assert secret in find_again(store)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "snmpwalk -c Xq7sieved9z h",
+        "snmpwalk %2Dc Xq7sieved9z h",
+        "run ['snmpwalk', '-c', 'Xq7sieved9z']",
+        "snmpwalk \\\n -c Xq7sieved9z h",
+        "snmpd[7]: token: Xq7sieved9z",
+    ],
+)
+def test_lines_that_only_name_a_program_do_not_hide_one_with_its_secret(text):
+    routine = "snmpd[7]: Received TERM\n"
+    assert SecretSearch().find(f"{routine}{text}\n{routine}".encode()).values == {"Xq7sieved9z"}
