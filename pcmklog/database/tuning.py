@@ -83,6 +83,8 @@ def tune_for_queries(connection: duckdb.DuckDBPyConnection, memory: MemoryLimit,
         query = "select string_agg(name, ',') from duckdb_optimizers() where name <> 'filter_pushdown'"
         (optimizers,) = connection.execute(query).fetchall()[0]
         connection.execute(f"set disabled_optimizers = '{optimizers}'")
+    elif events <= ROW_GROUP:  # within one row group these two cost more than they save
+        connection.execute("set disabled_optimizers = 'compressed_materialization,statistics_propagation'")
 
 
 def _available_memory() -> int:

@@ -232,7 +232,10 @@ class _BlockReader:
         columns = lines, literals[order], self.starts[lines], begins[order], self._find_stops(lines)
         block, known, learn = self.block, self.reader.known, self.reader.match_templates
         candidates: dict[int, list[PlacedMatch]] = {}
+        needed = {literal: self.reader.templates.find_word_before(literal) for literal in set(literals.tolist())}
         for line, literal, start, begin, end in zip(*map(np.ndarray.tolist, columns), strict=True):
+            if (word := needed[literal]) and block.rfind(word, start, begin) < 0:
+                continue
             text = block[begin:end]
             found = known.get((literal, text))
             for candidate in learn(literal, text) if found is None else found:

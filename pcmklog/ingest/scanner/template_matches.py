@@ -63,6 +63,11 @@ class TemplatesByLiteral(dict[int, list[_Try]]):
             group.append((behind, before, bool(before) and one.is_near(before), one))
         return group
 
+    def find_word_before(self, literal: int) -> bytes:
+        """Return a word that all templates of a literal need before it; empty if there is none."""
+        words = {before for _, before, _, _ in self[literal]}
+        return words.pop() if len(words) == 1 else b""
+
 
 def rank_match(place: PlacedMatch) -> tuple[int, bool]:
     """Return a sort key: the most specific last, and of equals one whose message begins with its literal."""

@@ -22,10 +22,10 @@ START_SLACK_S = 0.5
 LINES = Query(
     requires="totem.link_configured | totem.interface_up",
     sql="""
-select e.ts, e.kind, e.fields->>'address' as address, try_cast(e.fields->>'link' as integer) as link,
+select e.node, e.ts, e.kind, e.fields->>'address' as address, try_cast(e.fields->>'link' as integer) as link,
   try_cast(e.fields->>'port' as integer) as port, w.source, w.line
 from event e join witness w on w.event = e.id and w.rank = 1
-where e.kind in ('totem.link_configured', 'totem.interface_up', 'totem.member_added') and e.node = ?
+where e.kind in ('totem.link_configured', 'totem.interface_up', 'totem.member_added')
   and e.ts is not null and address is not null
 order by e.ts, e.id
 """,
@@ -66,10 +66,15 @@ def list_bound_addresses(store: Store, node: str) -> list[BoundAddress]:
     runs = (run for run in store.table("life") if (run.node, run.role) == (node, "messaging"))
     begins = sorted(run.began for run in runs if run.began is not None)
     by_run: dict[float | None, list[Row]] = {}
-    for row in store.rows(LINES, node):
+    for row in _group_lines(store).get(node, ()):
         place = bisect_right(begins, row.ts + START_SLACK_S)
         by_run.setdefault(begins[place - 1] if place else None, []).append(row)
     return [bound for began, rows in by_run.items() for bound in _list_of_run(node, began, rows)]
+
+
+@once
+def _group_lines(store: Store) -> dict[str, list[Row]]:
+    return dict(group_rows(store.rows(LINES), "node"))
 
 
 def find_own_entry(store: Store, node: str) -> NodeEntry | None:
