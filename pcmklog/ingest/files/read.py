@@ -11,6 +11,8 @@ from io import BytesIO
 from itertools import islice
 from typing import IO, TYPE_CHECKING, cast
 
+from zstandard import frame_content_size
+
 from pcmklog.bundle import LEFT_OUT, Bundle
 from pcmklog.bundle.files import is_archived_cib
 from pcmklog.bundle.limits import LimitNote, format_size
@@ -204,11 +206,12 @@ class _Reader:
         if summary.quoted:
             stream.read(len(source.head))
             stream = PeekableStream(source.quoted_messages or b"", stream)
-        before, late_markers = None, 0
+        before, late_markers, size = None, 0, 0
         for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
             self._store_block(block, before or summary.first, summary.last)
             before = summary.last
-            late_markers |= block.signs if summary.bytes > MAX_TEXT_BYTES else 0
+            size += frame_content_size(block.z)  # `summary.bytes` is ahead by what the workers have
+            late_markers |= block.signs if size > MAX_TEXT_BYTES else 0
             self.tick()
         if summary.parsed == summary.lines and not summary.layout and not summary.quoted:
             self.cibs.rule_out_listing(self.count)

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 Task = TypeVar("Task")
 Result = TypeVar("Result")
 MAX_WAITING_RESULTS = 16  # results that wait for an earlier one
-TASKS_PER_WORKER = 4  # tasks that a process has: enough for the time in which this one does a slow task, or stores rows
+TASKS_PER_WORKER = 3  # tasks that a process has: enough for the time in which this one does a slow task, or stores rows
 SLOT_BYTES = 1 << 22  # bytes of memory for a task, and then for what became of it
 
 
@@ -54,6 +54,11 @@ class _Job(Generic[Task, Result]):
     def __init__(self, task: Task) -> None:
         self.task = task
         self.results: list[Result | Exception] = []  # one when it is done
+
+    def finish(self, result: Result | Exception) -> None:
+        """Keep the result in place of the task, which is far larger."""
+        self.results.append(result)
+        del self.task
 
 
 class _Channel:
@@ -90,6 +95,11 @@ class _Worker(Generic[Task, Result]):
         self._free = [*range(TASKS_PER_WORKER)]
         self._given: deque[_Job[Task, Result]] = deque()
 
+    @property
+    def load(self) -> int:
+        """The number of tasks that it has."""
+        return len(self._given)
+
     def takes(self, given: _Job[Task, Result]) -> bool:
         """Give it the task, unless it has enough to do, is gone, or the task is too large."""
         if not self._free:
@@ -110,7 +120,7 @@ class _Worker(Generic[Task, Result]):
             while self._given and (until in self._given or self._line.pipe.poll()):
                 place, result = self._line.receive()
                 self._free.append(place)
-                self._given.popleft().results.append(result)  # type: ignore[arg-type]
+                self._given.popleft().finish(result)  # type: ignore[arg-type]
             return
         self._free = []
         self._given.clear()
@@ -142,17 +152,30 @@ class Workers(Generic[Task, Result]):
     def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
         """Yield the results in the order of the tasks; what no other process is free for is done here."""
         waiting: deque[_Job[Task, Result]] = deque()
+        own: deque[_Job[Task, Result]] = deque()
         for task in tasks:
-            given = _Job[Task, Result](task)
-            waiting.append(given)
-            for hand in self._hands:
-                hand.collect()
-            if not any(hand.takes(given) for hand in self._hands):
-                given.results.append(self._work(task))
+            waiting.append(_Job(task))
+            own.append(waiting[-1])
+            self._share(own, TASKS_PER_WORKER)
             while waiting and (waiting[0].results or len(waiting) > MAX_WAITING_RESULTS):
                 yield self._result(waiting.popleft())
         while waiting:
+            while own and not waiting[0].results:
+                self._share(own, len(own) - 1)
             yield self._result(waiting.popleft())
+
+    def _share(self, own: deque[_Job[Task, Result]], most: int) -> None:
+        """Hand out tasks, and do one if more than `most` are left.
+
+        This process keeps as many as each of the others has, so that all come to the end of a file together.
+        """
+        for hand in self._hands:
+            hand.collect()
+            while hand.load < len(own) - 1 and hand.takes(own[0]):
+                own.popleft()
+        if len(own) > most:
+            job = own.popleft()
+            job.finish(self._work(job.task))
 
     def close(self) -> None:
         """Let the processes end."""

@@ -144,7 +144,7 @@ class Scanner:
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
         self._workers: Workers[_Task, _TaskResult] | None = Workers(self.read_task, self.jobs) if several else None
-        self._blocks = 0
+        self._blocks_alone = MIN_BLOCKS_FOR_WORKERS if size < MIN_BLOCKS_FOR_WORKERS * BLOCK_BYTES else 0
 
     @cached_property
     def completer(self) -> MessageCompleter:
@@ -196,10 +196,10 @@ class Scanner:
     def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_TaskResult]:
         """Read blocks in order; the workers join in once there is enough to be worth their start."""
         for task in tasks:
-            if self._workers is not None and task.begun and self._blocks >= MIN_BLOCKS_FOR_WORKERS:
+            if self._workers is not None and self._blocks_alone <= 0:
                 yield from self._workers.map(chain([task], tasks))
                 return
-            self._blocks += 1
+            self._blocks_alone -= 1
             yield self.read_task(task)
 
     def read_task(self, task: _Task) -> _TaskResult:

@@ -46,6 +46,12 @@ def test_several_processes_work(workers):
     assert len(set(workers(who).map(range(30)))) == 3
 
 
+def test_few_tasks_are_shared_too_and_a_single_one_is_not_handed_over(workers):
+    made = workers(who, 2)
+    assert [*made.map([0])] == [os.getpid()]
+    assert len({*made.map(range(2))}) == 2
+
+
 def test_workers_can_be_used_again(workers):
     made = workers(slow_double)
     assert list(made.map([1, 2])) + list(made.map([3])) == [2, 4, 6]
