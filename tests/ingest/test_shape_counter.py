@@ -97,6 +97,6 @@ def test_a_remembered_hour_changes_no_time():
 
 def test_small_logs_and_those_of_the_daemons_are_not_counted_while_they_are_read():
     block, counter = b"Nov  2 10:00:01 n1 app: ready\n", BlockCounter()
-    assert not counter.count(block, ["syslog"], len(block), begun=False)
-    assert not counter.count(block, ["pacemaker2"], BLOCK_BYTES, begun=True)
-    assert counter.count(block, ["syslog"], len(block), begun=True)
+    assert not counter.count(block, ["syslog"], len(block))
+    assert not counter.count(block, ["pacemaker2"], BLOCK_BYTES)
+    assert counter.count(block, ["syslog"], BLOCK_BYTES)

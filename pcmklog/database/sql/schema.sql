@@ -76,8 +76,8 @@ create table raw_event (
   fields varchar         -- JSON object of the template's holes
 );
 
--- lines of the host and the applications that differ only in numbers and random tokens, within one block and day of a
--- large log; a rare line is a row of its own.  `shapes.sql` has them on the cluster's clock, with those of small logs
+-- lines of the host and the applications that differ only in numbers and random tokens, within one large block and one
+-- day; a rare line is a row of its own.  `shapes.sql` has them on the cluster's clock, with those of small blocks
 create table raw_shape (
   source integer,
   line bigint,           -- the first of them

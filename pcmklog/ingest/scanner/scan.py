@@ -206,7 +206,7 @@ class Scanner:
         """Read one block; the result depends on that block alone, whichever process does it."""
         raw, text, begun, has_events, is_log = task
         if not has_events:
-            shapes = self.shapes.count(raw, None, len(raw), begun=begun) if is_log else []
+            shapes = self.shapes.count(raw, None, len(raw)) if is_log else []
             return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, shapes)
         block, hits, raw_hits = self.reader.clean(raw if text is None else text)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
@@ -217,7 +217,7 @@ class Scanner:
             found = read_divided(self.reader, block, excerpt=not begun)
         else:
             found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
-        shapes = self.shapes.count(block, found.sampled, len(raw), begun=begun)
+        shapes = self.shapes.count(block, found.sampled, len(raw))
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
         def join_headerless(first: int, stop: int) -> bytes:

@@ -1,6 +1,6 @@
 """Decide which blocks are counted while the logs are read, and store their rows in the table `raw_shape`.
 
-A small log is counted when somebody asks, so a small bundle does not even load the counter.
+A small block is counted when somebody asks, so a small bundle does not even load the counter.
 """
 
 from __future__ import annotations
@@ -25,13 +25,13 @@ class BlockCounter:
     def __init__(self) -> None:
         self._counters: dict[bool, ShapeCounter] = {}
 
-    def count(self, block: bytes, formats: Collection[str] | None, size: int, *, begun: bool) -> list[ShapeRow]:
-        """Return the rows of a block that has `size` bytes in its file, and is its first unless `begun`.
+    def count(self, block: bytes, formats: Collection[str] | None, size: int) -> list[ShapeRow]:
+        """Return the rows of a block that has `size` bytes in its file.
 
         `formats` are those of a sample of its lines, or None for the log of a service.
         """
         is_of_daemons = formats and all(name.startswith(DAEMON_FORMATS) for name in formats)
-        if is_of_daemons or (not begun and size < BLOCK_BYTES // 2):
+        if is_of_daemons or size < BLOCK_BYTES // 2:
             return []
         if (is_system_log := formats is not None) not in self._counters:
             from pcmklog.ingest.shapes.counter import make_counter  # noqa: PLC0415 - only for a large log

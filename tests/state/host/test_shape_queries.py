@@ -42,7 +42,8 @@ def folder(tmp_path_factory):
         "castor/var/log/till/till.log": write("%m/%d/%Y %H:%M:%S", REPORTS),
         "pollux/var/log/syslog": write(f"{ISO} pollux", [(FAULT - 5 * DAY_S, LAST[0][1]), LAST[1]]),
     }
-    return bundle(tmp_path_factory.mktemp("shapes"), files)
+    unended = {path: text.rstrip() for path, text in files.items()}  # so the last line is a block of its own
+    return bundle(tmp_path_factory.mktemp("shapes"), unended)
 
 
 @pytest.fixture(scope="module")

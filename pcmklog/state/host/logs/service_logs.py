@@ -152,10 +152,10 @@ class ServiceLog:
 def find_service_logs(store: Store) -> list[ServiceLog]:
     """Return the text files that are logs; of equal files of one node, the first."""
     kept_lines = _count_kept_lines(store)
-    texts = [row for row in store.table("source") if row.role == "text" and row.id in kept_lines]
+    texts = _list_texts(store)
     distinct: dict[tuple[str | None, str], ServiceLog] = {}
-    for row in texts:
-        if (row.node, row.digest) not in distinct and (len(texts) <= MAX_UNNAMED or LOG_PATH.search(row.path)):
+    for row in texts if len(texts) <= MAX_UNNAMED else _list_named_like_logs(store):
+        if (row.node, row.digest) not in distinct:
             log = ServiceLog(row, kept_lines[row.id], get_clock(store, row.node))
             if timestamp := _find_first_timestamp(store, log):
                 distinct[row.node, row.digest] = _settle_clock(store, log) if may_be_ambiguous(timestamp) else log
@@ -165,9 +165,7 @@ def find_service_logs(store: Store) -> list[ServiceLog]:
 def find_undated_logs(store: Store) -> list[Row]:
     """Return the text files that are named like logs and have lines, but no timestamps that can be read."""
     dated = {log.source.digest for log in find_service_logs(store)}
-    kept_lines = _count_kept_lines(store)
-    texts = (row for row in store.table("source") if row.role == "text" and row.id in kept_lines and row.bytes)
-    return [row for row in texts if row.digest not in dated and _may_be_log(row) and LOG_PATH.search(row.path)]
+    return [row for row in _list_named_like_logs(store) if row.bytes and row.digest not in dated and _may_be_log(row)]
 
 
 def select_service_logs(store: Store, path: re.Pattern[str]) -> list[ServiceLog]:
@@ -175,6 +173,17 @@ def select_service_logs(store: Store, path: re.Pattern[str]) -> list[ServiceLog]
     return [log for log in find_service_logs(store) if path.search(log.source.path)]
 
 
+def _list_texts(store: Store) -> list[Row]:
+    kept_lines = _count_kept_lines(store)
+    return [row for row in store.table("source") if row.role == "text" and row.id in kept_lines]
+
+
+@once
+def _list_named_like_logs(store: Store) -> list[Row]:
+    return [row for row in _list_texts(store) if LOG_PATH.search(row.path)]
+
+
+@once
 def _count_kept_lines(store: Store) -> dict[int, int]:
     chunks = sorted(store.table("chunk"), key=attrgetter("first_line"))
     return {chunk.source: chunk.first_line + chunk.lines - 1 for chunk in chunks}

@@ -22,6 +22,13 @@ from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Row, Store, once
 
 AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
+COUNTED = """
+select c.place
+from chunk c asof join (
+  select source, line, max(last_line) over (partition by source order by line) as reached from written_shape
+) w on w.source = c.source and w.line < c.first_line + c.lines
+where w.reached >= c.first_line
+"""
 # The first and the last stamp of each row, in the order of the text.
 STAMPS = """
 select dense_rank() over (order by source, host) - 1 as writer, rowid * 2 + is_last::integer as number,
@@ -76,18 +83,19 @@ def make_shape_table(store: Store) -> None:
 
 
 def _gather_rows(store: Store, systems: Mapping[int, Sequence[Row]], services: Mapping[int, ServiceLog]) -> None:
-    """Fill `written_shape` from `raw_shape`; count the small logs, and those whose dates could be read in two ways."""
+    """Fill `written_shape` from `raw_shape`; count what that lacks, and logs whose dates can be read in two ways."""
     valid = [*systems, *(source for source, log in services.items() if not log.clock.order)]
     store.execute("create temp table written_shape as from raw_shape where source in (from unnest(?::int[]))", valid)
-    counted = {row.source for row in store.rows("select distinct source from written_shape")}
+    counted = {row.place for row in store.rows(COUNTED)}
     writer, counter = ShapeWriter(store, "written_shape"), make_counter(is_system_log=True)
-    for source in sorted(systems.keys() - counted):
-        for chunk in systems[source]:
-            if not (chunk.format or "").startswith(DAEMON_FORMATS):
+    for source, chunks in systems.items():
+        for chunk in chunks:
+            if chunk.place not in counted and not (chunk.format or "").startswith(DAEMON_FORMATS):
                 writer.add(source, chunk.first_line, counter.count(clean_block(unpack_chunk(store, chunk).readable)))
-    for source in sorted(services.keys() - counted):
-        counter = make_counter(is_system_log=False, order=services[source].clock.order)
-        for chunk, text in read_texts(store.frames, get_chunks(store, source)):
+    for source, log in services.items():
+        counter = make_counter(is_system_log=False, order=log.clock.order)
+        missing = [chunk for chunk in get_chunks(store, source) if chunk.place not in counted]
+        for chunk, text in read_texts(store.frames, missing):
             writer.add(source, chunk.first_line, counter.count(text))
     writer.flush()
 
