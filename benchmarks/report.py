@@ -24,7 +24,7 @@ from typing import Any
 
 from benchmarks.make_bundle import make
 from benchmarks.measure import PYTHON, ROUNDS, run
-from benchmarks.rules import raw, repeat
+from benchmarks.repetition import raw, repeat
 from pcmklog import analyze
 from pcmklog.bundle import open_bundle
 from pcmklog.database import saved

@@ -5,10 +5,10 @@ from unittest import mock
 import pytest
 
 from benchmarks.month import make_month
-from benchmarks.statements import asked
 from pcmklog.analyze import analyze
 from pcmklog.state.host import cron
 from tests.support.paths import SAMPLES
+from tests.support.statements import asked
 
 pytestmark = pytest.mark.slow
 

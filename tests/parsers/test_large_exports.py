@@ -7,7 +7,6 @@ from math import inf
 
 import pytest
 
-from benchmarks import exports
 from pcmklog import pipeline
 from pcmklog.ingest.files import blocks
 from pcmklog.ingest.time import raw_lines
@@ -18,6 +17,7 @@ from pcmklog.parsers.timestamps.spellings import PART_OF_TIME
 from pcmklog.parsers.timestamps.times import parse_column_time, parse_time
 from pcmklog.state.host.logs.search import search_system_logs
 from pcmklog.store import Store
+from tests.support import exports
 from tests.support.paths import ROOT
 from tests.support.reading import notes, read_file
 

@@ -1,27 +1,21 @@
-"""python -m benchmarks.exports [FORMAT ...] [--size 100M]: exports against the same records as syslog, in turns.
+"""Made-up log records, in each format in which log stores export them.
 
-Each export has the given size.  Of its records one in fifty is a sample of the catalogue, one in twenty has quotation
-marks, and one in a thousand a second line.  The command reads it with one process and writes a JSON report.
+One in fifty is a sample of the catalogue, one in twenty has quotation marks, and one in a thousand a second line.
 """
 
 from __future__ import annotations
 
-import argparse
 import csv
 import io
 import json
-import os
 import random
-import tempfile
 from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta
 from itertools import count
-from pathlib import Path
 from textwrap import indent
 from typing import NamedTuple
 
-from benchmarks.make_bundle import BEGIN, CHATTER, NODES, bytes_of, samples
-from benchmarks.measure import PYTHON, paired, show_pair
+from benchmarks.make_bundle import BEGIN, CHATTER, NODES, samples
 
 KNOWN = 50
 BOOT = "5f1c0d9a7b3e4c52a1d86e0f4b7c2a93"
@@ -54,10 +48,6 @@ def make_records() -> Iterator[Record]:
         else:
             program, text = chance.choice(known)
         yield Record(number, moment, chance.choice(NODES), program, chance.randrange(1000, 1008), text)
-
-
-def as_syslog(record: Record) -> str:
-    return f"{record.stamp} {record.host} {record.program}[{record.pid}]: {record.message.replace(chr(10), ' | ')}\n"
 
 
 def as_bsd_syslog(record: Record) -> str:
@@ -144,37 +134,3 @@ FORMATS: dict[str, Callable[[Record], str]] = {
     "journal-export": as_journal_export,
 }
 ENDINGS = {"json-array": "\n]\n", "json-one-line": "]\n"}
-
-
-def write_pair(folder: Path, name: str, size: int) -> tuple[Path, Path]:
-    """Write an export of this size, and its records as syslog."""
-    paths = folder / name, folder / f"{name}.syslog"
-    with paths[0].open("w", encoding="utf-8") as export, paths[1].open("w", encoding="utf-8") as syslog:
-        for record in make_records():
-            if size <= 0:
-                break
-            size -= export.write(FORMATS[name](record))
-            syslog.write(as_syslog(record))
-        export.write(ENDINGS.get(name, ""))
-    return paths
-
-
-def main() -> None:
-    arguments = argparse.ArgumentParser(description=__doc__)
-    arguments.add_argument("formats", nargs="*", metavar="FORMAT", help=", ".join(FORMATS))
-    arguments.add_argument("--size", type=bytes_of, default=100 << 20)
-    arguments.add_argument("--rounds", type=int, default=3)
-    wanted = arguments.parse_args()
-    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # an installed package has its bytecode
-    for name in wanted.formats or FORMATS:
-        with tempfile.TemporaryDirectory() as folder:
-            options = ["--jobs", "1", "--format", "json", "--output", f"{folder}/out"]
-            export, syslog = (
-                [PYTHON, "-m", "pcmklog", "analyze", str(path), *options]
-                for path in write_pair(Path(folder), name, wanted.size)
-            )
-            show_pair(name, paired(export, syslog, wanted.rounds), "as syslog")
-
-
-if __name__ == "__main__":
-    main()
