@@ -8,7 +8,6 @@ from __future__ import annotations
 import argparse
 import json
 import re
-import shutil
 import sys
 from pathlib import Path
 
@@ -17,12 +16,17 @@ RULE_COUNT = re.compile(r"\d+ rules applied(?:; \d+ more had no matching log lin
 SKIPPED_RULES = re.compile(r"(?m)^- [A-Z]{3}\d{3}\b.*: (?:the bundle has none of the log lines|no log lines of) .*\n")
 
 
+def drop_rule_keys(text: str, suffix: str) -> str:
+    """Return a report as it is stored: in JSON, without the keys that list rules."""
+    if suffix != ".json":
+        return text
+    report = {key: value for key, value in json.loads(text).items() if key not in ("rules", "not_checked")}
+    return json.dumps(report, indent=2, ensure_ascii=False) + "\n"
+
+
 def drop_rule_set(text: str, suffix: str) -> str:
     """Return a report in JSON or Markdown without the list and the number of the rules."""
-    if suffix == ".json":
-        report = {key: value for key, value in json.loads(text).items() if key not in ("rules", "not_checked")}
-        text = json.dumps(report, indent=2, ensure_ascii=False)
-    return RULE_COUNT.sub("rules applied", SKIPPED_RULES.sub("", text))
+    return RULE_COUNT.sub("rules applied", SKIPPED_RULES.sub("", drop_rule_keys(text, suffix)))
 
 
 def list_changed(folder: Path) -> list[Path]:
@@ -45,7 +49,7 @@ def main() -> int:
     for path in changed:
         sys.stdout.write(f"{path.name} {'is updated' if arguments.update else 'is not the golden report'}\n")
         if arguments.update:
-            shutil.copyfile(path, GOLDEN / path.name)
+            (GOLDEN / path.name).write_text(drop_rule_keys(path.read_text("utf-8"), path.suffix), "utf-8")
     return int(bool(changed) and not arguments.update)
 
 
