@@ -30,22 +30,22 @@ OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old proces
 endif
 OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
 
-.PHONY: demo test test-all lowest lint lint-types lint-rest format score lab golden gallery docs offline clean
+.PHONY: demo test test-all lowest lint lint-code lint-types lint-rest format score lab golden gallery docs offline clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-test: lint  ## lint, then all tests but the slow ones; those that lack a tool are skipped and listed
-	$(PYTEST) --ignore tests/lint -m 'not slow'
+test: lint-code  ## lint, then all tests but the slow ones; those that lack a tool are skipped and listed
+	$(PYTEST) -m 'not slow'
 
-test-all: test  ## and then the slow ones: the corpus, variations, large inputs, the browser
-	$(PYTEST) --ignore tests/lint -m slow
+test-all: lint-code  ## lint, then all tests, with the slow ones: the corpus, variations, large inputs, the browser
+	$(PYTEST)
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among them, give the same reports
 	@$(BIN)/python -m pip --disable-pip-version-check --quiet install uv
-	@$(PYTHON) -m venv --clear $(LOWEST)
+	@$(PYTHON) -m venv --without-pip --clear $(LOWEST)
 	@$(BIN)/uv pip install --quiet --python $(LOWEST)/bin/python --resolution lowest-direct .
 	@for bundle in $(filter-out $(SAMPLE),$(SAMPLES)); do \
 	    $(LOWEST)/bin/pcmklog analyze $$bundle --quiet --format json --output $(LOWEST)/out || test $$? -eq 1 || exit 2; \
@@ -55,7 +55,10 @@ lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among t
 	@$(BIN)/python -m tools.golden $(LOWEST)/out
 	@rm -rf $(LOWEST)
 
-lint: .venv/.dev  ## style, types, the order of imports, wording, and the files of the repository
+lint: lint-code  ## style, types, the order of imports, wording, and the files of the repository
+	$(BIN)/python -m pytest tests/lint
+
+lint-code: .venv/.dev
 	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-rest
 
 lint-types:
@@ -65,7 +68,6 @@ lint-rest:
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
-	$(BIN)/python -m pytest tests/lint
 
 format: .venv/.dev  ## what ruff can put right by itself
 	$(BIN)/ruff check --fix-only .
