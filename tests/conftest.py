@@ -14,6 +14,7 @@ from unittest.mock import patch
 
 import pytest
 
+from pcmklog.__main__ import GC_THRESHOLD
 from tests.support.browser import Browser
 from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder
@@ -37,6 +38,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    gc.set_threshold(GC_THRESHOLD)  # nearly all that collection makes stays to the end
     for marker in MARKERS:
         config.addinivalue_line("markers", marker)
     if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):
@@ -111,7 +113,14 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
 
 
 @pytest.fixture(scope="session")
-def run() -> Iterator[Run]:
+def fork_server() -> Iterator[ForkServer]:
+    """The process that has loaded the package, and forks for each command."""
+    with closing(ForkServer(os.environ | PRELOAD)) as server:
+        yield server
+
+
+@pytest.fixture(scope="session")
+def run(fork_server: ForkServer) -> Run:
     """`run("analyze", path, ...)` is the command line in a process of its own, whose output is text.
 
     It takes the options of `subprocess.run`.  The process is forked from a preloaded one where that makes no
@@ -122,10 +131,9 @@ def run() -> Iterator[Run]:
         *arguments: object, timeout: float = 120, fresh: bool = False, **options
     ) -> subprocess.CompletedProcess[str]:
         words = [*map(str, arguments)]
-        if not fresh and server.accepts(**options):
-            return server.run(words, timeout=timeout, **options)
+        if not fresh and fork_server.accepts(**options):
+            return fork_server.run(words, timeout=timeout, **options)
         command = [sys.executable, "-m", "pcmklog", *words]
         return subprocess.run(command, capture_output=True, encoding="utf-8", timeout=timeout, check=False, **options)
 
-    with closing(ForkServer(os.environ | PRELOAD)) as server:
-        yield run
+    return run

@@ -10,6 +10,8 @@ from pcmklog.analyze import analyze
 from pcmklog.bundle import open_bundle
 from tests.support.bundles import tar
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
+from tests.support.selection import name_stack, pick_distinct
 
 pytestmark = pytest.mark.slow
 
@@ -40,10 +42,10 @@ def by_node(bundle: Path, nodes):
     return files
 
 
-@pytest.fixture(scope="module", params=SAMPLES, ids=lambda path: path.name)
+@pytest.fixture(scope="module", params=pick_distinct(SAMPLES, name_stack), ids=lambda path: path.name)
 def incident(request, tmp_path_factory):
     """A bundle, the report on it, and one archive a node: in some the folder is named after the node, in some not."""
-    folder, report = tmp_path_factory.mktemp("incident"), analyze([request.param])
+    folder, report = tmp_path_factory.mktemp("incident"), sample_report(request.param)
     nodes = {node["name"] for node in report["nodes"]}
     archives: list[Path] = []
     for name, files in sorted(by_node(request.param, nodes).items()):

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
-import pty
 import re
 import shutil
 import subprocess
 import sys
-import termios
 
 import pytest
 import typer
@@ -129,21 +126,11 @@ def test_the_summary_fits_into_a_narrow_terminal_and_has_no_colour_in_a_pipe(run
     assert "\x1b" not in done.stdout
 
 
-def on_a_terminal(*words, **more):
+def on_a_terminal(fork_server, *words, **more):
     """What a command prints on a terminal of 40 lines and 70 columns."""
-    ours, theirs = pty.openpty()
-    termios.tcsetwinsize(ours, (40, 70))
     unset = ("NO_COLOR", "FORCE_COLOR", "COLUMNS", "PAGER", "LESS")
     environment = {name: value for name, value in os.environ.items() if name not in unset}
-    command = [sys.executable, "-m", "pcmklog", *map(str, words)]
-    with subprocess.Popen(command, stdin=theirs, stdout=theirs, env=environment | {"TERM": "xterm"} | more):
-        os.close(theirs)
-        shown = b""
-        with contextlib.suppress(OSError):  # what Linux says at the end
-            while part := os.read(ours, 65536):
-                shown += part
-    os.close(ours)
-    return shown.decode()
+    return fork_server.run_on_terminal([*map(str, words)], size=(40, 70), env=environment | {"TERM": "xterm"} | more)
 
 
 SUMMARY = ("analyze", SAMPLES / "rules/ORD101/bad", "--output", "-", "--quiet")
@@ -161,8 +148,8 @@ SUMMARY = ("analyze", SAMPLES / "rules/ORD101/bad", "--output", "-", "--quiet")
         (["--color", "always"], {"NO_COLOR": "1"}, True),
     ],
 )
-def test_colour_is_for_terminals_that_want_it(wish, more, coloured):
-    said = on_a_terminal(*SUMMARY, *wish, **more)
+def test_colour_is_for_terminals_that_want_it(fork_server, wish, more, coloured):
+    said = on_a_terminal(fork_server, *SUMMARY, *wish, **more)
     assert ("\x1b[" in said) == coloured
     assert max(len(re.sub("\x1b\\[[0-9;]*m", "", line)) for line in said.splitlines()) in (69, 70)
 
@@ -175,17 +162,17 @@ def test_a_pipe_has_colours_only_when_they_are_asked_for(run):
 
 
 @pytest.mark.slow
-def test_a_timeline_goes_through_the_pager_of_the_user(run, tmp_path):
+def test_a_timeline_goes_through_the_pager_of_the_user(fork_server, run, tmp_path):
     pager = tmp_path / "pager"
     pager.write_text(f"#!/bin/sh\ncat > {tmp_path}/seen; echo paged with $1\n")
     pager.chmod(0o755)
     words = ("timeline", SAMPLES / "rules/ORD101/bad", "--quiet", "--width", "100")
-    assert on_a_terminal(*words, PAGER=f"{pager} -S").strip() == "paged with -S"
+    assert on_a_terminal(fork_server, *words, PAGER=f"{pager} -S").strip() == "paged with -S"
     seen = (tmp_path / "seen").read_text("utf-8")
     assert "\x1b[" in seen
     assert re.sub("\x1b\\[[0-9;]*m", "", seen) == run(*words).stdout
     for without in ("cat", "no-such-pager", ""):
-        assert on_a_terminal(*words, PAGER=without).replace("\r\n", "\n") == seen
+        assert on_a_terminal(fork_server, *words, PAGER=without).replace("\r\n", "\n") == seen
 
 
 def test_help_imports_nothing_heavy():

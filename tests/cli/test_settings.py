@@ -69,6 +69,11 @@ def test_a_wrong_configuration_is_one_sentence_that_names_the_file(configured, t
     assert "config.toml" in done.stderr
     assert said in done.stderr
     assert configured(text, "timeline", "--help").returncode == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", ["jobs = \n\n", 'jobs = "many"'])
+def test_a_wrong_configuration_is_not_read_if_another_is_named(configured, text):
     assert configured(text, "timeline", BAD, PCMKLOG_CONFIG=os.devnull).returncode == 0
 
 

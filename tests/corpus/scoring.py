@@ -18,7 +18,6 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import asdict, dataclass, field, fields, replace
-from functools import cache
 from multiprocessing import get_context
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -29,6 +28,7 @@ from pcmklog.report.text import summary as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions
 from tests.support.paths import corpus_folder
+from tests.support.shared import shared
 from tools.score import codes
 from tools.score.cases import Json, as_list, list_bundles
 
@@ -37,6 +37,8 @@ FAMILIES = ("ORD", "FRK", "VER")
 SURE = 0.9  # confidence
 AT_ONCE = 2
 SCREEN = 40
+COMPARED_KEYS = ("bundle", "sources", "findings")
+"""What `tests/properties/reductions.py` needs of the report on a whole bundle."""
 NUMBERED = re.compile(r"(\d+(?:-\d+)?(?:, \d+(?:-\d+)?)*)\. (?:critical|error|warning|info):")
 """How an incident begins on a terminal, or several of one sort: `3, 5-7. critical:`."""
 
@@ -173,9 +175,10 @@ class Result(NamedTuple):
     nodes: frozenset[str] = frozenset()
     dates_agree: bool | None = None  # checked in public bundles only
     contradictions: tuple[str, ...] = ()
+    report: Json | None = None  # its `COMPARED_KEYS`
 
 
-@cache
+@shared
 def result(case: Path) -> Result:
     """Analyse a case, once for all tests that ask about it."""
     raw = (case / "expect.json").read_bytes()
@@ -191,6 +194,7 @@ def result(case: Path) -> Result:
             frozenset(node["name"] for node in report["nodes"]),
             dates_agree(examined.store) if case.parent.name == "public" else None,
             tuple(list_contradictions(report)),
+            {key: report[key] for key in COMPARED_KEYS},
         )
     except Exception as error:  # noqa: BLE001 - the other cases go on
         done = Result(no_report(truth, f"{type(error).__name__}: {error}"), {})

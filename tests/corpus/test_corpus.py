@@ -13,6 +13,7 @@ from pcmklog.cli.fleet.like import find_similar_incidents
 from pcmklog.cli.fleet.rows import add_bundle_id
 from tests.corpus import scoring
 from tests.support.paths import corpus_folder
+from tests.support.selection import list_optional
 
 pytestmark = [pytest.mark.slow, pytest.mark.corpus]
 
@@ -65,12 +66,13 @@ def test_year_and_hour_of_public_bundles_are_those_that_their_lines_name():
 @pytest.mark.parametrize(
     ("left_out", "most_missed"),
     [
-        (HARD_KINDS | HARDER_KINDS | HARDEST_KINDS, 1 / 10),
-        (HARDER_KINDS | HARDEST_KINDS, 8 / 68),
-        (HARDEST_KINDS, 11 / 69),
-        (set(), 12 / 69),
+        pytest.param(HARD_KINDS | HARDER_KINDS | HARDEST_KINDS, 1 / 10, id="without the hard kinds"),
+        *list_optional(  # the same questions, to archives between those two
+            pytest.param(HARDER_KINDS | HARDEST_KINDS, 8 / 68, id="without the harder kinds"),
+            pytest.param(HARDEST_KINDS, 11 / 69, id="without the hardest kinds"),
+        ),
+        pytest.param(set(), 12 / 69, id="all kinds"),
     ],
-    ids=["without the hard kinds", "without the harder kinds", "without the hardest kinds", "all kinds"],
 )
 def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, most_missed):
     """The gravest incident of a bundle finds one of the same scenario among the first three, nine times of ten.

@@ -15,6 +15,7 @@ from pcmklog.analyze import analyze
 from pcmklog.model import Given, PcmklogError
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
+from tests.support.selection import name_stack, pick_distinct
 
 pytestmark = pytest.mark.slow
 
@@ -47,7 +48,7 @@ def remark(kept, folder, **marks):
     return copy
 
 
-@pytest.mark.parametrize("bundle", BUNDLES, ids=lambda path: path.name)
+@pytest.mark.parametrize("bundle", pick_distinct(BUNDLES[::-1], name_stack), ids=lambda path: path.name)
 def test_the_report_is_that_of_the_bundle(bundle, tmp_path):
     report = analyze([bundle], database=tmp_path / "kept")
     assert report["findings"] or "healthy" in bundle.name

@@ -10,13 +10,15 @@ from pcmklog.database import events, store, tuning
 from pcmklog.pipeline import examine
 from pcmklog.report import render_bytes
 from pcmklog.report.data.lines import event_log
-from tests.support.paths import SAMPLES
+from tests.support.paths import SAMPLES, list_rule_files
 from tests.support.reports import sample_report
 from tests.support.rule_samples import examine_sample, find_alone, load_sample
+from tests.support.selection import pick_distinct
 
 pytestmark = pytest.mark.slow
 
 FAULTY = sorted(path.parent.name for path in SAMPLES.glob("rules/*/bad"))
+OWN_SQL = re.compile(r"store\.(?:rows|one|arrays|events_where|execute)\(|\bQuery\(")
 
 
 def treat_as_large(monkeypatch):
@@ -24,7 +26,13 @@ def treat_as_large(monkeypatch):
     monkeypatch.setattr(events, "MAX_EVENTS_IN_MEMORY", -1)
 
 
-@pytest.mark.parametrize("code", FAULTY)
+def name_queries(code):
+    """Return the code of a rule with SQL of its own, else its family, whose rules read the same derived tables."""
+    has_sql = any(OWN_SQL.search(path.read_text("utf-8")) for path in list_rule_files(f"{code.lower()}_*.py"))
+    return code if has_sql else code[:3]
+
+
+@pytest.mark.parametrize("code", pick_distinct(FAULTY, name_queries))
 def test_every_fault_is_found_alike_in_a_large_bundle(monkeypatch, code):
     """All tables are derived in both ways; of the rules only the sample's own runs, and no report is built."""
     as_small = examine_sample(code, "bad").alone
@@ -44,7 +52,7 @@ def test_every_fault_is_found_alike_in_a_large_bundle(monkeypatch, code):
     ],
 )
 def test_small_and_large_bundles_are_asked_alike(monkeypatch, sample):
-    as_few = sample_report(SAMPLES / sample)
+    as_few = analyze([SAMPLES / sample], jobs=1) if sample.startswith("rules") else sample_report(SAMPLES / sample)
     treat_as_large(monkeypatch)
     monkeypatch.setattr(store.Store, "_meets_requirements", lambda *_: True)
     assert analyze([SAMPLES / sample], jobs=1) == as_few

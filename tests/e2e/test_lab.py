@@ -5,12 +5,13 @@ import json
 import pytest
 
 from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 from tools.lab.collectors import LARGEST_SAMPLE_BYTES
 from tools.score import answers
 from tools.score.cases import find_cases, list_bundles, load_truth
 from tools.score.misses import list_misses, load_misses
 from tools.score.rounds import load_rounds
-from tools.score.runner import analyze_in_process
+from tools.score.runner import render_output
 
 pytestmark = pytest.mark.slow
 
@@ -22,7 +23,7 @@ MISSES = load_misses(LAB)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     truth = load_truth(case)
-    output = analyze_in_process(list_bundles(case, truth))
+    output = render_output(sample_report(*list_bundles(case, truth)))
     assert "It failed:" not in json.dumps(output.report["unread"])
     missed = set(list_misses(truth, output.report, answers.judge(truth, output, case.name)))
     listed = set(MISSES.get(case.name, []))

@@ -6,6 +6,7 @@ A new release adds its files to `sample_logs/` and a row to `RELEASES`.
 import json
 import re
 import shutil
+from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
@@ -21,6 +22,7 @@ from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from tests.support.databases import unpack_database
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
+from tests.support.selection import pair_in_turns
 
 pytestmark = pytest.mark.slow
 BUNDLE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
@@ -87,6 +89,12 @@ CALLS = {
     "load and find": load_and_find,
 }
 USE_SCHEDULER_INPUTS = {"analyze", "why", "check", "scheduler_input", "answers"}
+# All functions open an outdated database in the same way, so most of them take turns with the releases.
+TRIALS = {
+    *pair_in_turns(CALLS, RELEASES),
+    *product(("analyze", "answers"), RELEASES),
+    *product(USE_SCHEDULER_INPUTS, ("76fba81", "0.3.0")),
+}
 
 
 @pytest.fixture(scope="module")
@@ -106,6 +114,8 @@ def test_a_function_gives_for_the_database_of_every_release_what_it_gives_for_th
     expected = CALLS[name]([BUNDLE])
     assert expected
     for release, path in databases.items():
+        if (name, release) not in TRIALS:
+            continue
         if RELEASES[release].has_scheduler_inputs or name not in USE_SCHEDULER_INPUTS:
             assert CALLS[name]([path]) == expected, release
         elif name == "scheduler_input":

@@ -3,9 +3,10 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.reasons import extract_arguments
+from pcmklog.report import render
 from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 from tools.score.cases import find_cases, list_bundles, load_truth
-from tools.score.runner import analyze_in_process
 
 STEPS = {
     "r1_01_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
@@ -19,7 +20,7 @@ STEPS = {
 @pytest.mark.parametrize("name", STEPS)
 def test_each_step_is_given_once_and_in_order(name):
     (case,) = (one for one in find_cases([SAMPLES / "lab"]) if one.name == name)
-    screen = " ".join(analyze_in_process(list_bundles(case, load_truth(case))).screen.split())
+    screen = " ".join(render(sample_report(*list_bundles(case, load_truth(case))), "text").split())
     assert [screen.count(text) for text in STEPS[name]] == [1] * len(STEPS[name]), screen
     assert sorted(STEPS[name], key=screen.index) == STEPS[name]
 

@@ -12,7 +12,6 @@ import pytest
 from pcmklog.analyze import analyze
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
-from tests.support.rule_samples import examine_sample
 
 WRITTEN = 1_798_000_000  # late in 2026
 PASTES = [part.splitlines() for part in Path(__file__).with_name("stuck.txt").read_text().split("\n\n")]
@@ -75,7 +74,7 @@ def test_a_stuck_sequence(tmp_path, paste):
 @pytest.mark.slow
 @pytest.mark.parametrize(("sample", "words"), FIRST_STEPS.items())
 def test_the_first_step_mends_the_cause_that_a_finding_states(sample, words):
-    assert words in list_actions(examine_sample(*sample.split("/")).report)[0]
+    assert words in list_actions(sample_report(ROOT / "sample_logs/rules" / sample))[0]
 
 
 @pytest.mark.slow

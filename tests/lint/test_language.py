@@ -12,7 +12,6 @@ import pkgutil
 import re
 import tomllib
 from collections.abc import Iterable, Iterator
-from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -21,13 +20,14 @@ import click
 import pytest
 import typer
 
-from pcmklog import analyze
+from pcmklog.bundle import open_bundle
 from pcmklog.cli import app, commands
 from pcmklog.report.html import page as html
 from pcmklog.report.markdown import ticket
 from pcmklog.report.text import summary as text
 from pcmklog.rule import rules
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = sorted(path for path in (ROOT / "sample_logs/bundles").iterdir() if path.suffix != ".md")
 WRITTEN = (
@@ -205,13 +205,13 @@ def visible(page: str) -> list[str]:
     return reader.texts
 
 
-@cache
 def reported(sample: Path) -> tuple[dict[str, Any], str]:
     """The report on a sample, and everything that is written in it: lines, names and paths."""
-    done = analyze.examine([sample])
-    files = done.store.rows("select id, path, lines from source")
-    lines = [line for file in files for line in (file.path, *done.store.raw_lines(file.id, 1, file.lines or 1))]
-    return analyze.told(done), " ".join(" ".join(lines).split()).lower()
+    report = sample_report(sample)
+    paths = {source["path"] for source in report["sources"]}
+    members = (member for member in open_bundle([sample]) if member.path in paths)
+    lines = [f"{member.path} {member.stream.read().decode(errors='replace')}" for member in members]
+    return report, " ".join(" ".join(lines).split()).lower()
 
 
 @pytest.mark.parametrize("sample", SAMPLES, ids=lambda path: path.name.split(".")[0])

@@ -10,6 +10,7 @@ from pcmklog.parsers import status
 from pcmklog.parsers.status._snapshot import find_time
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = ROOT / "sample_logs/status"
 NINE = 1767776400.0  # 2026-01-07 09:00:00
@@ -132,7 +133,7 @@ def test_a_fact_stands_on_the_line_that_says_it(name):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", STATED)
 def test_a_file_with_nothing_but_a_status_is_analysed(name):
-    report = analyze([SAMPLES / name])
+    report = sample_report(SAMPLES / name)
     assert report["snapshots"]
     assert report["findings"]
 
@@ -148,7 +149,7 @@ def test_guests_that_proxmox_ha_gave_up_on_are_told_with_its_own_commands():
 
 @pytest.mark.slow
 def test_copies_that_drbd_cannot_use_or_replicate_are_told(tmp_path):
-    found = [f for f in analyze([SAMPLES / "drbdadm.txt"])["findings"] if f["code"] == "RSC812"]
+    found = [f for f in sample_report(SAMPLES / "drbdadm.txt")["findings"] if f["code"] == "RSC812"]
     assert {(f["node"], f["severity"], f["title"].split(" on birch")[0]) for f in found} == {
         ("birch", "warning", "DRBD resource data was not connected to elder"),
         ("birch", "error", "DRBD resource mail had no quorum"),
@@ -172,7 +173,7 @@ def test_a_unit_failed_with_the_status_of_the_process_that_failed(tmp_path):
 
 
 def test_proc_drbd_does_not_name_the_other_node():
-    titles = " ".join(f["title"] for f in analyze([SAMPLES / "proc-drbd.txt"])["findings"])
+    titles = " ".join(f["title"] for f in sample_report(SAMPLES / "proc-drbd.txt")["findings"])
     assert "the connection to its peer was StandAlone" in titles
 
 

@@ -2,6 +2,7 @@
 
 import re
 from datetime import datetime
+from itertools import groupby
 from random import Random
 
 import pytest
@@ -9,13 +10,18 @@ import pytest
 from tests.properties.decoys import add_decoys
 from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.variations import SYSLOG
-from tests.support.paths import SAMPLES, thin_out
+from tests.support.paths import SAMPLES
+from tests.support.selection import pick_distinct, thin_out
 
 pytestmark = pytest.mark.slow
 
 FOLDERS = (one for one in SAMPLES.glob("rules/*/bad*") if any(SYSLOG.search(str(path)) for path in one.rglob("*")))
 LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 40)  # these have decoys of their own
-BUNDLES = sorted((*FOLDERS, *LAB, *SAMPLES.glob("bundles/*.tar.*"), *SAMPLES.glob("stopped/*.tar.*")))
+GROUPS = {
+    **{code: [*folders] for code, folders in groupby(sorted(FOLDERS), lambda folder: folder.parent.name)},
+    **{bundle.parent.name: [bundle] for bundle in LAB},
+    **{name: sorted(SAMPLES.glob(f"{name}/*.tar.*")) for name in ("bundles", "stopped")},
+}
 
 
 def summarize(report):
@@ -29,13 +35,27 @@ def summarize(report):
     return re.sub(r"(?:<year>|\d{4})(?=-\d\d-\d\d )", "", repr((told, report["verdict"]["next"])))
 
 
-@pytest.mark.parametrize("bundle", BUNDLES, ids=lambda path: str(path.relative_to(SAMPLES)))
-def test_decoys_are_not_blamed(bundle):
-    files, before = load_bundle(bundle)
-    mixed = add_decoys(files, before, Random(bundle.name))
-    if mixed != files:  # else it has no incident, or no syslog of that time
+def mix_decoys(bundles):
+    """Yield each bundle that has an incident and a syslog of its time, with its report and its files with decoys."""
+    for bundle in bundles:
+        files, report = load_bundle(bundle)
+        if (mixed := add_decoys(files, report, Random(bundle.name))) != files:
+            yield bundle, report, mixed
+
+
+def outline_diagnoses(report):
+    """Return how far each diagnosis got: its kind of reason, and the roles of its statements."""
+    diagnoses = filter(None, (incident["diagnosis"] for incident in report["incidents"]))
+    return frozenset(
+        (diagnosis["reason"], statement["role"]) for diagnosis in diagnoses for statement in diagnosis["statements"]
+    )
+
+
+@pytest.mark.parametrize("group", GROUPS)
+def test_decoys_are_not_blamed(group):
+    for bundle, before, mixed in pick_distinct(mix_decoys(GROUPS[group]), lambda trial: outline_diagnoses(trial[1])):
         after = analyze_files(mixed, datetime.fromisoformat(before["bundle"]["span"][1]).timestamp())
-        assert summarize(after) == summarize(before)
+        assert summarize(after) == summarize(before), bundle
 
 
 def test_the_demo_gets_decoys_of_every_kind():

@@ -2,9 +2,12 @@
 
 import pytest
 
-from tests.properties.reductions import REDUCTIONS, list_gains, list_samples, reduce_logs
-from tests.properties.trial import list_differences
-from tests.support.paths import corpus_folder, thin_out
+from tests.corpus import scoring
+from tests.properties.reductions import REDUCTIONS, list_gains, list_paths, list_samples, reduce_logs
+from tests.properties.trial import load_bundle, try_reduction
+from tests.properties.variations import read_files
+from tests.support.paths import corpus_folder
+from tests.support.selection import thin_out
 
 pytestmark = pytest.mark.slow
 
@@ -30,7 +33,11 @@ OF_OTHER_RELEASES = ("historic/opt4-healthy", "pcmk3/p09-fork-fails")
 
 
 def list_all_gains(bundle):
-    return [f"{reduction}: {text}" for reduction in REDUCTIONS for text in list_differences(bundle, reduction)]
+    if (bundle / "expect.json").exists():  # it is analysed for its score anyway
+        files, before = read_files(list_paths(bundle)), scoring.result(bundle).report
+    else:
+        files, before = load_bundle(bundle)
+    return [f"{reduction}: {text}" for reduction in REDUCTIONS for text in try_reduction(files, before, reduction)]
 
 
 @pytest.mark.parametrize("sample", thin_out([*list_samples()], 3), ids=lambda path: f"{path.parent.name}/{path.name}")

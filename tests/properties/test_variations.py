@@ -1,19 +1,23 @@
 """What is found does not depend on names, dates, rotation, copies or other programs; less log accuses no more."""
 
 from itertools import cycle
+from operator import itemgetter
 
 import pytest
 
 from tests.properties.trial import list_differences
 from tests.properties.variations import CUTS, VARIATIONS
 from tests.support.paths import ROOT
+from tests.support.selection import pick_distinct
 
 pytestmark = pytest.mark.slow
 
 DEMO = ROOT / "sample_logs/bundles/corosync3-missing-certificate.tar.xz"
-OTHERS = cycle(sorted(set(DEMO.parent.glob("*.tar.*")) - {DEMO}))
+OTHERS = sorted(set(DEMO.parent.glob("*.tar.*")) - {DEMO})
+NAMES = (*VARIATIONS, *CUTS)
+TURNS = [*zip(cycle(OTHERS), (name for name in NAMES for _ in range(2)))]
 # The demo has a cause to lose, so it gets every variation; the other samples take turns.
-TRIALS = [(bundle, name) for name in (*VARIATIONS, *CUTS) for bundle in (DEMO, next(OTHERS), next(OTHERS))]
+TRIALS = [*((DEMO, name) for name in NAMES), *pick_distinct(TURNS, itemgetter(1))]
 
 
 @pytest.mark.parametrize(("bundle", "variation"), TRIALS, ids=lambda value: getattr(value, "name", value))

@@ -10,9 +10,8 @@ from pcmklog.analyze import analyze
 from tests.properties.reductions import REDUCTIONS, list_gains, list_paths, reduce_logs
 from tests.properties.variations import CUTS, MOMENTS, VARIATIONS, read_files, write_files
 from tests.support.consistency import list_contradictions
-from tests.support.paths import RULE_SAMPLES, SAMPLES
+from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
-from tests.support.rule_samples import examine_sample
 
 COLLECTED_AFTER_S = 3600
 VAGUER = {"MEM402": "MEM407"}
@@ -27,10 +26,9 @@ def analyze_files(files, last_time):
 @lru_cache(16)
 def load_bundle(bundle):
     paths = list_paths(bundle)
-    if bundle.parent.parent == RULE_SAMPLES and bundle.name.startswith("bad"):
-        return read_files(paths), examine_sample(bundle.parent.name, bundle.name).report
-    is_shared = bundle.parent == SAMPLES / "bundles"  # other tests need its report too
-    return read_files(paths), sample_report(bundle) if is_shared else analyze(paths, jobs=1, page=False)
+    return read_files(paths), sample_report(*paths) if bundle.is_relative_to(SAMPLES) else analyze(
+        paths, jobs=1, page=False
+    )
 
 
 def _describe(finding, names):
@@ -57,14 +55,19 @@ def _accusations(report):
     return {(one["code"], node): one["title"] for one in findings for node in (one["node"], *one["nodes"])}
 
 
+def try_reduction(files, before, reduction):
+    """Return the errors and contradictions that a bundle gains when it is reduced to one kind of log."""
+    if not (kept := reduce_logs(files, before, reduction)):
+        return []
+    after = analyze_files(kept, datetime.fromisoformat(before["bundle"]["span"][1]).timestamp())
+    return list_gains(before, after) + list_contradictions(after)
+
+
 def list_differences(bundle, variation, seed=0):
     """Return what the variation of this name changes in the report that it must not."""
     files, before = load_bundle(bundle)
     if variation in REDUCTIONS:
-        if not (kept := reduce_logs(files, before, variation)):
-            return []
-        after = analyze_files(kept, datetime.fromisoformat(before["bundle"]["span"][1]).timestamp())
-        return list_gains(before, after) + list_contradictions(after)
+        return try_reduction(files, before, variation)
     changed, names = (VARIATIONS | CUTS)[variation](files, before, Random(f"{seed} {bundle.name} {variation}"))
     ended = MOMENTS[variation][0] if variation in MOMENTS else datetime.fromisoformat(before["bundle"]["span"][1])
     after = analyze_files(changed, ended.timestamp())

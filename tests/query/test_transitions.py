@@ -134,13 +134,14 @@ def test_old_releases_say_why_in_other_words():
 
 
 @pytest.mark.slow
-def test_the_command_takes_a_number_or_a_time(run):
+def test_the_command_takes_a_number_or_a_time(run, tmp_path):
     bundle = ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2"
-    assert run("transition", bundle, "5", "--format", "xml").stdout.lstrip().startswith("<cib ")
-    assert "Input: web-report/pcmk-1/pengine/pe-input-1.bz2" in run("transition", bundle, "1").stdout
+    examine([bundle], database=(kept := tmp_path / "kept"))
+    assert run("transition", kept, "5", "--format", "xml").stdout.lstrip().startswith("<cib ")
+    assert "Input: web-report/pcmk-1/pengine/pe-input-1.bz2" in run("transition", kept, "1").stdout
     assert f"pcmklog lines {bundle} --since" in run("transition", bundle, "last").stdout.replace(" \\\n     ", "")
-    assert "Since transition 1 (pe-input-1)" in run("transition", bundle, "1", "pe-input-5").stdout
-    assert run("transition", bundle, "around", "nonsense").stderr.count("\n") == 1
+    assert "Since transition 1 (pe-input-1)" in run("transition", kept, "1", "pe-input-5").stdout
+    assert run("transition", kept, "around", "nonsense").stderr.count("\n") == 1
 
 
 @pytest.mark.slow

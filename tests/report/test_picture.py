@@ -100,18 +100,16 @@ def test_png_needs_no_font_of_the_system(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 @pytest.mark.slow
-def test_commands_write_pictures(tmp_path: Path) -> None:
+def test_commands_write_pictures(run, tmp_path: Path) -> None:
     target = tmp_path / "two.svg"
-    done = pcmklog(
-        "timeline", BUNDLE, "-f", "svg", "--node", "pcmk-1", "--around", "f1", "--within", "5s", "-o", target
-    )
-    assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
+    done = run("timeline", BUNDLE, "-f", "svg", "--node", "pcmk-1", "--around", "f1", "--within", "5s", "-o", target)
+    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
     shown = texts(target.read_text("utf-8"))
     assert "pcmk-1" in shown
     assert "pcmk-3" not in shown
     done = pcmklog("timeline", BUNDLE, "--format", "png")
     assert done.stdout.startswith(b"\x89PNG")
-    done = pcmklog("analyze", BUNDLE, "-f", "svg", "-f", "png", "-o", tmp_path, "-q")
+    done = run("analyze", BUNDLE, "-f", "svg", "-f", "png", "-o", tmp_path, "-q")
     assert done.returncode == 1
     names = sorted(path.name for path in tmp_path.glob("corosync3*"))
     assert names == ["corosync3-killed-and-fenced.png", "corosync3-killed-and-fenced.svg"]

@@ -9,15 +9,18 @@ from __future__ import annotations
 import gc
 import json
 import os
+import pty
 import runpy
 import signal
 import socket
 import subprocess
 import sys
 import tempfile
+import termios
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from importlib import import_module
+from pathlib import Path
 
 from tests.support.paths import ROOT, SAMPLES
 
@@ -57,13 +60,7 @@ class ForkServer:
         if input is None:  # what a child of pytest inherits
             os.close(stdin)
             stdin = os.open(os.devnull, os.O_RDONLY)
-        environment = {name: os.fspath(value) for name, value in (os.environ if env is None else env).items()}
-        request = json.dumps([arguments, environment, os.path.abspath(cwd)])  # noqa: PTH100
-        socket.send_fds(self._socket, [b"\0"], [stdin, stdout, stderr])
-        self._socket.sendall(f"{request}\n".encode())
-        for number in (stdin, stdout, stderr):
-            os.close(number)
-        pid = self._reply()
+        pid = self._start(arguments, [stdin, stdout, stderr], env, cwd)
         with ThreadPoolExecutor(4) as pool:
             pool.submit(_write, feed, input or "")
             results = [pool.submit(self._reply), pool.submit(_read, out), pool.submit(_read, err)]
@@ -75,6 +72,30 @@ class ForkServer:
                     os.killpg(pid, signal.SIGKILL)
                 raise
         return subprocess.CompletedProcess(arguments, *(result.result() for result in results))
+
+    def run_on_terminal(self, arguments, *, size, env):
+        """Return what the command prints on a terminal of so many lines and columns."""
+        assert self.accepts(env=env)
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(ours, size)
+        self._start(arguments, [theirs, os.dup(theirs), os.dup(2)], env, ".")
+        shown = b""
+        with suppress(OSError):  # what Linux says at the end
+            while part := os.read(ours, 65536):
+                shown += part
+        os.close(ours)
+        self._reply()
+        return shown.decode()
+
+    def _start(self, arguments, streams, env, cwd):
+        """Hand the standard streams over to a new process, and return its id."""
+        environment = {name: os.fspath(value) for name, value in (os.environ if env is None else env).items()}
+        request = json.dumps([arguments, environment, os.path.abspath(cwd)])  # noqa: PTH100
+        socket.send_fds(self._socket, [b"\0"], streams)
+        self._socket.sendall(f"{request}\n".encode())
+        for number in streams:
+            os.close(number)
+        return self._reply()
 
     def _reply(self):
         line = self._replies.readline()
@@ -112,6 +133,15 @@ def _preload_typer():
     app(["--number", "1"], standalone_mode=False)
 
 
+def _preload_queries():
+    """Save a database and ask it with redaction, which loads the fingerprints, the SQL views and the vocabulary."""
+    functions, stand_ins = import_module("pcmklog.analyze"), import_module("pcmklog.privacy.standins").StandIns()
+    with tempfile.TemporaryDirectory() as folder:
+        database = Path(folder, "case.db")
+        functions.analyze([SAMPLES / "rules/ORD101/bad"], jobs=1, database=database, redact=stand_ins)
+        functions.timeline([database], import_module("pcmklog.timeline").Wanted())
+
+
 def _preload():
     """Analyse samples, which loads the parsers, rules and views.  The commands themselves stay unloaded."""
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
@@ -120,6 +150,7 @@ def _preload():
         report = import_module("pcmklog.analyze").analyze([SAMPLES / sample], jobs=1)
     for view in ("html", "json", "md", "postmortem", "text"):
         import_module("pcmklog.report").render(report, view)
+    _preload_queries()
     gc.collect()  # closes the database and ends its threads, which a fork would not have
     gc.freeze()
     tempfile.tempdir = None  # each command looks at its own TMPDIR
@@ -146,7 +177,7 @@ def _become_command(streams, arguments, environment, cwd):
         os.dup2(streams[target], target)
         os.close(streams[target])
         old = getattr(sys, name)
-        buffering = 1 if name == "stderr" else -1
+        buffering = 1 if name == "stderr" or os.isatty(target) else -1
         new = open(target, old.mode, buffering, old.encoding, old.errors, "\n", closefd=False)  # noqa: SIM115
         setattr(sys, name, new)
         setattr(sys, f"__{name}__", new)

@@ -18,11 +18,6 @@ def corpus_folder() -> Path | None:
     return Path(named).resolve() if named else None
 
 
-def thin_out(samples: list[Path], stride: int) -> list[Path]:
-    """Return one in so many samples, to keep CI within its time; with PCMKLOG_ALL_SAMPLES set, all."""
-    return samples if os.environ.get("PCMKLOG_ALL_SAMPLES") else samples[::stride]
-
-
 def list_rule_files(pattern):
     """The files in the families of rules."""
     return sorted(path for path in (ROOT / "pcmklog/rules").glob(f"*/{pattern}") if path.parent.name not in NO_FAMILIES)

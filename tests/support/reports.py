@@ -6,13 +6,26 @@ import re
 import zlib
 
 from pcmklog.analyze import analyze
+from tests.support.paths import RULE_SAMPLES, SAMPLES
+from tests.support.rule_samples import examine_sample
 from tests.support.shared import shared
+
+WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", RULE_SAMPLES)
+
+
+def sample_report(*paths):
+    """Return the report on a shipped sample as a copy that the caller may change.  Not for tests that patch.
+
+    The reports of the many samples in `WITHOUT_PAGE` lack the keys that only the HTML page uses.
+    """
+    if paths[0].parent.parent == RULE_SAMPLES and paths[0].name.startswith("bad"):
+        return examine_sample(paths[0].parent.name, paths[0].name).report
+    return _analyze_once(*paths)
 
 
 @shared
-def sample_report(path):
-    """Return the report of `analyze([path])` as a copy that the caller may change.  Not for tests that patch."""
-    return analyze([path])
+def _analyze_once(*paths):
+    return analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE)))
 
 
 def unpack_lines(page):

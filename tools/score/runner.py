@@ -1,4 +1,4 @@
-"""Runs pcmklog on a bundle: as the command that the variable PCMKLOG names (else this one), or in this process."""
+"""Runs pcmklog on a bundle, as the command that the variable PCMKLOG names, else this one."""
 
 import json
 import os
@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from pcmklog.analyze import analyze
+from pcmklog.analyze import Report
 from pcmklog.report import render
 from tools.score.cases import Json, ScoreError
 
@@ -51,9 +51,8 @@ def run_for_output(bundles: Sequence[Path]) -> Output:
     return Output(report, screen, postmortem, is_refused=done.returncode not in ANALYSED)
 
 
-def analyze_in_process(bundles: Sequence[Path]) -> Output:
-    """Return the same as `run_for_output`, without the cost of a new interpreter; errors are raised."""
-    report = analyze(bundles, page=False, jobs=1)
+def render_output(report: Report) -> Output:
+    """Return the same as `run_for_output`, for a report that was made in this process."""
     return Output(report, render(report, "text"), render(report, "postmortem"))
 
 

@@ -170,6 +170,8 @@ def test_without_dask_it_says_what_to_install(tmp_path):
 
 
 def test_a_scheduler_that_does_not_answer_is_one_sentence(run, tmp_path):
-    done = run("fleet", "add", SAMPLES / FENCED, "--into", tmp_path / "a", "--scheduler", "tcp://127.0.0.1:9")
+    done = run(
+        "fleet", "add", SAMPLES / FENCED, "--into", tmp_path / "a", "--scheduler", "tcp://127.0.0.1:9", "--timeout", 1
+    )
     assert done.returncode == 2
     assert "No Dask scheduler answers at tcp://127.0.0.1:9" in done.stderr

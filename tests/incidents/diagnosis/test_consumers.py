@@ -2,17 +2,17 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
 from tests.incidents.diagnosis.moves.scenes import VOLUME, operate, tell
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
 
 
 def test_two_failures_at_one_limit_are_explained_once():
-    report = analyze([ROOT / "sample_logs/lab/r2_05_connections_used_up/billing-logs.tar.xz"], page=False)
+    report = sample_report(ROOT / "sample_logs/lab/r2_05_connections_used_up/billing-logs.tar.xz")
     screen = " ".join(render(report).split())
     assert screen.count("too many clients") == screen.count("Raise max_connections") == 1
     assert "The same as in incident 1." in screen

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
 
@@ -19,7 +19,7 @@ FAULTS = {
 @pytest.mark.parametrize("name", FAULTS)
 def test_the_only_incident_names_the_unit_and_its_drop_in(name):
     role, unit, folder = FAULTS[name]
-    (incident,) = analyze([SAMPLES / f"{name}.tar.xz"], page=False)["incidents"]
+    (incident,) = sample_report(SAMPLES / f"{name}.tar.xz")["incidents"]
     statements = incident["diagnosis"]["statements"]
     assert [(one["role"], unit in one["text"]) for one in statements if "in the same" in one["text"]] == [(role, True)]
     assert f"/etc/systemd/system/{folder}/{unit}.conf" in incident["diagnosis"]["fix"]
@@ -27,5 +27,5 @@ def test_the_only_incident_names_the_unit_and_its_drop_in(name):
 
 @pytest.mark.parametrize("name", ["healthy-by-luck", "healthy-common-reboots"])
 def test_orderly_reboots_give_no_warning(name):
-    findings = analyze([SAMPLES / f"{name}.tar.xz"], page=False)["findings"]
+    findings = sample_report(SAMPLES / f"{name}.tar.xz")["findings"]
     assert [one["title"] for one in findings if one["severity"] != "info"] == []

@@ -6,6 +6,7 @@ from pcmklog.analyze import analyze
 from tests.rules.checks.cibs import ban, cib, online, pairs, primitive
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 FENCE = primitive("pdu", "stonith:fence_apc")
 BEGIN = 1793613600  # second 0 of `line`
@@ -28,7 +29,7 @@ def said(diagnosis, *roles):
 
 @pytest.fixture(scope="module")
 def silent():
-    return analyze([ROOT / "sample_logs/stopped/three-silent-outages.tar.xz"], page=False)
+    return sample_report(ROOT / "sample_logs/stopped/three-silent-outages.tar.xz")
 
 
 def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):
@@ -127,6 +128,6 @@ def test_an_anti_colocation_is_fixed_also_when_the_standby_is_over(tmp_path):
 
 @pytest.mark.slow
 def test_a_shutdown_lock_is_one_cause_and_needs_no_logs_of_its_node():
-    report = analyze([ROOT / "sample_logs/lab/r2_03_shutdown_lock/erp-report.tar.bz2"], page=False)
+    report = sample_report(ROOT / "sample_logs/lab/r2_03_shutdown_lock/erp-report.tar.bz2")
     assert list_told(report) == {"erp-fs erp-pg erp-ip": "error"}
     assert "left without a node" in report["postmortem"]["incidents"][0]["impact"][0]["text"]

@@ -7,6 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from tests.support.diagnosis import said
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = ROOT / "sample_logs/rules"
 BOOT, STOP = "RSC806/bad-enabled-at-boot", "RSC803/bad-stopped-outside"
@@ -28,31 +29,31 @@ def altered(tmp_path, sample, old, new):
 
 @pytest.mark.slow
 def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
-    report = analyze([SAMPLES / BOOT], page=False)
+    report = sample_report(SAMPLES / BOOT)
     assert said(report, "cause")[0].startswith("nginx is enabled at boot")
     assert report["verdict"]["next"].endswith("On node2:\n`systemctl disable nginx`")
 
 
 @pytest.mark.slow
 def test_a_service_that_was_stopped_by_hand_has_the_command_as_its_trigger():
-    report = analyze([SAMPLES / STOP], page=False)
+    report = sample_report(SAMPLES / STOP)
     assert said(report, "trigger") == ["ops ran: systemctl stop nginx"]
     assert said(report, "cause") == ["nginx was stopped outside the cluster, which manages it as web"]
 
 
 def test_a_network_that_came_late_is_the_cause():
-    report = analyze([SAMPLES / NETWORK], page=False)
+    report = sample_report(SAMPLES / NETWORK)
     assert said(report, "cause") == ["the network interface was still down when Corosync started"]
     assert "static address" in report["verdict"]["next"]
 
 
 def test_crashes_in_one_library_are_one_finding_that_names_it():
-    (finding,) = (one for one in analyze([SAMPLES / LIBRARY], page=False)["findings"] if one["code"] == "SYS952")
+    (finding,) = (one for one in sample_report(SAMPLES / LIBRARY)["findings"] if one["code"] == "SYS952")
     assert finding["title"].startswith("3 programs crashed in libxml2.so.2.9.13 on node1")
 
 
 def test_a_corosync_without_privileges_that_gets_no_further_is_a_fault():
-    report = analyze([SAMPLES / ROOTLESS], page=False)
+    report = sample_report(SAMPLES / ROOTLESS)
     assert "was refused real-time priority and locked memory" in report["verdict"]["summary"]
 
 

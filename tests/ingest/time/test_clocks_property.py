@@ -16,6 +16,7 @@ from pcmklog import analyze
 from tests.support.clocks import COVERED, KINDS, Bundle, bundles, recovered
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.restamp import Clock, rewritten
+from tests.support.selection import WANTS_ALL
 
 pytestmark = pytest.mark.slow
 
@@ -24,7 +25,7 @@ SAMPLES = (
     "corosync3-killed-and-fenced.tar.gz",
     "plugin-v1-stop-refused.tar.bz2",
 )
-RUNS = 3  # of labelled bundles
+RUNS = 3 if WANTS_ALL else 1  # of labelled bundles; the samples have every kind of wrong clock
 LAB_KINDS = ("causes", "historic", "modern", "modern2", "pcmk3", "services")  # whole bundles of real clusters
 
 

@@ -19,6 +19,7 @@ from pcmklog.query.transitions import text as transitions_text
 from pcmklog.report import render
 from pcmklog.words import clock
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
+from tests.support.reports import sample_report
 
 FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 PARTITION = "sample_logs/bundles/corosync3-partition.tar.bz2"
@@ -32,8 +33,8 @@ def without_words(report):
 
 
 @pytest.mark.slow
-def test_words_are_in_the_zone_and_data_in_utc(root):
-    utc, tokyo = (analyze([root / PARTITION], display_tz=zone) for zone in (None, "Asia/Tokyo"))
+def test_words_are_in_the_zone_and_data_in_utc(root, log):
+    utc, tokyo = sample_report(root / PARTITION), analyze([root / PARTITION], display_tz="Asia/Tokyo")
     assert (utc["display_timezone"], tokyo["display_timezone"]) == ("UTC", "Asia/Tokyo")
     assert without_words(utc) == without_words(tokyo)
     for said in ("title", "explanation"):
@@ -44,7 +45,7 @@ def test_words_are_in_the_zone_and_data_in_utc(root):
     assert "07:05:08" in breaches[0][0]
     assert "16:05:08" in breaches[1][0]
     # A report is shown in its own zone, whatever was analysed since.
-    analyze([root / PARTITION])
+    analyze(log)
     shown = render(tokyo, "text")
     assert "16:06:08 Asia/Tokyo" in shown.splitlines()[0]
     assert "16:04:32" in render(tokyo, "md")

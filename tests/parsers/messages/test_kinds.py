@@ -76,14 +76,20 @@ def test_no_two_kinds_differ_in_an_ending_only():
     assert [t for t in twins if {re.search(r"(ed|ing|s|d|)$", kind)[1] for kind in t} not in allowed] == []
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("path", SOURCES, ids=name)
-def test_every_kind_and_hole_that_a_module_names_is_in_the_catalogue(path):
+def list_unknown_names(path):
+    """Return the kinds and holes that a module names and the catalogue lacks."""
+    source = path.read_text("utf-8")
+    if not re.search("kind|events|->>", source):
+        return []
     named = {plain(kind) for kind in kinds_named_in(path) if "." in kind}
-    assert unknown(named) == []
-    texts = [n.value for n in ast.walk(ast.parse(path.read_text("utf-8"))) if isinstance(n, ast.Constant)]
-    foreign = set().union(*(foreign_holes(text) for text in texts if isinstance(text, str)))
-    assert sorted(foreign) == []
+    nodes = ast.walk(ast.parse(source)) if "->>" in source else ()
+    texts = [node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)]
+    return [*unknown(named), *sorted(set().union(*map(foreign_holes, texts)))]
+
+
+@pytest.mark.slow
+def test_every_kind_and_hole_that_a_module_names_is_in_the_catalogue():
+    assert {name(path): names for path in SOURCES if (names := list_unknown_names(path))} == {}
 
 
 @pytest.mark.parametrize("path", SCRIPTS, ids=name)
@@ -94,12 +100,15 @@ def test_every_kind_and_hole_that_a_script_names_is_in_the_catalogue(path):
         assert sorted(foreign_holes(statement)) == []
 
 
-@pytest.mark.parametrize("path", SOURCES, ids=name)
-def test_every_hole_that_python_reads_is_in_some_template(path):
+def test_every_hole_that_python_reads_is_in_some_template():
     """`event.fields["child"]`, `fields.get("child")`."""
     known = set().union(*HOLES.values())
-    read = re.findall(r"\bfields(?:\.get\(|\[)\"([a-z_]+)\"", path.read_text("utf-8"))
-    assert sorted(set(read) - known) == []
+    read = {
+        (name(path), hole)
+        for path in SOURCES
+        for hole in re.findall(r"\bfields(?:\.get\(|\[)\"([a-z_]+)\"", path.read_text("utf-8"))
+    }
+    assert sorted((module, hole) for module, hole in read if hole not in known) == []
 
 
 @pytest.mark.parametrize("path", MODELS, ids=name)

@@ -9,6 +9,7 @@ import re
 import stat
 import tarfile
 from itertools import groupby
+from string import digits
 
 import pytest
 
@@ -18,6 +19,7 @@ from pcmklog.report.privacy import archive, standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.reports import with_embedded_lines
+from tests.support.selection import pick_distinct
 
 BUNDLES = [
     "bundles/cman-leave-refused.tar.gz",
@@ -59,7 +61,7 @@ ORIGINAL = re.compile(r"erpdb2|acme|j\.?smith|10\.7\.0|52:54:00|2a00:1450|4C5300
 
 
 def cases():
-    """The bundles of the samples, and one labelled case of each kind where these are at hand."""
+    """The bundles of the samples, and one labelled case of each kind; `field3` and `field4` count as one kind."""
     corpus = corpus_folder()
     labelled = sorted(corpus.glob("*/*/expect.json")) if corpus else []
     kinds = groupby(labelled, key=lambda path: path.parent.parent)
@@ -68,7 +70,7 @@ def cases():
         pytest.param(
             [path.parent / name for name in ([told] if isinstance(told, str) else told)], marks=pytest.mark.corpus
         )
-        for path in chosen
+        for path in pick_distinct(chosen[::-1], lambda path: path.parent.parent.name.rstrip(digits))
         for told in [json.loads(path.read_text())["bundle"]]
     ]
     skipped = [pytest.param(None, id="labelled", marks=pytest.mark.corpus)]

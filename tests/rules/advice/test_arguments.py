@@ -4,9 +4,10 @@ import re
 
 import pytest
 
-from pcmklog.analyze import analyze, examine
+from pcmklog.analyze import examine
 from pcmklog.report.text.summary import render
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 SAMPLES = ROOT / "sample_logs" / "rules"
 CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/><resources>
@@ -134,7 +135,7 @@ def test_an_argument_is_of_the_type_that_its_command_takes(sample, right, wrong)
 
 
 def test_a_failed_start_is_not_forced_in_the_summary():
-    summary = render(analyze([SAMPLES / "RSC802/bad"]))
+    summary = render(sample_report(SAMPLES / "RSC802/bad"))
     assert "journalctl --since" in summary
     assert "--force" not in summary
 

@@ -163,7 +163,7 @@ def test_changes_are_in_the_report_the_timeline_and_sql(tmp_path):
     assert "cib_perform_op" in change["evidence"]["text"]
     (entry,) = timeline(bundle, Wanted(where="kind = config.changed")).entries
     assert entry.text.endswith("(changed by root)")
-    (told,) = (line for line in render(timeline(bundle, Wanted()), brief=True).splitlines() if "±" in line)
+    (told,) = (line for line in render(timeline([tmp_path / "kept"], Wanted()), brief=True).splitlines() if "±" in line)
     assert "± pcmk-1: configuration changed by root: property stonith-enabled = false; " in told
     for known in (answers([tmp_path / "kept"]), answers(bundle)):
         (answer,) = known.ask('select "user", tool, len(edits) from changes where by_hand')

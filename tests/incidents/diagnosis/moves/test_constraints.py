@@ -2,11 +2,11 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.incidents.diagnosis.moves.ordering.constraints import list_loose_ties
 from pcmklog.report.text.summary import render
 from tests.incidents.diagnosis.moves.scenes import FRONT, SHOP, VOLUME, read_cib
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 TOGETHER = "".join(
     f'<rsc_colocation id="{name}-with" rsc="{name}" with-rsc="volume" score="INFINITY"/>' for name in ("front", "shop")
@@ -37,6 +37,6 @@ def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
     ],
 )
 def test_the_structure_is_named_and_changed(bundle, claim, step):
-    screen = " ".join(render(analyze([ROOT / f"sample_logs/lab/{bundle}-logs.tar.xz"], page=False)).split())
+    screen = " ".join(render(sample_report(ROOT / f"sample_logs/lab/{bundle}-logs.tar.xz")).split())
     assert claim in screen
     assert step in screen

@@ -4,7 +4,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.incidents.diagnosis.moves.reboots import find_new_address
 from pcmklog.incidents.diagnosis.moves.votes import explain_missing_vote
 from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
@@ -12,6 +11,7 @@ from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.moves.scenes import PROOF
 from tests.support.paths import RULE_SAMPLES
+from tests.support.reports import sample_report
 
 DEVICE, COROSYNC, FAILED = "corosync-qdevice.service", "corosync.service", "qdevice.connect_failed"
 
@@ -52,7 +52,7 @@ def test_an_edit_renumbers_a_node(command, new):
 
 
 def test_the_logs_are_not_called_silent_where_a_daemon_gave_its_reason():
-    report = analyze([RULE_SAMPLES / "FRK210/bad-watchdog-too-short"])
+    report = sample_report(RULE_SAMPLES / "FRK210/bad-watchdog-too-short")
     assert "too short" in report["findings"][0]["quote"]
     assert "do not show why" not in render(report, "text")
 

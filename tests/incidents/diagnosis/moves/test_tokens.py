@@ -22,5 +22,6 @@ def test_an_edit_of_the_token_is_blamed_only_if_it_explains_the_timeout(edit, is
     files, before = load_bundle(BUNDLE)
     assert any(EDIT in text for text in files.values())
     changed = {name: text.replace(EDIT, edit) for name, text in files.items()}
-    report = analyze_files(changed, datetime.fromisoformat(before["bundle"]["span"][1]).timestamp())
+    ended = datetime.fromisoformat(before["bundle"]["span"][1]).timestamp()
+    report = before if changed == files else analyze_files(changed, ended)
     assert ("was lowered from" in render(report, "postmortem")) is is_blamed
