@@ -42,7 +42,7 @@ def test_a_block_is_masked_like_its_single_words():
     pieces = [*"abXY7 .\né", "q" * 70, "Q" * 200]
     text = "".join(random.Random(1).choices(pieces, k=PIECE_BYTES // 15)) + "\n"
     assert len(text) > PIECE_BYTES
-    assert mask_block(text.encode(), np.zeros(0, int)) == VARIABLE_WORD.sub("\0", text).encode().split(b"\n")[:-1]
+    assert mask_block(text.encode(), np.zeros(0, int)) == VARIABLE_WORD.sub("\0", text).encode()
 
 
 @pytest.mark.parametrize(

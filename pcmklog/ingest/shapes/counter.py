@@ -9,6 +9,7 @@ from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from functools import cache, lru_cache
+from io import BytesIO
 from itertools import count
 from math import inf
 from typing import NamedTuple
@@ -23,7 +24,8 @@ from pcmklog.parsers.timestamps.finder import DAY_S
 
 RARE_LINES = 3  # of a shape in a block, up to which each has a row
 MAX_PERIODS = 32  # of a block; they are days unless it has more
-MAX_SPELLINGS, KEPT_OF_FLOOD = 4000, 500  # a block with more is a flood, of which only so many are told apart
+MAX_SPELLINGS, MAX_SPELLING_BYTES = 4000, 400_000  # a block with more is a flood
+KEPT_OF_FLOOD = 500  # spellings that are told apart
 WRITER_BYTES = 48  # of the start of a spelling, which tell who floods
 MAX_CACHED_BYTES = 2 << 20
 NOT_COUNTED = -1
@@ -64,20 +66,22 @@ class ShapeCounter:
             return []
         groups = _group_lines(counted, numbers[counted], _number_periods(counted, cache(read_time)))
         times = {index: read_time(index) for index in sorted({index for group in groups for index in group[:2]})}
-        return [
-            (first, last, lines, *kinds[numbers.item(first)], *began, *(times[last] or began))
-            for first, last, lines in groups
-            if (began := times[first] or times[last])
-        ]
+        rows: list[ShapeRow] = []
+        for first, last, lines in groups:
+            if began := times[first] or times[last]:
+                kind: Kind = kinds[numbers.item(first)]
+                ended: WrittenTime = times[last] or began
+                rows.append((first, last, lines, *kind, *began, *ended))
+        return rows
 
-    def _classify(self, masked: list[bytes], get_line: Callable[[int], bytes]) -> tuple[list[Kind], np.ndarray]:
+    def _classify(self, masked: bytes, get_line: Callable[[int], bytes]) -> tuple[list[Kind], np.ndarray]:
         """Return the kinds of lines, and for each line the number of its own."""
         first_lines: dict[bytes, int] = {}
-        firsts = np.fromiter(map(first_lines.setdefault, masked, count()), np.int32, len(masked))
+        firsts = np.fromiter(map(first_lines.setdefault, BytesIO(masked), count()), np.int32)
         kinds: dict[Kind, int] = defaultdict(count().__next__)
-        numbers = np.full(len(masked), kinds[Kind("", "", "", UNSORTED)], np.int16)
+        numbers = np.full(len(firsts), kinds[Kind("", "", "", UNSORTED)], np.int16)
         spellings = [*first_lines]
-        if len(spellings) > MAX_SPELLINGS:
+        if len(spellings) > MAX_SPELLINGS or sum(map(len, spellings)) > MAX_SPELLING_BYTES:
             spellings = _thin_out(spellings, np.bincount(firsts)[[*first_lines.values()]].tolist())
         for spelling in spellings:
             index = first_lines[spelling]

@@ -40,21 +40,21 @@ def identify_shape(message: str) -> int:
     return int.from_bytes(blake2b(make_shape(message).encode(errors="replace"), digest_size=8).digest(), signed=True)
 
 
-def mask_block(block: bytes, names: np.ndarray) -> list[bytes]:
-    r"""Return the lines of a block with a NUL for each variable word.
+def mask_block(block: bytes, names: np.ndarray) -> bytes:
+    r"""Return a block of lines with a NUL for each variable word.
 
     At each of the offsets `names` stand a host and a program, which keep their digits.
 
     >>> mask_block(b"10:15 n1 db2[77]: job x7f done\n", np.array([6]))
-    [b'\x00:\x00 n1 db2[\x00]: job \x00 done']
+    b'\x00:\x00 n1 db2[\x00]: job \x00 done\n'
     """
-    data, lines, begin = np.frombuffer(block, np.uint8), [], 0
+    data, pieces, begin = np.frombuffer(block, np.uint8), [], 0
     while begin < len(block):
         end = block.find(b"\n", begin + PIECE_BYTES) + 1 or len(block)
         first, stop = names.searchsorted((begin, end))
-        lines += _mask_piece(data[begin:end], names[first:stop] - begin)[:-1].tobytes().split(b"\n")
+        pieces.append(_mask_piece(data[begin:end], names[first:stop] - begin).data)
         begin = end
-    return lines
+    return b"".join(pieces)
 
 
 def _mask_piece(data: np.ndarray, names: np.ndarray) -> np.ndarray:
@@ -66,7 +66,7 @@ def _mask_piece(data: np.ndarray, names: np.ndarray) -> np.ndarray:
     if len(names):
         variable &= ~_find_names(data, names)
     masked = data * _unpack(~variable, len(data))
-    return np.asarray(masked[_unpack(~(variable & _shift(variable)), len(data)).view(bool)])
+    return np.asarray(masked.compress(_unpack(~(variable & _shift(variable)), len(data)).view(bool)))
 
 
 def mask_tokens(masked: bytes) -> bytes:
@@ -105,7 +105,7 @@ def _view_bytes(bits: np.ndarray) -> np.ndarray:
 
 def _shift(bits: np.ndarray) -> np.ndarray:
     """Return the offsets that follow these."""
-    shifted = bits << np.uint64(1)
+    shifted: np.ndarray = bits << np.uint64(1)
     shifted[1:] |= bits[:-1] >> np.uint64(63)
     return shifted
 
