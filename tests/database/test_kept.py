@@ -20,6 +20,7 @@ from tests.support.selection import name_stack, pick_distinct
 pytestmark = pytest.mark.slow
 
 BUNDLES = sorted((ROOT / "sample_logs" / "bundles").iterdir())
+WITH_APPLICATION = ROOT / "sample_logs/bundles/corosync3-missing-certificate.tar.xz"
 RULE = """'Counts.'
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -48,7 +49,9 @@ def remark(kept, folder, **marks):
     return copy
 
 
-@pytest.mark.parametrize("bundle", pick_distinct(BUNDLES[::-1], name_stack), ids=lambda path: path.name)
+@pytest.mark.parametrize(
+    "bundle", sorted({WITH_APPLICATION, *pick_distinct(BUNDLES[::-1], name_stack)}), ids=lambda path: path.name
+)
 def test_the_report_is_that_of_the_bundle(bundle, tmp_path):
     report = analyze([bundle], database=tmp_path / "kept")
     assert report["findings"] or "healthy" in bundle.name
