@@ -51,7 +51,7 @@ def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
     """Analyse a bundle and return the report, as the JSON report has it."""
     done = _run_pipeline(paths, **options)
     secrets, redact, page = options.get("secrets", False), options.get("redact"), options.get("page", True)
-    with done.store.connection:  # else a saved database stays locked until the store is garbage-collected
+    with closing(done.store):  # else a saved database stays locked until the store is garbage-collected
         return build_report(
             done,
             secrets=secrets,

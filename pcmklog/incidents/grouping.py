@@ -21,7 +21,7 @@ from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
 from pcmklog.state.disruptions import Disruptions, find_disruptions
 from pcmklog.state.nodes.absences import Absence, list_absences
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
@@ -69,7 +69,7 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """Group findings into incidents, with the outages and the absent nodes that the store knows."""
     disruptions = find_disruptions(store)
     periods = causes.find_periods(findings, disruptions)
-    found = group_findings(findings, store.rows(OUTAGES), disruptions)
+    found = group_findings(findings, store.rows(Query(OUTAGES, requires="outage")), disruptions)
     return order_incidents([_add_absences(store, incident, periods) for incident in found], findings)
 
 

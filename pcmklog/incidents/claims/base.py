@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cache
 from threading import Lock
 from typing import Literal, NamedTuple, Self, TypedDict, dataclass_transform
 
@@ -25,15 +24,16 @@ class LogSpan(NamedTuple):
 
 
 _defining = Lock()
+_defined: set[type] = set()
 
 
-@cache
 def _define_fields(value_type: type) -> None:
     """Make a subclass of `_Value` a dataclass, after those from which it inherits fields."""
-    if value_type is not _Value:
+    if value_type is not _Value and value_type not in _defined:
         for base in value_type.__bases__:
             _define_fields(base)
         dataclass(frozen=True, kw_only=True, eq=False, repr=False)(value_type)
+        _defined.add(value_type)
 
 
 @dataclass_transform(kw_only_default=True, frozen_default=True)

@@ -35,10 +35,6 @@ where kind = 'log.unexplained' and level <> 'warning' and ts is not null and nod
 group by node order by node
 """,
 )
-NODES = """
-select n.name, n.has_logs, coalesce(c.anchors, 0) as anchors, coalesce(c.given, false) as given
-from node n left join clock c on c.node = n.name
-"""
 
 
 class Caveat(NamedTuple):
@@ -52,7 +48,8 @@ class Caveats:
     """What of the bundle can weaken a finding, looked up once."""
 
     def __init__(self, store: Store, missed: Sequence[Section]) -> None:
-        self.nodes = {row.name: row for row in store.rows(NODES)}
+        self.nodes = {row.name: row for row in store.table("node")}
+        self.proved_clocks = {row.node for row in store.table("clock") if row.anchors or row.given}
         self.covered = find_coverage(store)
         self.holes: dict[str, list[Row]] = {}
         for hole in store.rows(Query("select * from log_hole order by began", requires="rotation")):
@@ -124,7 +121,7 @@ class Caveats:
 
     def _loose(self, node: str) -> bool:
         row: Row | None = self.nodes.get(node)
-        return row is not None and row.has_logs and not row.anchors and not row.given
+        return row is not None and row.has_logs and node not in self.proved_clocks
 
     def _ends(self, finding: Finding) -> Iterator[Caveat]:
         if finding.node is None or finding.at is None:

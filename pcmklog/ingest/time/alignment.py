@@ -80,9 +80,10 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
     `given` are the seconds by which the clock of a node was ahead, where the user knows better.
     """
     store.script("clock")
-    bounds = causal_bounds.find_causal_bounds(store)
-    sync_points = drop_coincidences(store, find_sync_points(store, causal_bounds.find_round_trips(bounds)))
     nodes = [row.node for row in store.rows("select distinct node from event where node is not null order by node")]
+    bounds = causal_bounds.find_causal_bounds(store)
+    shared = find_sync_points(store, causal_bounds.find_round_trips(bounds)) if len(nodes) > 1 else {}
+    sync_points = drop_coincidences(store, shared)
     caveats = {node: count_unsteady_peers(sync_points, node, nodes) for node in nodes}
     pairs = {pair: select_for_offset(points) for pair, points in sync_points.items()}
     zoned = {row.node for row in store.rows(ZONED)}

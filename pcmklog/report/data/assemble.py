@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from typing import cast
 
 from pcmklog import __version__
+from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
@@ -59,7 +60,6 @@ from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, nat
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
-FILES = "select node, list(path order by path) as paths from source where role in ('log', 'config') group by node"
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -270,9 +270,9 @@ def _cluster(store: Store, nodes: list[Section]) -> Section:
 
 def _nodes(store: Store) -> list[Section]:
     found = []
-    clocks, zones, spans, files = (
-        {row.node: row for row in rows}
-        for rows in (store.table("clock"), store.table("node_zone"), store.rows(SPANS), store.rows(FILES))
+    files = group_rows((row for row in store.table("source") if row.role in ("log", "config")), "node")
+    clocks, zones, spans = (
+        {row.node: row for row in rows} for rows in (store.table("clock"), store.table("node_zone"), store.rows(SPANS))
     )
     for node in sorted(store.table("node"), key=lambda row: natural(row.name)):
         clock, zone, span = (rows.get(node.name) for rows in (clocks, zones, spans))
@@ -305,7 +305,7 @@ def _nodes(store: Store) -> list[Section]:
                     "year_assumed": is_year_of_node_assumed(store, node.name),
                 },
                 "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
-                "files": files[node.name].paths if node.name in files else [],
+                "files": sorted(row.path for row in files[node.name]),
             }
         )
     return found

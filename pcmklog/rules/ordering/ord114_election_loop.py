@@ -28,6 +28,8 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.database.rows import sort_rows
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
@@ -38,35 +40,30 @@ MANY = 4
 HELD = 60.0  # seconds of a single election
 LATEST = 1800.0  # seconds after which the log had a hole rather than the election
 BURST = 2.0  # seconds in which votes that cross make several elections of one
-OWN = """
-select node, ts from event
-where kind in ('totem.membership_formed', 'plugin.membership_stable', 'quorum.members', 'node.peer_left',
-               'node.peer_joined', 'totem.left_without_leave', 'dc.another')
-order by ts, id
-"""
-ANY = """
-select ts from event
-where kind in ('child.exited', 'child.signalled', 'child.forked', 'pacemakerd.stopping', 'controller.stop_requested',
-               'corosync.started', 'election.wanted')
-  or (kind = 'controller.state' and regexp_matches(text, 'origin=do_cib_(?:replaced|updated)'))
-order by ts, id
-"""
-STARTS = (
-    "select node, began from life where role in ('controller', 'messaging') and began is not null order by began, id"
-)
+OWN = (
+    "totem.membership_formed", "plugin.membership_stable", "quorum.members", "node.peer_left", "node.peer_joined",
+    "totem.left_without_leave", "dc.another",
+)  # fmt: skip
+ANY = (
+    "child.exited", "child.signalled", "child.forked", "pacemakerd.stopping", "controller.stop_requested",
+    "corosync.started", "election.wanted",
+)  # fmt: skip
+CIB_CHANGED = compile_lazily("origin=do_cib_(?:replaced|updated)")
 
 
 @rule("ORD114", "election-loop", "error", reads=("controller.state", "election.storm", "dc.timeout"))
 def election_loop(store: Store) -> Iterator[Finding]:
     """Report repeated DC elections, then single long ones, then Pacemaker's own warnings about elections."""
-    anywhere = [row.ts for row in store.rows(ANY) if row.ts is not None]
-    own: dict[str, list[float]] = {}
-    for row in store.rows(OWN):
-        if row.ts is not None:
-            own.setdefault(row.node, []).append(row.ts)
+    replaced = (event for event in store.events("controller.state") if CIB_CHANGED.search(event.text))
+    anywhere = sorted(event.ts for event in (*store.events(*ANY), *replaced) if event.ts is not None)
+    own: dict[str | None, list[float]] = {}
+    for event in store.events(*OWN):
+        if event.ts is not None:
+            own.setdefault(event.node, []).append(event.ts)
     begun: dict[str, list[float]] = {}
-    for row in store.rows(STARTS):
-        begun.setdefault(row.node, []).append(row.began)
+    for row in sort_rows(store.table("life"), "began"):
+        if row.role in ("controller", "messaging") and row.began is not None:
+            begun.setdefault(row.node, []).append(row.began)
     states: dict[str, list[Event]] = {}
     for event in store.events("controller.state"):
         if event.node is not None and event.ts is not None:

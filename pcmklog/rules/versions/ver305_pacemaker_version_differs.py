@@ -30,12 +30,14 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, find_mixtures
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
-from pcmklog.store import Store
+from pcmklog.store import Query, Store
 from pcmklog.words import NOBODY, clock, times, version_key
 
 UNKNOWN_REQUESTS = ("controller.request_unexpected", "cib.operation_refused")
 MAX_EVIDENCE = 6
-SIGNS = """
+SIGNS = Query(
+    requires="pacemakerd.started | pacemakerd.stopped | corosync.engine_loaded | corosync.exited",
+    sql="""
 select id, ts, node, kind, daemon, coalesce(
     fields->>'version', regexp_extract(text, 'Pacemaker Cluster Manager (\\d[\\w.]*)', 1)
   ) as version
@@ -46,7 +48,8 @@ where ts is not null and node is not null and (
     or kind = 'corosync.exited'
   )
 order by ts, id
-"""
+""",
+)
 
 
 @rule(

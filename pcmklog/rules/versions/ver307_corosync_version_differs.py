@@ -31,13 +31,16 @@ from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times, version_key
 
-SIGNS = """
+SIGNS = Query(
+    requires="corosync.started | corosync.exited",
+    sql="""
 select e.id, e.ts, e.node, e.kind, e.fields->>'version' as version,
   case when n.stack like 'plugin%' then 'plugin' else n.stack end as family
 from event e left join node n on n.name = e.node
 where e.ts is not null and e.node is not null and e.kind in ('corosync.started', 'corosync.exited')
 order by e.ts, e.id
-"""
+""",
+)
 REJECTED = Query(
     requires="totem.version_differs | knet.version_rejected | cman.version_refused",
     sql="""

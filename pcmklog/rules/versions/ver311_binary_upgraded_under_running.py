@@ -43,11 +43,14 @@ from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
-STARTS = """
+STARTS = Query(
+    requires="pacemakerd.started | corosync.started",
+    sql="""
 select id, ts, node, kind, fields->>'version' as version from event
 where kind in ('pacemakerd.started', 'corosync.started') and ts is not null and node is not null
 order by node, kind, ts, id
-"""
+""",
+)
 PLUGINS = Query(
     requires="corosync.engine_loaded",
     sql="""

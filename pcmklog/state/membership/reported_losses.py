@@ -21,11 +21,10 @@ SAME_LOSS_S = 3.0  # seconds in which the daemons of one node tell of one loss
 ONE_MEMBERSHIP_S = 0.5  # back so soon, a peer left and joined in one membership, as after a pause of the observer
 FOREVER = float("inf")
 # What says that a node was being shut down, or had been turned off on purpose.
-PLANNED = """
-select distinct coalesce(fields->>'node', fields->>'target', fields->>'nodeid', '') as peer from event
-where kind in ('node.shutdown_scheduled', 'controller.peer_stop_requested', 'node.gone_as_planned', 'node.expected',
-  'fencing.succeeded', 'rgmanager.peer_stopping')
-"""
+PLANNED = (
+    "node.shutdown_scheduled", "controller.peer_stop_requested", "node.gone_as_planned", "node.expected",
+    "fencing.succeeded", "rgmanager.peer_stopping",
+)  # fmt: skip
 
 
 @dataclass
@@ -53,7 +52,8 @@ def list_reported_losses(
     Where somebody chose a few lines, one that names the lost node is enough if none says that it was shut down.
     """
     chosen = is_excerpt(store)
-    planned = {known.get(row.peer, row.peer) for row in store.rows(PLANNED)} if chosen else set()
+    peers = (get_first_field(event, "node", "target", "nodeid") or "" for event in store.events(*PLANNED))
+    planned = {known.get(peer, peer) for peer in peers} if chosen else set()
     planned |= _find_disconnected(store) if chosen else set()
     nameless = any(peer.isdigit() for peer in planned)  # whoever that is: it may be the one that is gone
     for gone in _merge_reports(sort_rows(_list_reports(store), "ts", "id"), known):
