@@ -64,7 +64,7 @@ RowValues = tuple[Head, int | None, str, int, str, str, str] | None  # a row beh
 class LineReader:
     """Reads blocks with one automaton, which is made once."""
 
-    def __init__(self, catalog: Catalog, engine: str = "") -> None:
+    def __init__(self, catalog: Catalog, engine: str = "", *, tuned: bool = True) -> None:
         literals, numbers, leading, words = catalog.index
         self.severe_from = len(literals)
         self.marks_from = self.severe_from + len(SEVERE)
@@ -75,7 +75,9 @@ class LineReader:
         self.words = np.array(words, bool)
         self.lengths = np.array([len(literal) for literal in (*literals, *SEVERE)])
         self.signs_from = self.marks_from + len(list_cleaning_marks())
-        self.matcher = build_matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS)
+        self.matcher = build_matcher(
+            [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, tuned=tuned
+        )
         self.heads = HeadParser(formats())
         self.seen = SeenLines()
         self.edited = EditedMessageMatcher(catalog.templates)

@@ -17,7 +17,7 @@ from pcmklog.ingest.scanner.rare_windows import cut_after_rarest_window
 
 Hits = tuple[np.ndarray, np.ndarray]
 NO_HITS: Hits = np.empty(0, int), np.empty(0, int)
-MIN_TUNING_BYTES = 1 << 24  # bytes from which it pays to make the automaton anew for such text
+MIN_TUNING_BYTES = 1 << 24  # of text, after which the automaton is made anew for such text
 SAMPLE_STEP = 64  # of so many bytes one is taken as a sample of it
 
 
@@ -35,9 +35,9 @@ class HyperscanMatcher:
     In much text it looks for the beginnings of literals (`rare_windows.py`) and compares the rest: the same hits.
     """
 
-    def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = ()) -> None:
+    def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = (), *, tuned: bool = True) -> None:
         self._literals, self._caseless = literals, caseless
-        self._sample = bytearray() if literals else None
+        self._sample = bytearray() if literals and tuned else None
         self._look_for(literals)
 
     def _look_for(self, begun: Sequence[bytes]) -> None:
@@ -109,14 +109,17 @@ def cut_hits(hits: Hits, begin: int, end: int) -> Hits:
     return numbers[inside], ends[inside] - begin
 
 
-def build_matcher(literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = ()) -> Matcher:
+def build_matcher(
+    literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = (), *, tuned: bool = True
+) -> Matcher:
     """Return the best engine that is installed; `engine` asks for one by name (`hyperscan`, `ahocorasick`).
 
     `caseless` are literals in lower case that are found in any case; their numbers go on behind the others.
+    A `tuned` one is made anew for the text that it meets, which pays from about 170 MB.
     """
     if engine != "ahocorasick":
         try:
-            return HyperscanMatcher(literals, caseless)
+            return HyperscanMatcher(literals, caseless, tuned=tuned)
         except ImportError:
             if engine:
                 raise
