@@ -39,11 +39,13 @@ with own as (
   where i.file in ('cib.xml', 'scheduler input') and i.path like 'primitive[%].id'
 ), step as (
   select id, node, ts, kind, text,
-    bool_or(kind = 'unit.started' and (fields->>'unit') is not null) over () as has_names,
+    exists (from event where kind = 'unit.started' and (fields->>'unit') is not null and ts is not null
+      and node is not null) as has_names,
     coalesce(fields->>'unit',
       regexp_extract(text, 'Cluster Controlled (\S+?)(?:\.service)?\.*$', 1) || '.service') as unit
   from event
   where kind in {(*ENDS, *STARTS, "unit.starting")} and ts is not null and node is not null
+    and not ends_with(coalesce(fields->>'unit', ''), '.scope')  -- one for each login
 )
 select s.*, o.resource, false as is_instance from step s join own o using (unit)
 union all select s.*, o.resource, true from step s join own o on o.unit = regexp_replace(s.unit, '@.+\.', '.')
