@@ -1,5 +1,6 @@
 """How often a node logged a line before, and what is rare: ten days of routine, and then a lost node."""
 
+import re
 from datetime import UTC, datetime
 from math import inf
 
@@ -73,6 +74,14 @@ def test_rare_lines_come_with_their_places_and_the_counts_of_the_peers(store):
     assert (rare.ts, rare.node, rare.program, rare.earlier, rare.on_peers) == (FAULT - 30, "castor", "backup", 0, 1)
     assert "lost tape" in store.evidence(rare.proof)[0].text
     assert find_rare_lines(store, "pollux", FAULT - DAY_S, FAULT) == []
+
+
+def test_the_limit_of_a_range_applies_before_its_pattern(store):
+    def count(limit):
+        lines = read_lines(store, "pollux", -inf, inf, limit=limit, having=re.compile(b"tape"))
+        return len(lines)
+
+    assert (count(1), count(2)) == (0, 1)
 
 
 def test_only_days_without_trouble_make_a_line_routine(store):

@@ -10,10 +10,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
+from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Evidence, Section
 from pcmklog.parsers import daemons, tidy
-from pcmklog.state.host.logs.records import split_cut_header, split_known_header
 from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs
 from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
 from pcmklog.store import Store, once

@@ -4,10 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
 from pcmklog.model import Line
-
-__all__ = ["LogLine", "split_cut_header", "split_known_header"]
 
 
 class LogLine(NamedTuple):
