@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from pcmklog.store import Store
 
 DAEMON_FORMATS = ("pacemaker", "corosync")  # how the names of formats begin that no other program writes
-BATCH_ROWS = 20_000
+BATCH_ROWS = 5000
 
 
 class BlockCounter:

@@ -12,7 +12,11 @@ from pcmklog.store import Row, Store
 # How far the clock was ahead at the event that is nearest to each time; of two equally near that before it.
 NEAREST = """
 with asked as (select unnest(?::bigint[]) as n, unnest(?::varchar[]) as node, unnest(?::double[]) as ts),
-shown as (select node, ts, arg_min(logged - ts, id) as ahead from event where ts is not null group by node, ts)
+needed as (select node, max(ts) as since from event where ts <= (select min(ts) from asked) group by node),
+shown as (
+  select node, ts, arg_min(logged - ts, id) as ahead from event left join needed using (node)
+  where ts >= coalesce(since, ts) group by node, ts
+)
 select a.n, case when abs(s.ts - a.ts) < abs(a.ts - b.ts) or b.ts is null then s.ahead else b.ahead end as ahead
 from asked a asof left join shown b on b.node = a.node and b.ts <= a.ts
 asof left join shown s on s.node = a.node and s.ts >= a.ts
