@@ -16,7 +16,7 @@ from pcmklog.ingest.shapes.rows import DAEMON_FORMATS, ShapeWriter
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk
 from pcmklog.parsers import clean_block
-from pcmklog.parsers.timestamps.finder import DAY_S, UTC_NAMES, Timestamp
+from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Row, Store, once
@@ -29,19 +29,17 @@ from chunk c asof join (
 ) w on w.source = c.source and w.line < c.first_line + c.lines
 where w.reached >= c.first_line
 """
-# The first and the last stamp of each row, in the order of the text.
+# The name of a zone counts only without an offset.
 STAMPS = """
-select dense_rank() over (order by source, host) - 1 as writer, rowid * 2 + is_last::integer as number,
-  if(is_last, last_line, line) as at_line, if(is_last, last_local, first_local) as local,
-  coalesce(if(is_last, last_zone, first_zone), 'nan'::double) as zone,
-  if(is_last, last_zone_name, first_zone_name) as zone_name
-from written_shape, (values (false), (true)) ends (is_last)
-order by writer, at_line
+select line, last_line, first_local, last_local,
+  coalesce(first_zone, 'nan'::double), coalesce(last_zone, 'nan'::double),
+  if(first_zone is null, first_zone_name, ''), if(last_zone is null, last_zone_name, '')
+from written_shape
 """
 WRITERS = """
-select source, host, any_value(a.node) as node,
+select source, host, any_value(a.node) as node, list(w.rowid) as numbers,
   bool_or(any_value(a.node) is not null) over (partition by source) as is_shared
-from written_shape left join node_alias a using (host) group by source, host order by source, host
+from written_shape w left join node_alias a using (host) group by source, host order by source, host
 """
 PLACED = """
 create temp table placed_shape as
@@ -58,22 +56,24 @@ def make_shape_table(store: Store) -> None:
     systems = dict(group_rows(chunks, "source"))
     services = {log.source.id: log for log in find_service_logs(store)}
     _gather_rows(store, systems, services)
-    writers, numbers, lines, local_times, zones, zone_names = store.arrays(STAMPS)
-    times, owners = np.empty(len(numbers)), np.empty(len(numbers) // 2, np.int64)
-    owners[numbers // 2] = writers
+    stamps = store.arrays(STAMPS)
+    times, owners = np.empty((len(stamps[0]), 2)), np.empty(len(stamps[0]), np.int64)
     nodes, programs = [], []
     for number, writer in enumerate(store.rows(WRITERS)):
-        own = slice(*writers.searchsorted((number, number + 1)))
-        written = Timestamps(lines[own], local_times[own], zones[own])
+        own = np.array(writer.numbers)
+        pairs = [np.append(first[own], last[own]) for first, last in zip(stamps[::2], stamps[1::2], strict=True)]
+        order = np.argsort(pairs[0])  # of the text, which decides where a clock showed a time twice
+        written = Timestamps(*(column[order] for column in pairs[:3]))
         if log := services.get(writer.source):
             node = log.source.node
-            times[numbers[own]] = _place_service_lines(store, log, written, zone_names[own])
+            placed = _place_service_lines(store, log, written, pairs[3][order])
         else:
             node = _name_node(writer, systems[writer.source][0].node)
-            times[numbers[own]] = _place_system_lines(store, systems[writer.source], writer.node, written)
+            placed = _place_system_lines(store, systems[writer.source], writer.node, written)
+        times[own], owners[own] = placed[np.argsort(order)].reshape(2, -1).T, number
         nodes.append(node or "")
         programs.append(log.program if log else "")
-    first_ts, last_ts = np.minimum(times[::2], times[1::2]), np.maximum(times[::2], times[1::2])
+    first_ts, last_ts = times.min(axis=1), times.max(axis=1)
     columns = {"number": np.arange(len(owners)), "writer": owners, "first_ts": first_ts, "last_ts": last_ts}
     store.connection.register("shape_times", columns)
     store.execute(PLACED, [*nodes, ""], [*programs, ""])  # an empty list has no type
@@ -116,7 +116,7 @@ def _place_system_lines(store: Store, chunks: Sequence[Row], node: str | None, w
 def _place_service_lines(store: Store, log: ServiceLog, written: Timestamps, zone_names: np.ndarray) -> np.ndarray:
     clock = log.clock
     local_times = _add_years(written.local_times, np.array(clock.latest))
-    if {*zone_names} <= {"", *UTC_NAMES}:
+    if not any(zone_names):
         zones = written.utc_offsets if clock.zone else np.full(len(local_times), np.nan)
         return clock.convert_lines(store, log.source.id, Timestamps(written.lines, local_times, zones))
     stamps = zip(local_times.tolist(), written.utc_offsets.tolist(), zone_names, strict=True)
