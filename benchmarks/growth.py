@@ -203,9 +203,7 @@ def outgrown(small: Cost, large: Cost, times: int) -> Iterator[tuple[str, float,
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__)
     arguments.add_argument("what", nargs="*", help=f"any of {', '.join(SETS)}; all when none is named")
-    arguments.add_argument(
-        "--size", type=int, help="of the smaller: tellings, faults, thousand lines, nodes, files"
-    )
+    arguments.add_argument("--size", type=int, help="of the smaller: tellings, faults, thousand lines, nodes, files")
     arguments.add_argument("--times", type=int)
     arguments.add_argument("--profile", nargs=2, type=Path, help=argparse.SUPPRESS)
     wanted = arguments.parse_args()

@@ -54,8 +54,10 @@ REQUESTS = tuple(
     for method in ("GET", "POST") for subject in SUBJECTS for tail in ("{large}", "{uuid}", "list?page={small}")
 )  # fmt: skip
 DAEMONS = (
-    "pacemaker-based     [80] (cib_process_request) \tinfo: Completed cib_query operation for section nodes: OK "
-    "(rc=0, origin=local/crm_mon/{small}, version=0.5.{small})",
+    (
+        "pacemaker-based     [80] (cib_process_request) \tinfo: Completed cib_query operation for section nodes: OK "
+        "(rc=0, origin=local/crm_mon/{small}, version=0.5.{small})"
+    ),
     "pacemaker-execd     [82] (log_finished) \tdebug: vip monitor (call {small}, PID {large}) exited with status 0",
 )
 

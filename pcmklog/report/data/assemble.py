@@ -143,8 +143,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem = build_postmortem(readable, incidents, planned, build_story, build_waterfall, lines=lines)
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
-        if incomplete := summarize_omissions(store):
-            postmortem["incomplete"] = incomplete
+        postmortem["incomplete"] = summarize_omissions(store)
         if not incidents:  # an all-clear leaves no stop untold
             postmortem["other_stops"] = [entry for own in stores for entry in list_other_stops(own, window)]
         return result | {"postmortem": postmortem}

@@ -63,6 +63,7 @@ def build_postmortem(
         "result": facts.format_headline(report, counts_info=False),
         "mood": facts.classify_health(report),
         "assumed": describe_assumed_year(report),
+        "incomplete": "",
         "summary": [] if reports else _summarize(report),
         "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
         "overview": build_overview(reports),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal, NotRequired, TypedDict
+from typing import Any, Literal, TypedDict
 
 Part = Literal["impact", "trigger", "cause", "evidence", "nearby", "worse", "related", "ruled_out", "state"]
 LABELS: dict[Part, str] = {
@@ -205,7 +205,7 @@ class Postmortem(TypedDict):
     result: str  # the verdict in a few words
     mood: str
     assumed: str  # what all times rest on and the logs do not show
-    incomplete: NotRequired[str]  # whose collector cut a log or timed out; `not_covered` has the details
+    incomplete: str  # whose collector cut a log or timed out; `not_covered` has the details
     summary: list[Entry]  # of a report without incidents
     actions: list[str]  # likewise
     overview: list[OverviewRow]  # of a report with several incidents
