@@ -55,13 +55,13 @@ class Stream(io.RawIOBase):
         """Exactly `size` bytes unless the end comes first; all for -1."""
         left = -1 if size is None else size
         parts = []
-        while left and (part := self._take(left if left > 0 else CHUNK)):
+        while left and (part := self.read_some(left if left > 0 else CHUNK)):
             parts.append(part)
             left -= len(part) if left > 0 else 0
         return parts[0] if len(parts) == 1 else b"".join(parts)
 
     def readinto(self, buffer: bytearray | memoryview, /) -> int:  # type: ignore[override]
-        part = self._take(len(buffer))
+        part = self.read_some(len(buffer))
         buffer[: len(part)] = part
         return len(part)
 
@@ -72,7 +72,7 @@ class Stream(io.RawIOBase):
     def drain(self) -> bool:
         """Reads to the end; tells whether anything but zeros came."""
         found = False
-        while part := self._take(CHUNK):
+        while part := self.read_some(CHUNK):
             found = found or part.count(0) != len(part)
         return found
 
@@ -81,7 +81,8 @@ class Stream(io.RawIOBase):
             self.file.close()
         super().close()
 
-    def _take(self, size: int) -> bytes:
+    def read_some(self, size: int) -> bytes:
+        """Up to `size` bytes, as they are at hand without a copy; none at the end only."""
         if not self._ahead:
             return self._more(size)
         part, self._ahead = self._ahead[:size], self._ahead[size:]

@@ -105,14 +105,33 @@ def list_cleaning_marks() -> tuple[bytes, ...]:
 
 
 def detect_layout(text: bytes, clean: Clean, when: float | None = None) -> Layout:
-    """Choose the unwrapping steps by the beginning of a file, which was written at `when`.
+    """Choose the unwrapping steps by the beginning of a file, which was written at `when`."""
+    return _choose_steps(text, find_cluster_record(text), clean, when)
+
+
+def read_layout(blocks: Iterator[bytes], clean: Clean, when: float | None = None) -> tuple[Layout, list[bytes]]:
+    """Return the layout of a file, and the blocks that were read for it: up to some lines below a cluster's record."""
+    taken: list[bytes] = []
+    size, record = 0, None
+    for block in filter(None, blocks):
+        taken.append(block)
+        if record is None and (at := find_cluster_record(block)) is not None:
+            record = size + at
+        size += len(block)
+        if size >= (LOOKAHEAD_BYTES if record is None else record + HEAD):
+            break
+    return _choose_steps(b"".join(taken), record, clean, when), taken
+
+
+def _choose_steps(text: bytes, record: int | None, clean: Clean, when: float | None) -> Layout:
+    """Return the layout of a text whose first record of a cluster stands at the offset `record`.
 
     Each transform sees what the one before made of the lines. After each step all others are asked again: a quoted mail
     may hold an export.
     """
     raw = sample_beginning(text)
     head_is_late = not text.startswith(raw)
-    head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text)))
+    head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text, record)))
     steps, notes, waiting = [], [], list(list_transforms(Stage.UNWRAP))
     while step := next(
         filter(None, (_detect_step(one, raw, head, sample, late=head_is_late) for one in waiting)), None
@@ -134,9 +153,8 @@ def _detect_step(transform: Transform, raw: bytes, head: bytes, sample: bytes, *
     return Step(transform, sample) if sample and transform.detect(sample) else None
 
 
-def _take_late_sample(text: bytes) -> bytes:
+def _take_late_sample(text: bytes, at: int | None) -> bytes:
     """Return the lines around the first record of a cluster, if it comes late and has no known header."""
-    at = find_cluster_record(text)
     if at is None:
         return b""
     line = text[text.rfind(b"\n", 0, at) + 1 : at + HEADER_BYTES]
@@ -159,23 +177,8 @@ def apply_layout(
 def unwrap_blocks(blocks: Iterable[bytes], clean: Clean, when: float | None = None) -> Iterator[tuple[bytes, bytes]]:
     """Detect what wraps the log lines in blocks of text, and remove it."""
     blocks = iter(blocks)
-    first = take_lookahead(blocks)
-    layout = detect_layout(b"".join(first), clean, when) if first else Layout()
-    return apply_layout(layout, chain(first, blocks), clean, Context(when))
-
-
-def take_lookahead(blocks: Iterator[bytes]) -> list[bytes]:
-    """Read the blocks that `detect_layout` needs: up to the first cluster record and some lines below it."""
-    taken: list[bytes] = []
-    size, record = 0, None
-    for block in filter(None, blocks):
-        taken.append(block)
-        if record is None and (at := find_cluster_record(block)) is not None:
-            record = size + at
-        size += len(block)
-        if size >= (LOOKAHEAD_BYTES if record is None else record + HEAD):
-            break
-    return taken
+    layout, first = read_layout(blocks, clean, when)
+    return apply_layout(layout if first else Layout(), chain(first, blocks), clean, Context(when))
 
 
 def _apply_step(

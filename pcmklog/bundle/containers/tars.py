@@ -75,6 +75,12 @@ class _Feed(io.RawIOBase):
                 raise tarfile.ReadError("one of its headers is too long")
         return data
 
+    def read_some(self, size: int) -> bytes:
+        """Up to `size` bytes of a member."""
+        data = self.stream.read_some(size)
+        self._place += len(data)
+        return data
+
     def tell(self) -> int:
         return self._place
 
@@ -136,7 +142,7 @@ def _content(feed: _Feed, info: tarfile.TarInfo) -> Callable[[int], bytes]:
 
     def pull(size: int) -> bytes:
         nonlocal left
-        data = feed.read(min(size, left)) if left else b""
+        data = feed.read_some(min(size, left)) if left else b""
         left -= len(data)
         return data
 

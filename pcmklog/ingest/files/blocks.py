@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import IO, Protocol
 
+import numpy as np
+
 from pcmklog.parsers.cleanup import nul_bytes
 
 BLOCK_BYTES = 1 << 20
@@ -41,3 +43,9 @@ def read_blocks(stream: IO[bytes], summary: StreamCounts) -> Iterator[bytes]:
         tail = data[cut + 1 :]
     if tail:
         yield tail + b"\n"
+
+
+def find_line_bounds(block: bytes) -> tuple[np.ndarray, np.ndarray]:
+    """Return the offsets at which the lines of a block begin, and those of their line breaks."""
+    ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
+    return np.concatenate(([0], ends[:-1] + 1)), ends

@@ -13,6 +13,8 @@ from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, Note, Setting
 from pcmklog.parsers.pasted.cib import CibText
 from pcmklog.store import Store
 
+LISTING_MARKS = (b"primitive ", b"Resource: ", b"Bundle: ", b" Constraints:", b"cib-bootstrap-options")
+
 
 class CibCollector:
     """Sees each source of a bundle; `notes` are complete after `finish`."""
@@ -34,12 +36,11 @@ class CibCollector:
         elif cib is not None:
             self.notes += _list_notes(source.path, cib)
             self.has_cib = self.has_cib or not cib.problem
-        if (cib is None or cib.is_part) and not self.has_cib and source.may_have_listing:
-            self._listings[number] = source.path
 
-    def rule_out_listing(self, number: int) -> None:
-        """Note that every line of a source is a log record, so that none is part of a listing."""
-        self._listings.pop(number, None)
+    def add_listing(self, number: int, path: str, text: bytes) -> None:
+        """Note a source if its first text may have a listing."""
+        if not self.has_cib and any(mark in text for mark in LISTING_MARKS):
+            self._listings[number] = path
 
     def add_scheduler_input(self, path: str, problem: str = "") -> None:
         """Note an input of the scheduler, which is parsed only when it is needed."""

@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 from functools import cache
 
-import numpy as np
-
+from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import CLUSTER
@@ -26,9 +25,9 @@ def has_cluster_line(reader: LineReader, text: bytes) -> bool:
     The automaton looks at all of them, Python at those with a hit.  A line that no message fits counts by its program.
     """
     block, hits, _ = reader.clean(text)
-    ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
+    starts, ends = find_line_bounds(block)
     if len(ends) and len(hits[0]):
-        columns = reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
+        columns = reader.read(block, hits, starts, ends).columns
         rows = zip(columns.get("daemon", ()), columns.get("kind", ()), strict=True)
         if any(
             daemons.get_family(str(name)) not in SYSTEM_FAMILIES or str(kind).startswith(UNSIGNED)

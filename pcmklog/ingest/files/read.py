@@ -179,6 +179,7 @@ class _Reader:
         )
         configuration = source.pasted_config or source.file_config
         self.cibs.add(self.count, source)
+        listing = source.peek_listing()
         if configuration is not None:
             self._store_settings(configuration)
             if _name_format(source, kind, configuration) in LINKED_CONFIGS and len(source.head) < HEAD_BYTES:
@@ -192,6 +193,8 @@ class _Reader:
                 pass
             case _:
                 self._store_text(source, kind, summary)
+        if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
+            self.cibs.add_listing(self.count, source.path, listing)  # no record of a log is part of one
         if kind.role == "binary":
             summary.bytes = source.member.size or len(source.head)
         if kind is SourceKind.UNKNOWN_LOG:
@@ -213,8 +216,6 @@ class _Reader:
             size += frame_content_size(block.z)  # `summary.bytes` is ahead by what the workers have
             late_markers |= block.signs if size > MAX_TEXT_BYTES else 0
             self.tick()
-        if summary.parsed == summary.lines and not summary.layout and not summary.quoted:
-            self.cibs.rule_out_listing(self.count)
         if late_markers & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
             self._note_limit(
                 source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"

@@ -17,8 +17,8 @@ from pcmklog.ingest.files.journal import Readable
 from pcmklog.ingest.files.other_logs import is_log_of_other_program
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
-from pcmklog.parsers import Layout, apply_layout, config, detect_layout
-from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers import Layout, apply_layout, config
+from pcmklog.parsers.chain import read_layout
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.headers import may_have_records
 from pcmklog.parsers.pasted.cib import CibText, find_cib
@@ -32,7 +32,6 @@ HEAD_BYTES = 1 << 16
 MAX_CONFIG_BYTES = 32 << 20
 MAX_TEXT_BYTES = 8 << 20
 PASTE_BYTES = 1 << 20  # of a longer text only the part that looks like configuration is parsed
-LISTING_MARKS = (b"primitive ", b"Resource: ", b"Bundle: ", b" Constraints:", b"cib-bootstrap-options")
 # Where collectors keep what `crm configure show` and `pcs config` print.
 LISTING_NAME = re.compile(r"cib\.txt$|pcs[_-]config|crm[_-]configure|(?:^|[/!])ha\.txt")
 
@@ -101,7 +100,7 @@ class Source:
     @cached_property
     def layout(self) -> Layout:
         """How its lines are unwrapped; detected once, for the classifier and the scanner."""
-        return detect_layout(b"".join(take_lookahead(self._peek_blocks())), strip_terminal_codes, self.member.mtime)
+        return read_layout(self._peek_blocks(), strip_terminal_codes, self.member.mtime)[0]
 
     @cached_property
     def begins_as_log(self) -> bool:
@@ -172,11 +171,10 @@ class Source:
     def has_whole_cib(self) -> bool:
         return self.cib is not None and not self.cib.problem
 
-    @property
-    def may_have_listing(self) -> bool:
-        """Whether it may have what `crm configure show` or `pcs config` prints."""
+    def peek_listing(self) -> bytes:
+        """Return the text in which the output of `crm configure show` or `pcs config` may stand, if there is one."""
         is_candidate = self._may_have_paste or LISTING_NAME.search(self.path) is not None
-        return is_candidate and any(mark in self.stream.peek(MAX_TEXT_BYTES) for mark in LISTING_MARKS)
+        return self._peek_beside_cib(MAX_TEXT_BYTES) if is_candidate and (self.cib is None or self.cib.is_part) else b""
 
     @cached_property
     def file_config(self) -> ConfigResult | None:

@@ -6,8 +6,7 @@ import json
 from itertools import compress
 from typing import cast
 
-import numpy as np
-
+from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.rows import BlockRows
 from pcmklog.parsers.cleanup import nul_bytes
@@ -18,8 +17,7 @@ PROSE_FIELDS = ("text", "reason")
 def read_divided(reader: LineReader, block: bytes, *, excerpt: bool) -> BlockRows:
     """Return the rows of a clean block; the records of one line have its number."""
     divided, indices = nul_bytes.divide_lines(block, end="")
-    ends = np.flatnonzero(np.frombuffer(divided, np.uint8) == ord("\n"))
-    starts = np.concatenate(([0], ends[:-1] + 1))
+    starts, ends = find_line_bounds(divided)
     found = reader.read(divided, reader.matcher.find_hits(divided), starts, ends, excerpt=excerpt)
     columns, kept = found.columns, []
     for row, line in enumerate(cast("list[int]", columns.get("line", []))):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from calendar import monthrange
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import NamedTuple, TypeVar
 
@@ -28,6 +28,7 @@ GENERIC_TEMPLATE = re.compile(
 )
 FIRST_WORD = re.compile(rb"\w+ ")
 MAX_CACHED_HEADS = 1 << 16  # of heads that are remembered; a log of a real cluster has some thousand
+SAMPLED_LINES = 16  # of a block, which tell its formats and where its messages begin
 LAST_LINES = 100  # lines at the end of a text that may have its last timestamp
 DAY_S = 86400
 DIGIT_COLUMNS = [4, 5, 7, 8, 10, 11, 13, 14]  # columns of the numbers of `Nov 02 10:15:01`
@@ -36,6 +37,7 @@ TIMESTAMP_BYTES = 17  # bytes of a timestamp
 SHORT_FRACTION_BYTES, MAX_FRACTION_BYTES = 10, 17  # bytes behind the seconds of the two usual timestamps
 Key = TypeVar("Key")
 Value = TypeVar("Value")
+HOSTED_SUBSYSTEMS = ("pcmk", "CMAN")  # whose messages Corosync logs for others
 UNNAMED = "-"  # the program of a record in a table that has no column for it
 NO_TIMESTAMP, BSD, ISO = 0, 1, 2
 """How a line begins: with no timestamp that its columns tell, with `Nov  2 10:15:01`, with `2026-11-02T10:15:01`."""
@@ -78,7 +80,7 @@ class Head:
         """Return whether this program may log the template: if both families are known, they must be equal."""
         known = self.fits.get(template.id)
         if known is None:
-            known = self.fits[template.id] = _may_emit(template, self.daemon, self.subsystem)
+            known = self.fits[template.id] = may_emit(template, self.daemon, self.subsystem)
         return known
 
 
@@ -113,7 +115,7 @@ class HeaderFormat:
         head = Head(
             form=self.name,
             host=_decode_word(host) if host else "",
-            daemon=_decode_word(prog.rsplit(b"/", 1)[-1] if prog[:1] == b"/" else prog) if prog else self.prog,
+            daemon=name_daemon(prog) if prog else self.prog,
             level=_normalize_level(sev) or _normalize_level(lead["sev"]),
             subsystem=_decode_word(lead["subsys"]) if lead["subsys"] else "",
             stamped=ts is not None,
@@ -215,6 +217,15 @@ class HeadParser:
             lead = _match_lead(block, start, end)
         outer = _find_outer_start(lead)
         return LineParts(header, found, lead, lead.end(), outer, _skip_bare_function(block, lead, outer, end))
+
+    def sample_lines(
+        self, block: bytes, starts: np.ndarray, ends: np.ndarray
+    ) -> Iterator[tuple[int, int, LineParts]]:
+        """Yield start, end and parts of some lines that are spread over a block."""
+        filled = np.flatnonzero(ends > starts)  # an exported journal leaves one line in twenty
+        for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:
+            start, end = int(starts[line]), int(ends[line])
+            yield start, end, self.split_line(block, start, end)
 
     def find_last_time(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> LineTime | None:
         """Return the last timestamp of some lines."""
@@ -379,6 +390,11 @@ def _skip_bare_function(block: bytes, lead: re.Match[bytes], outer: int, end: in
     return word.end() if word else 0
 
 
+def name_daemon(program: bytes) -> str:
+    """Return the name of a program as a header gives it, without its folder."""
+    return _decode_word(program.rsplit(b"/", 1)[-1] if program[:1] == b"/" else program)
+
+
 @lru_cache(4096)
 def _decode_word(text: bytes) -> str:
     return text.decode("utf-8", WESTERN).strip()
@@ -389,7 +405,7 @@ def _get_families(emitter: tuple[str, ...]) -> frozenset[str]:
     return frozenset(daemons.get_family(name) for name in emitter) - {""}
 
 
-def _may_emit(template: Template, daemon: str, subsystem: str) -> bool:
+def may_emit(template: Template, daemon: str, subsystem: str) -> bool:
     """Return whether the program of the header may log this template; a level in its place names no program."""
     if not daemon and GENERIC_TEMPLATE.fullmatch(template.text):
         return False
@@ -399,7 +415,7 @@ def _may_emit(template: Template, daemon: str, subsystem: str) -> bool:
         return template.distinct
     family = daemons.get_family(daemon)
     known = _get_families(template.emitter)
-    if family == "corosync" and subsystem in ("pcmk", "CMAN"):
+    if family == "corosync" and subsystem in HOSTED_SUBSYSTEMS:
         return True
     return family in known
 

@@ -10,6 +10,7 @@ import json
 import re
 from collections.abc import Mapping
 from functools import lru_cache
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -28,6 +29,7 @@ from pcmklog.ingest.files.markers import (
 from pcmklog.ingest.recovery import plain_words
 from pcmklog.ingest.recovery.edited import EditedMessageMatcher
 from pcmklog.ingest.scanner.headers import (
+    HOSTED_SUBSYSTEMS,
     Head,
     HeadParser,
     HeadWithPid,
@@ -35,14 +37,19 @@ from pcmklog.ingest.scanner.headers import (
     LineTime,
     classify_timestamps,
     find_timestamp_ends,
+    may_emit,
+    name_daemon,
 )
 from pcmklog.ingest.scanner.matcher import Hits, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
+from pcmklog.ingest.shapes.logins import choose_logins
 from pcmklog.parsers import clean_block, daemons, formats
 from pcmklog.parsers.chain import list_cleaning_marks
 
-SAMPLED_LINES = 16  # lines of a block that are parsed to see where its messages begin
+if TYPE_CHECKING:
+    from pcmklog.ingest.shapes.counter import SortedLines
+
 BEFORE_MESSAGE = (b": ", b"] ", b") ", b"  ")
 # A line that carries one of these is worth a look even if no template knows it: errors and warnings not recognised.
 LEVEL_WORDS = (b"emerg", b"alert", b"crit", b"error", b"warning")
@@ -109,6 +116,15 @@ class LineReader:
         self.known[literal, text] = found
         return found
 
+    def may_give_row(self, program: str, literal: int) -> bool:
+        """Return whether a literal may make a row of a line of this program; an empty name stands for any."""
+        daemon = name_daemon(program.encode())
+        if not daemon:
+            return True
+        if literal >= self.severe_from:
+            return _classify_complaint(daemon) is not None
+        return any(may_emit(template, daemon, HOSTED_SUBSYSTEMS[0]) for *_, template in self.templates[literal])
+
     def find_markers(self, block: bytes, hits: Hits) -> Mapping[int, int]:
         """Return what later stages have to look for, by the number of the PIECE_BYTES of the block."""
         found: dict[int, int] = {}
@@ -135,17 +151,30 @@ class LineReader:
         return numbers[ours], hits[1][ours]
 
     def read(
-        self, block: bytes, hits: Hits, starts: np.ndarray, ends: np.ndarray, *, excerpt: bool = False
+        self,
+        block: bytes,
+        hits: Hits,
+        starts: np.ndarray,
+        ends: np.ndarray,
+        *,
+        excerpt: bool = False,
+        kinds: SortedLines | None = None,
     ) -> BlockRows:
-        """Return the rows of a clean block, whose lines stand at `starts` to `ends`; an `excerpt` is read leniently."""
+        """Return the rows of a clean block, whose lines stand at `starts` to `ends`; an `excerpt` is read leniently.
+
+        Where the `kinds` of the lines are known, routine is skipped without a look at it.
+        """
         failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
-        return _BlockReader(self, block, starts, ends).read(hits, failing)
+        return _BlockReader(self, block, starts, ends, kinds).read(hits, failing)
 
 
 class _BlockReader:
     """The state of one block while it is read."""
 
-    def __init__(self, reader: LineReader, block: bytes, starts: np.ndarray, ends: np.ndarray) -> None:
+    def __init__(
+        self, reader: LineReader, block: bytes, starts: np.ndarray, ends: np.ndarray, kinds: SortedLines | None
+    ) -> None:
+        self.kinds = kinds
         self.reader = reader
         self.heads = reader.heads
         self.block = block
@@ -186,11 +215,17 @@ class _BlockReader:
 
     def _read_hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
         """Try the templates whose literals were found, and read the matching lines in order."""
+        if self.kinds is not None:
+            literals, offsets = self._drop_foreign_hits(literals, offsets, self.kinds)
         is_severe = literals >= self.reader.severe_from
         severe = np.sort(offsets[is_severe])
         for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
             self.severe.setdefault(line, []).append(end)
-        candidates = self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
+        literals, begins = self._filter_hits(literals[~is_severe], offsets[~is_severe])
+        if self.kinds is None:
+            candidates = self._match_literals(literals, begins)
+        else:
+            candidates = self._match_beside_routine(literals, begins, self.kinds)
         lines = np.array(sorted(candidates.keys() | self.severe.keys() | self.failing), int)
         starts = self.starts[lines]
         kinds = classify_timestamps(self.data, starts)
@@ -206,6 +241,15 @@ class _BlockReader:
             elif line in self.severe:
                 self._read_unexplained(place)
 
+    def _drop_foreign_hits(self, literals: np.ndarray, offsets: np.ndarray, kinds: SortedLines) -> Hits:
+        """Return the hits in the lines of programs that may log their templates."""
+        programs, of_lines = kinds.number_programs()
+        width = self.reader.marks_from
+        pairs, places = np.unique(of_lines[self.ends.searchsorted(offsets)] * width + literals, return_inverse=True)
+        verdicts = [self.reader.may_give_row(programs[pair // width], pair % width) for pair in pairs.tolist()]
+        kept = np.array(verdicts, bool)[places]
+        return literals[kept], offsets[kept]
+
     def _filter_hits(self, literals: np.ndarray, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the literals that may begin a message, with their offsets."""
         begins = offsets - self.reader.lengths[literals]
@@ -216,6 +260,16 @@ class _BlockReader:
             keep = self._may_begin_message(begins) | ~self.reader.only_leading[literals]
             literals, begins = literals[keep], begins[keep]
         return literals, begins
+
+    def _match_beside_routine(
+        self, literals: np.ndarray, begins: np.ndarray, kinds: SortedLines
+    ) -> dict[int, list[PlacedMatch]]:
+        """Return what `_match_literals` does, but for the lines of logins that add nothing."""
+        lines, is_login = self.ends.searchsorted(begins), kinds.find_logins()
+        others = ~is_login[lines]
+        candidates = self._match_literals(literals[others], begins[others])
+        kept = np.isin(lines, choose_logins(self.data, self.starts, np.flatnonzero(is_login), [*candidates]))
+        return candidates | self._match_literals(literals[kept], begins[kept])
 
     def _find_stops(self, lines: np.ndarray) -> np.ndarray:
         """Return where these lines end, without a carriage return."""
@@ -262,10 +316,7 @@ class _BlockReader:
         A sample of lines tells.  It saves looking at short literals in the middle of other messages.
         """
         usual_block = True
-        filled = np.flatnonzero(self.ends > self.starts)  # an exported journal leaves one line in twenty
-        for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:
-            start, end = int(self.starts[line]), int(self.ends[line])
-            parts = self.heads.split_line(self.block, start, end)
+        for start, end, parts in self.heads.sample_lines(self.block, self.starts, self.ends):
             before = self.block[max(0, parts.outer - 2) : parts.outer]
             usual = before in BEFORE_MESSAGE or before[-1:] == b"\t"
             if parts.header is not None:

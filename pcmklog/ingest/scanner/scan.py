@@ -20,7 +20,7 @@ import numpy as np
 import zstandard
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.blocks import BLOCK_BYTES, read_blocks
+from pcmklog.ingest.files.blocks import BLOCK_BYTES, find_line_bounds, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
@@ -33,11 +33,11 @@ from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
-from pcmklog.ingest.shapes.rows import BlockCounter
+from pcmklog.ingest.shapes.rows import BlockCounters
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns, FrameSecrets, ShapeRow
-from pcmklog.parsers import Layout, apply_layout, clean_block, config, detect_layout
-from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers import Layout, apply_layout, clean_block, config
+from pcmklog.parsers.chain import read_layout
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.sorting import LineClassification, classify_lines
@@ -143,7 +143,7 @@ class Scanner:
         self.reader = LineReader(
             catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"), tuned=is_huge
         )
-        self.shapes = BlockCounter()
+        self.counters = BlockCounters()
         self.compress = zstandard.ZstdCompressor(level=1).compress
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
@@ -210,18 +210,20 @@ class Scanner:
         """Read one block; the result depends on that block alone, whichever process does it."""
         raw, text, begun, has_events, is_log = task
         if not has_events:
-            shapes = self.shapes.count(raw, None, len(raw)) if is_log else []
-            return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, shapes)
+            counter = self.counters.choose(len(raw)) if is_log else None
+            return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, counter.count(raw) if counter else [])
         block, hits, raw_hits = self.reader.clean(raw if text is None else text)
-        ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
-        starts = np.concatenate(([0], ends[:-1] + 1))
+        starts, ends = find_line_bounds(block)
         self.reader.heads.reset_order()
         sorts = classify_lines(block, starts, ends, self.reader.heads.has_header, begun=begun)
+        sample = self.reader.heads.sample_lines(block, starts, ends)
+        counter = self.counters.choose(len(raw), (parts.header.name for *_, parts in sample if parts.header))
+        kinds = counter.sort(block, starts, ends) if counter else None
         if reset := _mark_reset(raw):
             found = read_divided(self.reader, block, excerpt=not begun)
         else:
-            found = self.reader.read(block, hits, starts, ends, excerpt=not begun)
-        shapes = self.shapes.count(block, found.sampled, len(raw))
+            found = self.reader.read(block, hits, starts, ends, excerpt=not begun, kinds=kinds)
+        shapes = counter.count_sorted(kinds) if counter and kinds else []
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
         def join_headerless(first: int, stop: int) -> bytes:
@@ -235,7 +237,7 @@ class Scanner:
             part = _Part(len(ends), self.compress(raw), signs, found.last, self._find_secrets(raw, None))
             return _TaskResult([part], sorts, found, shapes)
         markers, words = self.reader.find_markers(raw, raw_hits), self.reader.select_secret_words(raw_hits)
-        stops = ends if block is raw else np.flatnonzero(np.frombuffer(raw, np.uint8) == ord("\n"))
+        stops = ends if block is raw else find_line_bounds(raw)[1]
         parts, begin, before = [], 0, 0
         for line in (*choose_cuts(stops, markers), len(stops)):
             end = int(stops[line - 1]) + 1
@@ -303,11 +305,8 @@ class _SourceScan:
                 yield _Task(raw, self.scanner.quotes.convert_block(raw, summary.written_at), begun=True)
             return
         rest = read_blocks(stream, summary)
-        first = take_lookahead(rest) if self.layout is None else []
-        layout = (
-            detect_layout(b"".join(first), strip_terminal_codes, summary.written_at)
-            if self.layout is None
-            else self.layout
+        layout, first = (
+            read_layout(rest, strip_terminal_codes, summary.written_at) if self.layout is None else (self.layout, [])
         )
         summary.layout, summary.remarks = next(iter(layout.names), ""), layout.notes
         for raw, text in apply_layout(

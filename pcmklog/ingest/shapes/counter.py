@@ -16,7 +16,9 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders, WrittenTime
+from pcmklog.ingest.shapes.logins import is_login
 from pcmklog.ingest.shapes.variables import identify_shape, mask_block, mask_tokens
 from pcmklog.model import ShapeRow
 from pcmklog.parsers import daemons
@@ -40,6 +42,31 @@ class Kind(NamedTuple):
     program: str
     level: str
     shape: int
+    is_login: bool = False
+
+
+OF_CLUSTER = Kind("", "", "", NOT_COUNTED)
+"""The kind of all lines of Corosync and Pacemaker."""
+
+
+class SortedLines(NamedTuple):
+    """A block with the bounds of its lines, and for each line the number of its kind, or NOT_COUNTED."""
+
+    block: bytes
+    starts: np.ndarray
+    ends: np.ndarray
+    kinds: list[Kind]
+    numbers: np.ndarray
+
+    def find_logins(self) -> np.ndarray:
+        """Return for each line whether it is one of those that `logins.py` describes."""
+        return np.asarray(np.array([*(kind.is_login for kind in self.kinds), False])[self.numbers])
+
+    def number_programs(self) -> tuple[list[str], np.ndarray]:
+        """Return the programs, and for each line the number of its own; that of the cluster's lines is empty."""
+        numbers: dict[str, int] = defaultdict(count().__next__)
+        by_kind = np.array([numbers[kind.program] for kind in (*self.kinds, OF_CLUSTER)])
+        return [*numbers], by_kind[self.numbers]
 
 
 class ShapeCounter:
@@ -52,16 +79,21 @@ class ShapeCounter:
 
     def count(self, block: bytes) -> list[ShapeRow]:
         """Return the rows of a block of whole lines, which count from 0."""
-        ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
-        starts = np.concatenate(([0], ends[:-1] + 1))
+        return self.count_sorted(self.sort(block, *find_line_bounds(block)))
 
-        def get_line(index: int) -> bytes:
-            return block[starts.item(index) : ends.item(index)]
+    def sort(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> SortedLines:
+        """Find the kind of each line of a block."""
+        masked = mask_block(block, self._headers.find_names(block, starts, ends))
+        kinds, numbers = self._classify(masked, lambda index: block[starts.item(index) : ends.item(index)])
+        return SortedLines(block, starts, ends, kinds, numbers)
+
+    def count_sorted(self, sorted_lines: SortedLines) -> list[ShapeRow]:
+        """Return the rows of a block whose lines are sorted."""
+        block, starts, ends, kinds, numbers = sorted_lines
 
         def read_time(index: int) -> WrittenTime | None:
-            return self._headers.read_time(get_line(index))
+            return self._headers.read_time(block[starts.item(index) : ends.item(index)])
 
-        kinds, numbers = self._classify(mask_block(block, self._headers.find_names(block, starts, ends)), get_line)
         if not len(counted := np.flatnonzero(numbers != NOT_COUNTED)):
             return []
         groups = _group_lines(counted, numbers[counted], _number_periods(counted, cache(read_time)))
@@ -69,9 +101,9 @@ class ShapeCounter:
         rows: list[ShapeRow] = []
         for first, last, lines in groups:
             if began := times[first] or times[last]:
-                kind: Kind = kinds[numbers.item(first)]
+                host, program, level, shape, _ = kinds[numbers.item(first)]
                 ended: WrittenTime = times[last] or began
-                rows.append((first, last, lines, *kind, *began, *ended))
+                rows.append((first, last, lines, host, program, level, shape, *began, *ended))
         return rows
 
     def _classify(self, masked: bytes, get_line: Callable[[int], bytes]) -> tuple[list[Kind], np.ndarray]:
@@ -86,7 +118,7 @@ class ShapeCounter:
         for spelling in spellings:
             index = first_lines[spelling]
             kind = self._kinds.get(spelling) or self._describe(mask_tokens(spelling), get_line(index))
-            numbers[index] = kinds[kind] if kind and not _is_of_cluster(kind.program) else NOT_COUNTED
+            numbers[index] = kinds[kind] if kind and kind is not OF_CLUSTER else NOT_COUNTED
         return [*kinds], numbers[firsts]
 
     def _describe(self, spelling: bytes, line: bytes) -> Kind | None:
@@ -95,7 +127,10 @@ class ShapeCounter:
         if (split := self._headers.split(line)) is None:
             return None
         host, record = split
-        kind = Kind(host, record.program, record.level, identify_shape(record.message))
+        kind = OF_CLUSTER
+        if not _is_of_cluster(record.program):
+            shape = identify_shape(record.message)
+            kind = Kind(host, record.program, record.level, shape, is_login(record.program, record.message))
         if host.encode() in spelling and record.program.encode() in spelling:  # else it does not tell db1 from db2
             if self._cached_bytes > MAX_CACHED_BYTES:
                 self._kinds, self._cached_bytes = {}, 0

@@ -5,7 +5,7 @@ A small block is counted when somebody asks, so a small bundle does not even loa
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
@@ -19,25 +19,24 @@ DAEMON_FORMATS = ("pacemaker", "corosync")  # how the names of formats begin tha
 BATCH_ROWS = 5000
 
 
-class BlockCounter:
-    """Counts the shapes in the blocks of large logs."""
+class BlockCounters:
+    """The counters for the blocks of large logs."""
 
     def __init__(self) -> None:
         self._counters: dict[bool, ShapeCounter] = {}
 
-    def count(self, block: bytes, formats: Collection[str] | None, size: int) -> list[ShapeRow]:
-        """Return the rows of a block that has `size` bytes in its file.
+    def choose(self, size: int, formats: Iterable[str] | None = None) -> ShapeCounter | None:
+        """Return the counter for a block that has `size` bytes in its file; None if it is not counted now.
 
         `formats` are those of a sample of its lines, or None for the log of a service.
         """
-        is_of_daemons = formats and all(name.startswith(DAEMON_FORMATS) for name in formats)
-        if is_of_daemons or size < BLOCK_BYTES // 2:
-            return []
+        if size < BLOCK_BYTES // 2 or {name.startswith(DAEMON_FORMATS) for name in formats or ()} == {True}:
+            return None
         if (is_system_log := formats is not None) not in self._counters:
             from pcmklog.ingest.shapes.counter import make_counter  # noqa: PLC0415 - only for a large log
 
             self._counters[is_system_log] = make_counter(is_system_log=is_system_log)
-        return self._counters[is_system_log].count(block)
+        return self._counters[is_system_log]
 
 
 class ShapeWriter:

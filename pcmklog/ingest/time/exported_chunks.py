@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows, sort_rows
-from pcmklog.parsers import Layout, apply_layout, detect_layout, unwrap_blocks
-from pcmklog.parsers.chain import take_lookahead
+from pcmklog.parsers import Layout, apply_layout, unwrap_blocks
+from pcmklog.parsers.chain import read_layout
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.transform import Context
 from pcmklog.store import Row, Store, once
@@ -58,11 +58,9 @@ def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | No
     chunks = group_rows(store.table("chunk"), "source")[chunk.source] if chunk.format in EXPORTS else []
     if len(chunks) < 2:
         return None
-    head = take_lookahead(
-        decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line")
-    )
+    texts = (decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line"))
     when = next(source.mtime for source in store.table("source") if source.id == chunk.source)
-    layout = detect_layout(b"".join(head), strip_terminal_codes, when)
+    layout, head = read_layout(texts, strip_terminal_codes, when)
     if layout.names[:1] != [chunk.format]:
         return None
     first, *others = layout.steps

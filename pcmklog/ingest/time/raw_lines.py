@@ -15,6 +15,7 @@ import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame, read_texts
 from pcmklog.database.rows import sort_rows
+from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
@@ -260,11 +261,11 @@ def unpack_chunk(
     If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
     """
     text = text or decompress_frame(store.frames.read(chunk.place, chunk.size))
-    starts, ends = _find_line_bounds(np.frombuffer(text, np.uint8))
+    starts, ends = find_line_bounds(text)
     shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):
         shown = strip_terminal_codes(text)  # line for line the same
-    grid = (starts, ends) if shown is text else _find_line_bounds(np.frombuffer(shown, np.uint8))
+    grid = (starts, ends) if shown is text else find_line_bounds(shown)
     written = Timestamps(
         (np.array(indices) if indices else np.arange(len(ends))) + chunk.first_line,
         *read_timestamps(shown, *grid, _get_block_start(chunk)),
@@ -280,12 +281,6 @@ def unpack_chunk(
             ts[mine] = get_own_clock(store, known[name]).convert_lines(store, chunk.source, written.select(mine))
     nodes = [known.get(name, name) for name in names]
     return ChunkLines(chunk, text, starts, ends, ts, nodes, owners, shown, indices)
-
-
-def _find_line_bounds(block: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return where the lines begin and end."""
-    ends = np.flatnonzero(block == ord("\n"))
-    return np.concatenate(([0], ends[:-1] + 1)), ends
 
 
 def _get_block_start(chunk: Row) -> BlockStart:

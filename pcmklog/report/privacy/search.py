@@ -5,13 +5,15 @@ from __future__ import annotations
 import re
 from functools import cached_property
 
+import numpy as np
+
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, SECRET_WORDS, SeenLines
 from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import FrameSecrets
 from pcmklog.report.privacy import multiline
-from pcmklog.report.privacy.line_sieve import may_show_secret
+from pcmklog.report.privacy.line_sieve import may_show_secret, sieve_places
 from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import IN_NAMES, is_random
 from pcmklog.report.privacy.web import PARAMETER
@@ -25,7 +27,7 @@ IN_QUERY = compile_lazily(
     rb"(?i)[?&](?:(\w{0,20}(?:token|password|secret)|sig)|%s)=([\w-]{8,})(?=[&\s\"])" % PARAMETER.encode()
 )
 """An access log may have another token in each line; taken out of the whole block at once, they cost little."""
-MANY_HITS = 200  # in a block, from which on that pays
+MANY_HITS = 200  # in a block, from which on that pays, and to sieve all lines together
 AROUND = 1000  # bytes before and behind a name in which its value is sought
 LONGEST_LINE = 1 << 16
 BLOCK_MARKS = (b'"tokens"', b"PRIVATE KEY", b"SECRET KEY", b"Private-Lines: ")
@@ -106,8 +108,8 @@ class SecretSearch:
                 found |= multiline.find_continued_secrets(*_read_pair(text, end - 1))
             elif LOWER.fullmatch(text, text.rfind(b"\n", 0, end) + 1, end) or UPPER.match(text, end):
                 found.update(_find_below(_decode(text[max(end - AROUND, 0) : end + AROUND])))
-        done = -1
-        for end in sorted(ends[numbers < FIRST_ABOVE].tolist()):
+        done, beside = -1, np.sort(ends[numbers < FIRST_ABOVE])
+        for end in (sieve_places(text, beside - 1) + 1 if len(beside) > MANY_HITS else beside).tolist():
             if end <= done or text.startswith(HARMLESS, end):
                 continue
             begin, done = _find_line(text, end - 1)

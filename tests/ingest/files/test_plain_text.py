@@ -53,7 +53,7 @@ def test_the_classifier_agrees_on_a_sosreport_and_on_all_formats():
         if is_plain_text(member.path, head):
             source = Source(member, PeekableStream(head, member.stream), scanner)
             assert classify_source(source) is SourceKind.TEXT, member.path
-            assert not any((source.known_type, source.cib, source.may_have_listing)), member.path
+            assert not any((source.known_type, source.cib, source.peek_listing())), member.path
             assert extract_records(head, io.BytesIO()) is None, member.path
             plain += 1
     assert plain > 50
