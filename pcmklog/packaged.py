@@ -11,7 +11,7 @@ from __future__ import annotations
 import marshal
 import os
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import lru_cache
 from importlib.resources import files
@@ -53,6 +53,20 @@ def read_folder(package: str, name: str) -> dict[str, dict[str, Any]]:
     cache = Path(cache_from_source(f"{folder}.py")).with_suffix(".table")
     tables: dict[str, dict[str, Any]] = load_cached(cache, key, parse_all)
     return tables
+
+
+def derive_cached(sources: Sequence[Traversable], suffix: str, build: Callable[[], Any]) -> Any:
+    """Return what is built from files of the package, cached until one changes; the first one names the cache."""
+    key = [(file.name, *_fingerprint_file(file)) for file in sources]
+    return load_cached(Path(cache_from_source(str(sources[0]))).with_suffix(suffix), key, build)
+
+
+def _fingerprint_file(file: Traversable) -> tuple[int, int]:
+    """Return values that change when the file does."""
+    if isinstance(file, Path):
+        state = file.stat()
+        return state.st_mtime_ns, state.st_size
+    return 0, crc32(file.read_bytes())  # in a zip
 
 
 def load_cached(cache: Path, key: Any, build: Callable[[], Any]) -> Any:

@@ -25,7 +25,8 @@ CONTEXT_LINES = 10  # above that record, which may begin there
 SUBSYSTEMS = (b"[TOTEM", b"[QUORUM", b"[KNET", b"[MAIN")
 # A daemon's name in the header of a line, or as the whole value of a cell, a field or an element.
 BEFORE_NAME, BEFORE_VALUE = re.compile(rb"(?<![\w.-])"), re.compile(rb"(?<=[\"',;|\t=:>])|(?<=[,;|:] )")
-AFTER_NAME, AFTER_VALUE = re.compile(rb"\[\d|: "), re.compile(rb"(?:\.service)?(?: ?[\"',;|\t<\r\n]| \S+[:=])")
+AFTER_NAME = re.compile(rb"\[\d|: | +\[\d+\] \(")
+AFTER_VALUE = re.compile(rb"(?:\.service)?(?: ?[\"',;|\t<\r\n]| \S+[:=])")
 HINTS = (
     rb"\[\d{1,9}\]\)?:", rb"\[[A-Za-z]{2,6} *\]", rb"corosync", rb"pacemaker", rb"heartbeat", rb"openais", rb"crmd",
     rb"stonith", rb"\) +(?:notice|info|warning|error)", rb"pve-ha-[cl]rm: ", rb"pmxcfs: ", rb"watchdog-mux: ",

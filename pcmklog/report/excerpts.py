@@ -96,4 +96,4 @@ def truncate_line(text: str) -> str:
 
 
 def _escapes(text: str) -> int:
-    return sum(text.count(char) for char in "<>&'\"")
+    return sum(map(text.count, "<>&'\""))

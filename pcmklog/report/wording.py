@@ -145,7 +145,7 @@ def format_size(octets: int | None) -> str:
 
 def escape_controls(text: str) -> str:
     r"""Escape terminal controls and invisible characters (`\x1b`) in untrusted text; keep newlines and tabs."""
-    if text.isascii() and not text.encode().translate(None, PLAIN_BYTES):
+    if text.isascii() and (text.isprintable() or not text.encode().translate(None, PLAIN_BYTES)):
         return text
     return STRANGE.sub(lambda found: _visible(found[0]), re.sub(r"\0\0+", GAP, text))
 

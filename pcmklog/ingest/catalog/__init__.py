@@ -29,15 +29,13 @@ from dataclasses import dataclass, fields
 from functools import cache, cached_property
 from importlib import resources
 from importlib.resources.abc import Traversable
-from importlib.util import cache_from_source
 from itertools import chain, count
 from operator import attrgetter
 from pathlib import Path
 from typing import Any, NoReturn
-from zlib import crc32
 
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import load_cached
+from pcmklog.packaged import derive_cached
 
 KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
 HOLE = re.compile(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
@@ -224,10 +222,8 @@ def _list_packaged_files() -> list[Traversable]:
 
 def _load_cached(suffix: str, build: Callable[[], Any]) -> Any:
     """Return the result of `build`, cached on disk until this module or a packaged message file changes."""
-    files = _list_packaged_files()
     module = resources.files(__package__).joinpath(Path(__file__).name)
-    fingerprints = [(file.name, *_fingerprint_file(file)) for file in (module, *files)]
-    return load_cached(Path(cache_from_source(str(files[0]))).with_suffix(suffix), fingerprints, build)
+    return derive_cached([*_list_packaged_files(), module], suffix, build)
 
 
 def _build_index(templates: Sequence[Template]) -> Index:
@@ -242,14 +238,6 @@ def _build_index(templates: Sequence[Template]) -> Index:
 def _goes_on_with_blank(template: Template) -> bool:
     """Whether a blank (or a tab, or `#011`) follows the literal wherever the template fits."""
     return all(rest.startswith(" ") for rest in template.text.split(template.literal.decode())[1:])
-
-
-def _fingerprint_file(file: Traversable) -> tuple[int, int]:
-    """Return values that change when the file does."""
-    if isinstance(file, Path):
-        state = file.stat()
-        return state.st_mtime_ns, state.st_size
-    return 0, crc32(file.read_bytes())  # in a zip
 
 
 def is_plain(text: bytes) -> bool:

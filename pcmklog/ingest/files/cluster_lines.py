@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import CLUSTER
+from pcmklog.parsers.sampling import SUBSYSTEMS
 
 SYSTEM_FAMILIES = ("", "system")
+PID = re.compile(rb"\[(?<=\S\[)\d+\]")
 # What only the kernel, DLM or Proxmox VE say, whoever copied the line without its program.
 UNSIGNED = (
     "drbd.", "dlm.", "ha.", "pve.watchdog", "kernel.read_only", "kernel.filesystem_withdrawn", "kernel.nic_hung",
@@ -37,9 +39,11 @@ def has_cluster_line(reader: LineReader, text: bytes) -> bool:
     return _compile_daemon_with_pid().search(block) is not None
 
 
+@lru_cache(2)  # several tests of a file ask for its head
 def has_daemon_header(text: bytes) -> bool:
     """Return whether a cluster daemon is named with its process id or a subsystem of Corosync, in any format."""
-    return _compile_daemon_header().search(text) is not None
+    may_have = any(mark in text for mark in SUBSYSTEMS) or PID.search(text)  # found in a hundredth of the time
+    return bool(may_have) and _compile_daemon_header().search(text) is not None
 
 
 @cache

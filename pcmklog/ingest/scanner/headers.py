@@ -218,9 +218,7 @@ class HeadParser:
         outer = _find_outer_start(lead)
         return LineParts(header, found, lead, lead.end(), outer, _skip_bare_function(block, lead, outer, end))
 
-    def sample_lines(
-        self, block: bytes, starts: np.ndarray, ends: np.ndarray
-    ) -> Iterator[tuple[int, int, LineParts]]:
+    def sample_lines(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> Iterator[tuple[int, int, LineParts]]:
         """Yield start, end and parts of some lines that are spread over a block."""
         filled = np.flatnonzero(ends > starts)  # an exported journal leaves one line in twenty
         for line in filled[:: max(1, len(filled) // SAMPLED_LINES)]:

@@ -9,7 +9,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
-from functools import lru_cache
+from functools import cached_property, lru_cache
+from itertools import repeat
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -40,7 +41,7 @@ from pcmklog.ingest.scanner.headers import (
     may_emit,
     name_daemon,
 )
-from pcmklog.ingest.scanner.matcher import Hits, build_matcher
+from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
 from pcmklog.ingest.shapes.logins import choose_logins
@@ -85,6 +86,7 @@ class LineReader:
         self.matcher = build_matcher(
             [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, tuned=tuned
         )
+        self._engine = engine
         self.heads = HeadParser(formats())
         self.seen = SeenLines()
         self.edited = EditedMessageMatcher(catalog.templates)
@@ -102,6 +104,15 @@ class LineReader:
         marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
         clean = clean_block(block, marked=marked)
         return clean, hits if clean is block or clean == block else self.matcher.find_hits(clean), hits
+
+    def find_marker_hits(self, block: bytes) -> Hits:
+        """Return the hits of the markers alone, which is three times as fast, with their numbers among all literals."""
+        numbers, ends = self._marker_matcher.find_hits(block)
+        return numbers + self.signs_from, ends
+
+    @cached_property
+    def _marker_matcher(self) -> Matcher:
+        return build_matcher([*EXACT], self._engine, CASELESS, tuned=False)
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
@@ -125,30 +136,31 @@ class LineReader:
             return _classify_complaint(daemon) is not None
         return any(may_emit(template, daemon, HOSTED_SUBSYSTEMS[0]) for *_, template in self.templates[literal])
 
-    def find_markers(self, block: bytes, hits: Hits) -> Mapping[int, int]:
+    def select_marker_hits(self, block: bytes, hits: Hits) -> Hits:
+        """Return the hits of markers that are not HARMLESS, by their numbers in MARKER_BITS."""
+        ours = np.flatnonzero(hits[0] >= self.signs_from)
+        ours = ours[~np.fromiter(map(block.startswith, repeat(HARMLESS), hits[1][ours].tolist()), bool, len(ours))]
+        return hits[0][ours] - self.signs_from, hits[1][ours]
+
+    def find_markers(self, block: bytes, marker_hits: Hits) -> Mapping[int, int]:
         """Return what later stages have to look for, by the number of the PIECE_BYTES of the block."""
         found: dict[int, int] = {}
-        if not len(hits[0]):
-            return found
-        numbers = hits[0] - self.signs_from
-        ours = numbers >= 0
-        for number, end in zip(numbers[ours].tolist(), hits[1][ours].tolist(), strict=True):
+        for number, end in zip(*map(np.ndarray.tolist, marker_hits), strict=True):
             piece, marker = (end - 1) // PIECE_BYTES, MARKER_BITS[number]
             known = found.get(piece, 0)
-            if known & marker or block.startswith(HARMLESS, end):
+            if known & marker:
                 continue
             # A short text with the marker is read again for wrapped lines; in a long one it costs less than this test.
             if len(block) > PIECE_BYTES or number not in REPEATED or self.seen.is_new(block, end):
                 found[piece] = known | marker
         return found
 
-    def select_secret_words(self, hits: Hits) -> Hits:
+    @staticmethod
+    def select_secret_words(marker_hits: Hits) -> Hits:
         """Return the hits of SECRET_WORDS, by their numbers there."""
-        if not len(hits[0]):
-            return hits
-        numbers = hits[0] - (self.signs_from + len(MARKER_BITS) - len(SECRET_WORDS))
+        numbers = marker_hits[0] - (len(MARKER_BITS) - len(SECRET_WORDS))
         ours = numbers >= 0
-        return numbers[ours], hits[1][ours]
+        return numbers[ours], marker_hits[1][ours]
 
     def read(
         self,

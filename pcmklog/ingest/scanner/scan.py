@@ -236,7 +236,8 @@ class Scanner:
             signs = int(ALL_MARKERS) | pasted | reset
             part = _Part(len(ends), self.compress(raw), signs, found.last, self._find_secrets(raw, None))
             return _TaskResult([part], sorts, found, shapes)
-        markers, words = self.reader.find_markers(raw, raw_hits), self.reader.select_secret_words(raw_hits)
+        marked = self.reader.select_marker_hits(raw, raw_hits)
+        markers, words = self.reader.find_markers(raw, marked), self.reader.select_secret_words(marked)
         stops = ends if block is raw else find_line_bounds(raw)[1]
         parts, begin, before = [], 0, 0
         for line in (*choose_cuts(stops, markers), len(stops)):
@@ -250,7 +251,8 @@ class Scanner:
         return _TaskResult(parts, sorts, found, shapes)
 
     def _read_text(self, raw: bytes) -> _Part:
-        hits, reset = self.reader.matcher.find_hits(raw), _mark_reset(raw)
+        find_hits = self.reader.find_marker_hits if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
+        hits, reset = self.reader.select_marker_hits(raw, find_hits(raw)), _mark_reset(raw)
         markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw))
         secrets = self._find_secrets(raw, None if reset else self.reader.select_secret_words(hits))
         lines = int(np.count_nonzero(np.frombuffer(raw, np.uint8) == ord("\n")))  # a tenth of the time of bytes.count

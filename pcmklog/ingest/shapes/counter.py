@@ -17,7 +17,8 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.ingest.files.blocks import find_line_bounds
-from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders, WrittenTime
+from pcmklog.ingest.shapes.days import WrittenTime
+from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders
 from pcmklog.ingest.shapes.logins import is_login
 from pcmklog.ingest.shapes.variables import identify_shape, mask_block, mask_tokens
 from pcmklog.model import ShapeRow

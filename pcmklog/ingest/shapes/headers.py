@@ -3,27 +3,20 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, Protocol
+from typing import Protocol
 
 import numpy as np
 
 from pcmklog.ingest.scanner.headers import HeaderFormat, classify_timestamps, find_timestamp_ends
+from pcmklog.ingest.shapes.days import FoundTime, KnownDays, WrittenTime
 from pcmklog.ingest.shapes.records import Record, split_after_timestamp, split_message
 from pcmklog.parsers import formats
-from pcmklog.parsers.timestamps.finder import CLOCK, find_timestamp, remove_colours
+from pcmklog.parsers.cleanup.terminal import ESCAPE
+from pcmklog.parsers.timestamps.finder import find_timestamp, remove_colours
 
 YEAR_2000 = (946684800.0, 978307199.0)
 """Begin and end of the year into which timestamps without one are put."""
-MINUTES = re.compile(r":\d\d:\d\d(?!:\d\d\b)")
 MAX_PRIORITY_BYTES = 7  # `<191>1 `
-
-
-class WrittenTime(NamedTuple):
-    """A time in seconds since 1970 by the writer's clock, with the offset from UTC or the zone that it names."""
-
-    local: float
-    zone: float | None
-    zone_name: str = ""
 
 
 class Headers(Protocol):
@@ -44,6 +37,7 @@ class SystemHeaders:
 
     def __init__(self) -> None:
         self._formats = [HeaderFormat(form) for form in formats()]
+        self._days = KnownDays(self._find_time)
 
     def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:
         data = np.frombuffer(block, np.uint8)
@@ -62,9 +56,12 @@ class SystemHeaders:
         return (groups.get("host") or b"").decode(errors="replace"), split_message(line, header, self._formats[0].prog)
 
     def read_time(self, line: bytes) -> WrittenTime | None:
+        return self._days.read_time(line)
+
+    def _find_time(self, line: bytes) -> FoundTime | None:
         header = self._match(line)
         time = self._formats[0].parse_time(header) if header else None
-        return WrittenTime(time.local, time.zone) if time else None
+        return (WrittenTime(time.local, time.zone), range(*header.span("ts"))) if header and time else None
 
     def _match(self, line: bytes) -> re.Match[bytes] | None:
         """Return the header of a line, and move its format to the front."""
@@ -81,8 +78,7 @@ class ServiceHeaders:
 
     def __init__(self, order: str = "") -> None:
         self._order = order
-        self._hour = ""  # the last timestamp up to its minutes
-        self._begins: dict[str, WrittenTime] = {}  # of that hour, by what follows the seconds
+        self._days = KnownDays(self._find_time)
 
     def find_names(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> np.ndarray:  # noqa: ARG002
         return starts[:0]
@@ -93,17 +89,11 @@ class ServiceHeaders:
         return ("", split_after_timestamp(text, timestamp, "")) if timestamp else None
 
     def read_time(self, line: bytes) -> WrittenTime | None:
-        text = remove_colours(line.decode(errors="replace"))
-        clock = CLOCK.match(text, minutes.start()) if (minutes := MINUTES.search(text)) else None
-        seconds = int(clock["minute"]) * 60 + float(f"{clock['second']}.{clock['fraction'] or 0}") if clock else 0.0
-        if clock and text.endswith(self._hour, 0, clock.start()) and (begin := self._begins.get(clock["tail"])):
-            return WrittenTime(begin.local + seconds, begin.zone, begin.zone_name)
-        if (found := find_timestamp(text, YEAR_2000[1], self._order)) is None:
+        return self._days.read_time(line)
+
+    def _find_time(self, line: bytes) -> FoundTime | None:
+        found = find_timestamp(remove_colours(line.decode(errors="replace")), YEAR_2000[1], self._order)
+        if found is None:
             return None
-        if clock and found.start < clock.start() < found.end:
-            if (hour := text[found.start : clock.start()]) != self._hour:
-                self._hour, self._begins = hour, {}
-            self._begins[clock["tail"]] = WrittenTime(
-                round(found.local_time - seconds), found.utc_offset, found.zone_name
-            )
-        return WrittenTime(found.local_time, found.utc_offset, found.zone_name)
+        span = range(found.start, found.end) if line.isascii() and ESCAPE not in line else range(0)
+        return WrittenTime(found.local_time, found.utc_offset, found.zone_name), span

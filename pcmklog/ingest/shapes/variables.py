@@ -15,6 +15,7 @@ from pcmklog.lazy_regex import compile_lazily
 
 MARK = "#"
 PIECE_BYTES = 1 << 18  # whose arrays stay in the processor's cache
+MIRRORED_BYTES = bytes(int(f"{byte:08b}"[::-1], 2) for byte in range(256))
 VARIABLE_WORD = compile_lazily(r"(?<![A-Za-z0-9])[A-Za-z]*?(?:[0-9]|[A-Z][a-z][A-Z]|[a-z][A-Z]{2}[a-z])[A-Za-z0-9]*")
 # What has no digit by chance: a part of an id or an address, and the end of a temporary name.
 RANDOM = r"([-.:])(?:[a-f]{2,4}|(?![A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,})*\b|[A-Z]+\b)[A-Za-z]{6,})\b"
@@ -83,11 +84,11 @@ def _find_range(data: np.ndarray, bounds: bytes) -> np.ndarray:
 
 def _find_names(data: np.ndarray, offsets: np.ndarray) -> np.ndarray:
     """Return the two words from each offset on, without a process id in brackets."""
-    begins = np.zeros(len(data), bool)
-    begins[offsets] = True
-    letters = _pack(data > ord(" ")) & _pack(data != ord("["))
-    first = _spread(_pack(begins) & letters, letters)
-    return np.asarray(first | _spread(_shift(_shift(first) & _pack(data == ord(" "))) & letters, letters))
+    visible = _pack(data > ord(" "))
+    begins, letters = np.zeros_like(visible), visible & _pack(data != ord("["))
+    _view_bytes(begins)[offsets >> 3] = 1 << (offsets & 7)  # each stands behind a timestamp, so none share a byte
+    first = _spread(begins & letters, letters)
+    return np.asarray(first | _spread(_shift(_shift(first) & ~visible) & letters, letters))
 
 
 def _pack(flags: np.ndarray) -> np.ndarray:
@@ -112,7 +113,7 @@ def _shift(bits: np.ndarray) -> np.ndarray:
 
 def _mirror(bits: np.ndarray) -> np.ndarray:
     """Return the offsets as counted from the end."""
-    return np.packbits(np.unpackbits(_view_bytes(bits), bitorder="little")).view(">u8")[::-1].astype(np.uint64)
+    return np.frombuffer(_view_bytes(bits).tobytes().translate(MIRRORED_BYTES), ">u8")[::-1].astype("<u8")
 
 
 def _spread(seeds: np.ndarray, runs: np.ndarray) -> np.ndarray:

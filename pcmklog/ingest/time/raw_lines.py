@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise, repeat
 from typing import NamedTuple
 
@@ -32,6 +32,7 @@ from pcmklog.words import IN_UTC, Zone
 MAX_DISORDER_S = 5.0  # seconds by which a line may stand behind later ones; syslog writes late what a busy daemon said
 CHUNKS_PER_SLICE = 6  # that begin in one slice of time: what is at hand at once
 FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its lines take as long
+MAX_TIMED_CHUNKS = 128  # whose times are kept; 24 bytes a line
 YEARLESS = 1000
 COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
 """Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
@@ -260,7 +261,24 @@ def unpack_chunk(
 
     If `wanted` has ranges of its bytes, only their lines are sure to have their own times.
     """
-    text = text or decompress_frame(store.frames.read(chunk.place, chunk.size))
+    if text:
+        return _read_times(store, chunk, text, wanted, indices)
+    text, known = decompress_frame(store.frames.read(chunk.place, chunk.size)), _get_unpacked(store)
+    if chunk.place in known:
+        return replace(known[chunk.place], text=text, readable=text)
+    lines = _read_times(store, chunk, text, wanted, indices)
+    if lines.readable is text and not wanted and len(known) < MAX_TIMED_CHUNKS:
+        known[chunk.place] = replace(lines, text=b"", readable=b"")
+    return lines
+
+
+@once
+def _get_unpacked(_store: Store) -> dict[int, ChunkLines]:
+    """Return the bounds and times of the lines of chunks that were read before, which cost more than their text."""
+    return {}
+
+
+def _read_times(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span], indices: Sequence[int]) -> ChunkLines:
     starts, ends = find_line_bounds(text)
     shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
     if shown.count(b"\n") != len(ends):

@@ -21,7 +21,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from functools import cache
+from collections.abc import Mapping
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING
 
 from pcmklog.model import ConfigError, ConfigResult, Setting
@@ -101,7 +102,8 @@ def _build_grammar() -> pyparsing.ParserElement:
     return (opening | setting | closing).parse_with_tabs()
 
 
-def _parse_statement(text: str) -> dict[str, str] | None:
+@lru_cache(1024)  # each node has nearly the same file
+def _parse_statement(text: str) -> Mapping[str, str] | None:
     """Return the named parts of a statement, or None if the line is not one."""
     import pyparsing as pp  # noqa: PLC0415 - slow to import
 

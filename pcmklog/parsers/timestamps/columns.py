@@ -13,6 +13,8 @@ from pcmklog.parsers import formats
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
 
 DAY_S = 86400.0
+PLACE_VALUES = np.array([1000, 100, 10, 1])
+CLOCK_VALUES_S = np.array([36000, 3600, 0, 600, 60, 0, 10, 1])  # of the characters of `10:15:01`
 MONTH_CODES = np.zeros(1 << 16, np.int64)  # by the second and third letter of the name
 for _name, _number in MONTHS.items():
     MONTH_CODES[_name[1] << 8 | _name[2]] = _number
@@ -39,7 +41,7 @@ def read_timestamps(
     local_times, zones = np.full(len(starts), np.nan), np.full(len(starts), first_zone)
     room = ends - starts > 18  # so that a timestamp is inside the line
     at = starts[room]
-    columns = np.stack([block[at + n] for n in range(19)]) if len(at) else np.zeros((19, 0), np.uint8)
+    columns = block[at + np.arange(19)[:, None]].astype(np.int64)
     times = _read_bsd(columns, year, month)
     is_iso = np.isnan(times)
     fraction, behind = _read_fraction(block, at + np.where(is_iso, 19, 15), ends[room])
@@ -64,9 +66,8 @@ def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: fl
     return np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
 
 
-def _read_bsd(columns: np.ndarray, year: int, month: int) -> np.ndarray:
+def _read_bsd(c: np.ndarray, year: int, month: int) -> np.ndarray:
     """`Nov  2 10:15:01`: local seconds; nan for other lines.  A month far from the chunk's first is of another year."""
-    c = columns.astype(np.int64)
     fits = (c[3] == 32) & (c[6] == 32) & (c[9] == 58) & (c[12] == 58)
     months = MONTH_CODES[np.where(fits, c[1] << 8 | c[2], 0)]
     fits &= months > 0
@@ -76,9 +77,8 @@ def _read_bsd(columns: np.ndarray, year: int, month: int) -> np.ndarray:
     return np.where(fits, _to_seconds(years, months, days, _read_time_of_day(c[7:15])), np.nan)
 
 
-def _read_iso(columns: np.ndarray) -> np.ndarray:
+def _read_iso(c: np.ndarray) -> np.ndarray:
     """`2026-11-02T10:15:01`: local seconds; nan for other lines."""
-    c = columns.astype(np.int64)
     fits = (c[4] == 45) & (c[7] == 45) & (c[13] == 58) & (c[16] == 58)
     years = _read_number(c[0:4])
     return np.where(
@@ -87,14 +87,11 @@ def _read_iso(columns: np.ndarray) -> np.ndarray:
 
 
 def _read_number(digits: np.ndarray) -> np.ndarray:
-    value = np.zeros(digits.shape[1], np.int64)
-    for digit in digits:
-        value = value * 10 + digit - 48
-    return value
+    return np.asarray(PLACE_VALUES[-len(digits) :] @ (digits - 48))
 
 
 def _read_time_of_day(c: np.ndarray) -> np.ndarray:
-    return np.asarray(_read_number(c[0:2]) * 3600 + _read_number(c[3:5]) * 60 + _read_number(c[6:8]))
+    return np.asarray(CLOCK_VALUES_S @ (c - 48))
 
 
 def _to_seconds(years: np.ndarray, months: np.ndarray, days: np.ndarray, clock: np.ndarray) -> np.ndarray:

@@ -21,6 +21,7 @@ NAMES = ("nodes", "daemons", "levels", "files")
 AS_THEY_ARE, AS_DIFFERENCES = ("file", "node", "daemon", "level", "mark"), ("at", "line")  # columns of numbers
 NAMED_RANGES = 4
 COPIES = "Identical lines of several files are shown once."
+SAMPLED_RUN, SAMPLED_SHARE = 700, 10  # lines in a row; of how many such runs one is in a sample
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
 
 
@@ -69,8 +70,8 @@ def pack_lines(report: Report) -> PackedLines | None:
         return None
     texts = [*map(encode_basestring_ascii, map(_shorten, raw["texts"]))]
     raw = {**raw, **{name: np.array(raw[name]) for name in (*AS_THEY_ARE, *AS_DIFFERENCES)}}
-    count = len(texts)
-    while len(data := _compress(raw, texts, count, _find_evidence(report))) > MAX_PACKED_BYTES:
+    count, evidence = _estimate_count(raw, texts), _find_evidence(report)
+    while len(data := _compress(raw, texts, _sort_by_file(raw, count), evidence)) > MAX_PACKED_BYTES:
         count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
     missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
     is_reduced = bool(facts.get_section(report, "applications").get("only_evidence"))
@@ -105,9 +106,23 @@ def _find_evidence(report: Report) -> dict[str, dict[int, str]]:
     return found
 
 
-def _compress(raw: Row, texts: list[str], count: int, evidence: dict[str, dict[int, str]]) -> str:
-    """Return the first `count` lines in the order of their files, where neighbours are most alike; `texts` are JSON."""
-    order = np.lexsort((raw["line"][:count], raw["file"][:count]))
+def _estimate_count(raw: Row, texts: list[str]) -> int:
+    """Return how many lines may fit, from the size of a sample: compressing too many would be in vain."""
+    if len(texts) < SAMPLED_SHARE * SAMPLED_RUN * 4:
+        return len(texts)
+    order = _sort_by_file(raw, len(texts))
+    sample = order[np.arange(len(order)) // SAMPLED_RUN % SAMPLED_SHARE == SAMPLED_SHARE // 2]
+    fitting = len(sample) * MAX_PACKED_BYTES // len(_compress(raw, texts, sample, {}))
+    return len(texts) if fitting > len(texts) * 19 // 20 else fitting * 19 // 20
+
+
+def _sort_by_file(raw: Row, count: int) -> np.ndarray:
+    """Return the first `count` rows in the order of their files, where neighbours are most alike."""
+    return np.lexsort((raw["line"][:count], raw["file"][:count]))
+
+
+def _compress(raw: Row, texts: list[str], order: np.ndarray, evidence: dict[str, dict[int, str]]) -> str:
+    """Return the lines of the rows `order`; `texts` are JSON."""
     columns = {name: raw[name][order].tolist() for name in AS_THEY_ARE}
     columns |= {name: np.diff(raw[name][order], prepend=0).tolist() for name in AS_DIFFERENCES}
     columns |= {name: [wording.escape_controls(value) for value in raw[name]] for name in NAMES}

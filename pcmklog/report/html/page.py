@@ -193,6 +193,8 @@ def make_anchor(finding: Row) -> str:
 
 def _printed(value: Any) -> Any:
     """Print None as the dash of tables, and text without what hides in it."""
+    if type(value) is str:
+        return value if value.isascii() and value.isprintable() else wording.escape_controls(value)
     if value is None:
         return wording.UNKNOWN
     return value if isinstance(value, Markup) or not isinstance(value, str) else wording.escape_controls(value)

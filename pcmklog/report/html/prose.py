@@ -48,9 +48,13 @@ def format_file_name(place: object) -> Markup:
     folders, slash, name = text.rpartition("/")
     if not slash:
         return Markup('<span class="file">{}</span>').format(text)
-    return Markup('<span class="file short" title="{}"><span class="folders">{}/</span>{}</span>').format(
-        text, format_path(folders), name
-    )
+    title, hidden = escape(text), _format_folders(folders)
+    return Markup(f'<span class="file short" title="{title}">{hidden}{escape(name)}</span>')  # noqa: S704 - escaped
+
+
+@lru_cache(256)
+def _format_folders(folders: str) -> Markup:
+    return Markup('<span class="folders">{}/</span>').format(format_path(folders))
 
 
 @lru_cache(1024)  # like findings have the same advice

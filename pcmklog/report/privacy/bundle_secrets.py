@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import html
 import re
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
 from functools import lru_cache
 from importlib import resources
 from importlib.resources.abc import Traversable
 from urllib.parse import quote
 
+from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
@@ -121,17 +122,23 @@ def load_vocabulary() -> frozenset[str]:
     """Return the words that occur in pcmklog's own texts and in its message templates."""
     package = resources.files("pcmklog")
     folders = (package.joinpath(*name.split("/")) for name in TALKING)
-    texts = (file.read_bytes().lower() for folder in folders for file in _files(folder))
+    module = package.joinpath("report", "privacy", "bundle_secrets.py")
+    files = [file for folder in folders for file in _files(folder)]
+    return frozenset(packaged.derive_cached([module, *files], ".words", lambda: _list_words(files)))
+
+
+def _list_words(files: Sequence[Traversable]) -> list[str]:
+    texts = (file.read_bytes().lower() for file in files)
     words = {b"hidden", b"pcmklog", b"admin"}.union(*(text.translate(ONLY_LETTERS).split() for text in texts))
-    return frozenset(word.decode() for word in words if len(word) >= SHORTEST_PART)
+    return [word.decode() for word in words if len(word) >= SHORTEST_PART]
 
 
 def _files(folder: Traversable) -> Iterator[Traversable]:
     for entry in folder.iterdir():
-        if entry.is_dir():
-            yield from () if entry.name in SILENT else _files(entry)
-        elif entry.name.endswith((".py", ".toml")):
+        if entry.name.endswith((".py", ".toml")):
             yield entry
+        elif entry.name not in SILENT and entry.name != "__pycache__" and entry.is_dir():
+            yield from _files(entry)
 
 
 def _is_sign(letter: str) -> bool:

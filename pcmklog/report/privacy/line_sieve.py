@@ -29,12 +29,13 @@ def may_show_secret(line: bytes) -> bool:
 
 def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
     """Return those offsets of a text whose lines may show a secret, or may continue the line above."""
-    starts, ends = find_line_bounds(text + b"\n")
+    starts, ends = find_line_bounds(text if text.endswith(b"\n") else text + b"\n")
     owners = ends.searchsorted(places)
     lines = owners[np.diff(owners, prepend=-1) != 0]
     starts, ends = np.maximum(starts[lines] - len(b"\\\r\n"), 0), ends[lines] + 1  # a backslash is a needed word
     joined = b"".join([text[start:end] for start, end in zip(starts.tolist(), ends.tolist(), strict=True)])
-    found = _find_needed_words(joined) + np.flatnonzero(np.frombuffer(joined, np.uint8) > 127).tolist()
+    found = _find_needed_words(joined)
+    found += () if joined.isascii() else np.flatnonzero(np.frombuffer(joined, np.uint8) > 127).tolist()
     kept = np.zeros(owners[-1] + 1, bool)
     kept[lines[np.cumsum(ends - starts).searchsorted(found, "right")]] = True
     return np.asarray(places[kept[owners]])
@@ -51,7 +52,10 @@ def _find_needed_words(text: bytes) -> list[int]:
 def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
     """Return the finder of needed words, and the number of the first that is the option of a program."""
     options = {option for _, way in PLACES for option in way.options}
-    needed = {word for _, way in PLACES if not way.options for word in way.needs} - {patterns.ANY_NAME, patterns.ANY_WORD}
+    needed = {word for _, way in PLACES if not way.options for word in way.needs} - {
+        patterns.ANY_NAME,
+        patterns.ANY_WORD,
+    }
     words = needed.union(patterns.IN_NAMES, patterns.IN_WORDS, multiline.OPEN_END_WORDS, REWRITTEN)
     literals = [word.encode() for word in (*sorted(words), *sorted(options - words))]
     return ahocorasick_rs.BytesAhoCorasick(literals, implementation=ahocorasick_rs.Implementation.DFA), len(words)

@@ -154,6 +154,7 @@ def _find_words(low: str) -> list[int]:
     data = low.encode() if low.isascii() else low.encode("ascii", "replace")  # each character is one byte
     if b"op-secure-params" in data:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
+    data = OPERATION_KEY.sub(b" ...=", data)
     found = [begin for word, begin, _ in _quick_finder().find_matches_as_indexes(data) if word >= len(ORDINARY)]
     found += (match.start() for sign in unnamed.SIGNS for match in sign.finditer(low))
     if not low.isascii():
@@ -164,9 +165,14 @@ def _find_words(low: str) -> list[int]:
 
 # Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
 NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>]*"')
+OPERATION_KEY = re.compile(rb" key=(?<=\d key=)(?=[\w.-]+_(?:monitor|start|stop|promote|demote|notify)_\d+ )")
+"""In the result of each operation: `call=12 key=vip_start_0 rc=0`."""
 ORDINARY = (
     b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_", b"rc-code=",
     b": unassigning", b"unassign_resource)", b"_assign)", b"with signal", b"connected[", b"[knet", b"(passive)",
+    b"connected ", b"connected=", b"connected'", b'connected"', b"connected:", b"connection ", b"connect to ",
+    b"connect)", b"connect_", b"' signal", b"_signal", b"_signon)", b"kronosnet", b"totemknet ", b"reaping ", b"_reap_",
+    b"clean-up ", b"no-quorum-policy ", b"stonith-ng", b"stonith-enabled", b"_authentic_process",
 )  # fmt: skip
 """Names in most lines of a detailed Pacemaker log that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names

@@ -20,8 +20,8 @@ from pcmklog.report.privacy.web import PARAMETER
 
 TELLS = re.compile(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")
 LOWER, UPPER = re.compile(rb"\s*<?\w*value[>:]|[^\n]*\bsent:", re.IGNORECASE), re.compile(rb"[+-]?[ \t\r]*\n")
-BEFORE_VALUE = compile_lazily(r"value[>:]|sent:|:[ \t]*[|>][+-]?[ \t\r]*\n")
-"""Part of each match of `multiline.BELOW`, and found in a fraction of its time."""
+BEFORE_VALUE = tuple(map(compile_lazily, ("value[>:]", "sent:", r":[ \t]*[|>][+-]?[ \t\r]*\n")))
+"""One is part of each match of `multiline.BELOW`; one by one they are found in a fraction of its time."""
 FIRST_ABOVE = len(SECRET_WORDS) - len(ABOVE_SECRETS)  # number of the first of those words
 IN_QUERY = compile_lazily(
     rb"(?i)[?&](?:(\w{0,20}(?:token|password|secret)|sig)|%s)=([\w-]{8,})(?=[&\s\"])" % PARAMETER.encode()
@@ -129,7 +129,9 @@ def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:
     """Return the secrets that begin in the tail of a frame and go on in the next one, which begins with `head`."""
     seam = tail + head
     found = set(multiline.find_continued_secrets(*_read_pair(seam, len(tail) - 1))) if tail else set()
-    found.update(_find_below(_decode(seam[-3 * AROUND :])))
+    above = tail[-AROUND:].rstrip()  # a name and its value have nothing but empty lines between them
+    end = head.find(b"\n", len(head) - len(head.lstrip()))
+    found.update(_find_below(_decode(tail[-AROUND:][above.rfind(b"\n") + 1 :] + head[: end + 1 or None])))
     if b"-----BEGIN" in tail:
         rest = decompress_frame(frame)[: multiline.MAX_KEY_CHARACTERS]
         found.update(multiline.find_key_material(_decode(tail + rest)))
@@ -138,7 +140,7 @@ def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:
 
 def _find_below(text: str) -> list[str]:
     low = text.lower()
-    is_possible = BEFORE_VALUE.search(low) and any(part in low for part in IN_NAMES)
+    is_possible = any(sign.search(low) for sign in BEFORE_VALUE) and any(part in low for part in IN_NAMES)
     return multiline.BELOW.findall(text) if is_possible else []
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 
 from pcmklog.ingest.catalog import HOLE
 
@@ -14,6 +14,7 @@ TYPES = {None: ".*?", "word": r"\S+?", "int": r"-?\d+"}
 AT_THE_END = {None: r"\S*", "word": r"\S+", "int": r"-?\d+"}
 
 
+@lru_cache(1 << 14)  # each candidate looks through the same nearby lines
 def fold_text(text: str) -> str:
     """Return the form of a line in which anchors are searched."""
     return " ".join(text[:MAX_CHARS].split()).lower()

@@ -17,10 +17,11 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rawtext import decompress_frame
+from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
-from pcmklog.state.host.logs.service_logs import MAX_UNNAMED
+from pcmklog.state.host.logs.service_logs import MAX_UNNAMED, find_service_logs
 from pcmklog.store import Row, Store, once
 
 # Not what went through grep, or is of another network namespace.
@@ -87,7 +88,11 @@ def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
         rows, names = _list_readable_files(store)
         return [*compress(rows, map(output.path.match, names))] if output.is_name else _select_by_path(rows, output)
     files = _list_stored_texts(store)
-    candidates = files if len(files) <= MAX_UNNAMED else _select_by_path(files, output)
+    if len(files) <= MAX_UNNAMED:  # then only a long log needs the name
+        logs = {log.source.digest for log in find_service_logs(store) if log.source.bytes > BLOCK_BYTES}
+        candidates = [row for row in files if row.digest not in logs or output.path.search(row.path)]
+    else:
+        candidates = _select_by_path(files, output)
     return [row for row in candidates if output.mark in _read_head(store, row)]
 
 

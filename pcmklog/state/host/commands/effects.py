@@ -70,7 +70,15 @@ class Effect(NamedTuple):
 @once
 def read_effects(store: Store) -> list[Effect]:
     """Return the effects of all commands and changes of packages, in order of time."""
-    return [effect for activity in read_administration(store) for effect in list_effects(activity)]
+    effects: list[Effect] = []
+    idle: set[tuple[str, str, str]] = set()  # a monitor runs the same command thousands of times
+    for activity in read_administration(store):
+        if (command := (activity.kind, activity.subject, activity.folder)) not in idle:
+            if own := list_effects(activity):
+                effects += own
+            else:
+                idle.add(command)
+    return effects
 
 
 def list_effects(activity: Activity) -> list[Effect]:
