@@ -57,7 +57,7 @@ class Store:
         self._cache = TableCache()
         self._reader: SqlEventReader | None = None
         # A small insert costs more than its rows, so the rows of blocks are buffered.
-        self._chunks: dict[str, list[object]] = {name: [] for name in CHUNK_COLUMNS}
+        self._chunks: list[tuple[object, ...]] = []
         self._raw_events: dict[str, list[object]] = {name: [] for name in ("source", *COLUMNS)}
         self._settings: dict[str, list[object]] = {name: [] for name in (*Setting._fields, "source")}
         self._spool = FrameSpool()
@@ -180,13 +180,12 @@ class Store:
         place = self._spool.append(block.z)
         times = *(first or NO_STAMP), *(last or NO_STAMP)
         row = (source, block.first_line, block.lines, *times, place, len(block.z), block.signs)
-        for name, value in zip(self._chunks, row, strict=True):
-            self._chunks[name].append(value)
-        found = block.columns.get("line", [])
-        self._raw_events["source"].extend([source] * len(found))
-        for name in COLUMNS if found else ():
-            self._raw_events[name].extend(block.columns[name])
-        if len(self._chunks["place"]) >= CHUNK_BATCH or len(self._raw_events["line"]) >= EVENT_BATCH:
+        self._chunks.append(row)
+        if found := block.columns.get("line"):
+            self._raw_events["source"].extend([source] * len(found))
+            for name in COLUMNS:
+                self._raw_events[name].extend(block.columns[name])
+        if len(self._chunks) >= CHUNK_BATCH or len(self._raw_events["line"]) >= EVENT_BATCH:
             self.flush()
 
     def use(self, frames: FrameSource | None) -> None:
@@ -195,7 +194,10 @@ class Store:
 
     def flush(self) -> None:
         """Insert the buffered rows."""
-        for table, columns in (("chunk", self._chunks), ("raw_event", self._raw_events), ("setting", self._settings)):
+        if self._chunks:
+            self.insert("chunk", dict(zip(CHUNK_COLUMNS, zip(*self._chunks, strict=True), strict=True)))
+            self._chunks = []
+        for table, columns in (("raw_event", self._raw_events), ("setting", self._settings)):
             self.insert(table, columns)
             for values in columns.values():
                 values.clear()

@@ -158,7 +158,7 @@ class _Reader:
     def _read_plain_text(self, member: Member, content: bytes) -> None:
         self.count += 1
         summary = SourceSummary()
-        for block in self.scanner.scan_text(BytesIO(content), summary):
+        for block in self.scanner.scan_short_text(content, summary):
             self._store_block(block)
         self._add_row(member, "text", summary, "")
 

@@ -41,7 +41,7 @@ from pcmklog.ingest.scanner.headers import (
     may_emit,
     name_daemon,
 )
-from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
+from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
 from pcmklog.ingest.shapes.logins import choose_logins
@@ -138,7 +138,8 @@ class LineReader:
 
     def select_marker_hits(self, block: bytes, hits: Hits) -> Hits:
         """Return the hits of markers that are not HARMLESS, by their numbers in MARKER_BITS."""
-        ours = np.flatnonzero(hits[0] >= self.signs_from)
+        if not len(hits[0]) or not len(ours := np.flatnonzero(hits[0] >= self.signs_from)):
+            return NO_HITS
         ours = ours[~np.fromiter(map(block.startswith, repeat(HARMLESS), hits[1][ours].tolist()), bool, len(ours))]
         return hits[0][ours] - self.signs_from, hits[1][ours]
 
@@ -158,6 +159,8 @@ class LineReader:
     @staticmethod
     def select_secret_words(marker_hits: Hits) -> Hits:
         """Return the hits of SECRET_WORDS, by their numbers there."""
+        if marker_hits is NO_HITS:
+            return NO_HITS
         numbers = marker_hits[0] - (len(MARKER_BITS) - len(SECRET_WORDS))
         ours = numbers >= 0
         return numbers[ours], marker_hits[1][ours]

@@ -9,10 +9,11 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from hashlib import sha256
+from io import BytesIO
 from itertools import chain, groupby, islice
 from typing import IO, TYPE_CHECKING, NamedTuple
 
@@ -20,7 +21,7 @@ import numpy as np
 import zstandard
 
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.blocks import BLOCK_BYTES, find_line_bounds, read_blocks
+from pcmklog.ingest.files.blocks import BLOCK_BYTES, count_lines, find_line_bounds, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
@@ -31,7 +32,7 @@ from pcmklog.ingest.scanner.cut_records import read_divided
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
 from pcmklog.ingest.scanner.lines import LineReader
-from pcmklog.ingest.scanner.matcher import Hits, cut_hits
+from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
 from pcmklog.ingest.shapes.rows import BlockCounters
 from pcmklog.lazy_regex import compile_lazily
@@ -191,6 +192,14 @@ class Scanner:
             summary.lines += part.lines
         summary.digest = digest.hexdigest()
 
+    def scan_short_text(self, text: bytes, summary: SourceSummary) -> Iterable[Block]:
+        """Return what `scan_text` yields for a text that fits in one block; a sosreport has tens of thousands."""
+        if not text.endswith(b"\n") or b"\0" in text:
+            return self.scan_text(BytesIO(text), summary)
+        part = self._read_text(text)
+        summary.bytes, summary.lines, summary.digest = len(text), part.lines, sha256(part.frame).hexdigest()
+        return [Block(1, part.lines, part.frame, {}, part.markers, part.secrets, [])]
+
     def close(self) -> None:
         """Stop the worker processes."""
         if self._workers is not None:
@@ -253,10 +262,9 @@ class Scanner:
     def _read_text(self, raw: bytes) -> _Part:
         find_hits = self.reader.find_marker_hits if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
         hits, reset = self.reader.select_marker_hits(raw, find_hits(raw)), _mark_reset(raw)
-        markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw))
+        markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw)) if hits is not NO_HITS else 0
         secrets = self._find_secrets(raw, None if reset else self.reader.select_secret_words(hits))
-        lines = int(np.count_nonzero(np.frombuffer(raw, np.uint8) == ord("\n")))  # a tenth of the time of bytes.count
-        return _Part(lines, self.compress(raw), markers | reset, None, secrets)
+        return _Part(count_lines(raw), self.compress(raw), markers | reset, None, secrets)
 
     def _find_secrets(self, raw: bytes, words: Hits | None) -> FrameSecrets | None:
         """Search a frame as it will be quoted; one with a run of NUL has to come without `words`."""
