@@ -7,6 +7,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from statistics import median
@@ -39,6 +40,17 @@ def run(command: Sequence[str] | str) -> Usage:
         sys.exit(f"{command}: exit status {process.returncode}: {error.decode(errors='replace')[-500:]}")
     peak = used.ru_maxrss / (1 << 20 if sys.platform == "darwin" else 1 << 10)
     return Usage(used.ru_utime + used.ru_stime, time.monotonic() - began, peak)
+
+
+def run_on_one_core(commands: Sequence[str]) -> list[Usage]:
+    """Runs lines for the shell at the same time on one core, so that its speed is the same for all; needs Linux."""
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {min(cores)})
+    try:
+        with ThreadPoolExecutor(len(commands)) as pool:
+            return [*pool.map(run, commands)]
+    finally:
+        os.sched_setaffinity(0, cores)
 
 
 def measure_total_memory(command: str) -> float:

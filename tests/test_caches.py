@@ -29,6 +29,16 @@ def test_a_table_is_made_again_when_its_state_changes(tmp_path, home):
     assert not home.exists()
 
 
+@pytest.mark.usefixtures("home")
+def test_what_is_derived_from_files_is_made_again_when_one_changes(tmp_path):
+    made, files = iter(range(9)).__next__, [tmp_path / "a.py", tmp_path / "b.toml"]
+    for file in files:
+        file.touch()
+    assert [packaged.derive_cached(files, ".words", made) for _ in range(2)] == [0, 0]
+    files[1].write_text("word")
+    assert packaged.derive_cached(files, ".words", made) == 1
+
+
 def test_the_cache_of_the_user_has_what_the_package_cannot_keep(tmp_path, home):
     made, nowhere = iter(range(9)).__next__, tmp_path / "no" / "folder" / "a.table"
     assert [packaged.load_cached(nowhere, "a", made) for _ in range(2)] == [0, 0]

@@ -3,6 +3,7 @@
 import random
 import string
 from collections import Counter
+from itertools import product
 
 import numpy as np
 import pytest
@@ -10,8 +11,8 @@ import pytest
 from pcmklog.database.rows import make_row_type
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.shapes.counter import KEPT_OF_FLOOD, MAX_PERIODS, MAX_SPELLINGS, UNSORTED, make_counter
-from pcmklog.ingest.shapes.headers import ServiceHeaders
-from pcmklog.ingest.shapes.rows import BlockCounter
+from pcmklog.ingest.shapes.headers import ServiceHeaders, SystemHeaders
+from pcmklog.ingest.shapes.rows import BlockCounters
 from pcmklog.ingest.shapes.variables import PIECE_BYTES, VARIABLE_WORD, make_shape, mask_block
 from pcmklog.model import SHAPE_COLUMNS
 
@@ -89,14 +90,27 @@ def test_dates_in_any_order_give_few_rows(seed):
     assert sum(row.lines for row in rows) == len(lines)
 
 
-def test_a_remembered_hour_changes_no_time():
-    times = ("10:00:01", "10:59:02,5", "10:07:01 PM", "10:08:01 AM", "10:09:01+01:00", "10:09:01+02:00", "10:01:01 CET")
-    lines = [f"2026-11-02 {time} x".encode() for time in times]
-    assert [*map(ServiceHeaders().read_time, lines)] == [ServiceHeaders().read_time(line) for line in lines]
+@pytest.mark.parametrize(
+    ("headers", "form"),
+    [
+        (ServiceHeaders, "2026-11-0{} {}{} x"),
+        (ServiceHeaders, "192.0.2.7 - - [0{}/Nov/2026:{}{}] x"),
+        (ServiceHeaders, "é \x1b[1m2026-11-0{} {}{} x"),
+        (SystemHeaders, "2026-11-0{}T{}{} n1 app: x"),
+        (SystemHeaders, "Nov  {} {}{} n1 app: at 11:11:11"),
+    ],
+)
+def test_a_remembered_day_changes_no_time(headers, form):
+    clocks = ("01:00:01", "12:59:02.5", "10:07:01", "24:00:00", "10:61:00")
+    tails = ("", "+01:00", "+02:00", "Z", *(() if headers is SystemHeaders else (" PM", " AM", " CET", " +0100")))
+    lines = [form.format(*parts).encode() for parts in product("23", clocks, tails)]
+    times = [headers().read_time(line) for line in lines]
+    assert any(times)
+    assert [*map(headers().read_time, lines)] == times
 
 
 def test_small_logs_and_those_of_the_daemons_are_not_counted_while_they_are_read():
-    block, counter = b"Nov  2 10:00:01 n1 app: ready\n", BlockCounter()
-    assert not counter.count(block, ["syslog"], len(block))
-    assert not counter.count(block, ["pacemaker2"], BLOCK_BYTES)
-    assert counter.count(block, ["syslog"], BLOCK_BYTES)
+    counters = BlockCounters()
+    assert not counters.choose(1000, ["syslog"])
+    assert not counters.choose(BLOCK_BYTES, ["pacemaker2"])
+    assert counters.choose(BLOCK_BYTES, ["syslog", "pacemaker2"]).count(b"Nov  2 10:00:01 n1 app: ready\n")

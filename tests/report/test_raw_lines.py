@@ -82,6 +82,18 @@ def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
     assert {words: raw["mark"][find_row(raw, words)] for words in expected} == expected
 
 
+@pytest.mark.parametrize(("token_bits", "is_cut"), [(8, False), (256, True)])
+def test_many_lines_fill_their_budget(token_bits, is_cut):
+    chance, count = random.Random(1), 40_000
+    texts = [f"job {chance.getrandbits(token_bits):x} done" for _ in range(count)]
+    raw = dict.fromkeys(embedded_lines.AS_THEY_ARE, [0] * count) | {name: ["x"] for name in embedded_lines.NAMES}
+    raw |= dict.fromkeys(("at", "line", "distance_ms"), [*range(count)])  # noqa: RUF024 - they are only read
+    raw |= {"texts": texts, "total": count, "not_scanned": 0, "ranges": [], "complete_ms": None}
+    packed = embedded_lines.pack_lines({"raw_lines": raw})
+    assert (packed.lines < count, packed.complete_ms) == (is_cut, packed.lines if is_cut else None)
+    assert is_cut == (0.85 < len(packed.data) / embedded_lines.MAX_PACKED_BYTES <= 1)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("module", "limit", "value"),

@@ -45,4 +45,4 @@ def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, even
 
 
 def _cut_timestamps(data: np.ndarray, starts: np.ndarray, size: int) -> np.ndarray:
-    return data.take(starts[:, None] + np.arange(size), mode="clip").view(f"S{size}").ravel()
+    return np.ravel(data.take(starts[:, None] + np.arange(size), mode="clip").view(f"S{size}"))

@@ -9,7 +9,8 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.scanner import scan
 from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, collect_secrets, get_secret_search
-from pcmklog.report.privacy.search import SecretSearch
+from pcmklog.report.privacy.masking import ORDINARY, Masker
+from pcmklog.report.privacy.search import MANY_HITS, SecretSearch
 from pcmklog.store import Store
 from tests.support.reading import catalog
 
@@ -76,8 +77,31 @@ def test_a_secret_may_begin_in_the_block_before(tmp_path, monkeypatch, upper, lo
         "run ['snmpwalk', '-c', 'Xq7sieved9z']",
         "snmpwalk \\\n -c Xq7sieved9z h",
         "snmpd[7]: token: Xq7sieved9z",
+        "snmpd[7]: пароль: Xq7sieved9z",
     ],
 )
-def test_lines_that_only_name_a_program_do_not_hide_one_with_its_secret(text):
-    routine = "snmpd[7]: Received TERM\n"
+@pytest.mark.parametrize("lines", [1, MANY_HITS])
+def test_lines_that_only_name_a_program_do_not_hide_one_with_its_secret(text, lines):
+    routine = "snmpd[7]: Received request 4e01-c9a3\n" * lines
     assert SecretSearch().find(f"{routine}{text}\n{routine}".encode()).values == {"Xq7sieved9z"}
+
+
+@pytest.mark.parametrize(
+    ("above", "below"),
+    [
+        ("<name>password</name>\n", "<value>@@</value>"),
+        ("password: |\n\n", "\n  @@"),
+        ("asked for password\n", "sent: @@"),
+    ],
+)
+def test_a_value_may_stand_in_the_frame_below_its_name(above, below):
+    search = SecretSearch()
+    for line, text in enumerate((FILLER + above, f"{below.replace('@@', 'Xq7-below-9z')}\n{FILLER}")):
+        search.add((1, line), search.find(text.encode()), b"")
+    assert "Xq7-below-9z" in search.values
+
+
+@pytest.mark.parametrize("ordinary", [*(name.decode() for name in ORDINARY), "call=7 key=vip_start_0 "])
+def test_an_ordinary_word_hides_no_secret_beside_it(ordinary):
+    forms = ("{} password=Xq7-beside-9z", "{} connect scott/Xq7-beside-9z", "fence_ilo {} -p Xq7-beside-9z")
+    assert "Xq7" not in "".join(Masker().hide_all([form.format(ordinary) for form in forms]))

@@ -1,0 +1,87 @@
+"""The routine of a large system log is skipped without losing what the rules read."""
+
+import numpy as np
+import pytest
+
+from pcmklog.ingest.files.blocks import find_line_bounds
+from pcmklog.ingest.scanner.lines import LineReader
+from pcmklog.ingest.shapes.counter import make_counter
+from pcmklog.ingest.shapes.logins import BESIDE_EVENT, MANY_LOGINS, choose_logins, is_login
+from tests.support.paths import ROOT
+from tests.support.reading import catalog, read_file
+
+LOST = "corosync[40]:   [TOTEM ] A processor failed, forming new configuration."
+
+
+@pytest.fixture(scope="module")
+def reader():
+    return LineReader(catalog(), "ahocorasick")
+
+
+def read_rows(reader, text, *, is_sorted):
+    block, hits, _ = reader.clean(text)
+    bounds = find_line_bounds(block)
+    kinds = make_counter(is_system_log=True).sort(block, *bounds) if is_sorted else None
+    return reader.read(block, hits, *bounds, kinds=kinds).columns
+
+
+def test_every_message_in_every_format_is_read_as_without_the_kinds_of_the_lines(reader):
+    samples = [one for one in catalog().templates if one.sample and "ession" not in one.sample]
+    writers = ("backup", "/usr/sbin/corosync", "kernel", "pgsql(db)")
+    texts = [
+        "".join(f"Nov  2 10:00:01 n1 {(one.emitter or writers)[0]}[7]: {one.sample}\n" for one in samples[::4]),
+        "".join(f"Nov  2 10:00:01 n1 {name}[7]: ERROR: {one.sample}\n" for one in samples[::40] for name in writers),
+    ]
+    logs = [
+        log.read_bytes().rstrip(b"\n") + b"\n" for log in sorted(ROOT.glob("sample_logs/formats/*/*")) if log.is_file()
+    ]
+    assert len(logs) > 40
+    for text in (*map(str.encode, texts), *logs):
+        assert read_rows(reader, text, is_sorted=True) == read_rows(reader, text, is_sorted=False)
+
+
+@pytest.mark.parametrize(
+    ("program", "message", "expected"),
+    [
+        ("systemd", "Started session-7.scope - Session 7 of User root.", True),
+        ("systemd", "Started Session c1 of user root.", True),
+        ("systemd", "session-7.scope: Succeeded.", True),
+        ("systemd", "session-7.scope: A process of this unit has been killed by the OOM killer.", False),
+        ("systemd", "session-store.service: Deactivated successfully.", False),
+        ("shop", "Started Session 7 of user root.", False),
+    ],
+)
+def test_only_the_start_and_the_orderly_end_of_a_session_are_routine(program, message, expected):
+    assert is_login(program, message) == expected
+
+
+def choose(times, events=()):
+    block = "".join(f"{time} n1 systemd: x\n" for time in times).encode()
+    logins = np.array([line for line in range(len(times)) if line not in events])
+    return choose_logins(np.frombuffer(block, np.uint8), find_line_bounds(block)[0], logins, events).tolist()
+
+
+@pytest.mark.parametrize("day", ["Nov  2 ", "2026-11-02T"])
+def test_logins_stay_beside_events_hours_and_steps_back(day):
+    times = [f"{day}{clock}" for clock in ("10:00:05", "11:00:05", "11:00:02") for _ in range(100)]
+    beside = [*range(50 - BESIDE_EVENT, 50), *range(51, 51 + BESIDE_EVENT)]
+    ends = [*range(BESIDE_EVENT), *range(300 - BESIDE_EVENT, 300)]
+    assert choose(times, [50]) == sorted([*ends, *beside, 99, 100, 199, 200])
+
+
+@pytest.mark.parametrize(("time", "count"), [("Nov  2 10:00:05", MANY_LOGINS), ("[   12.500000]", 3 * MANY_LOGINS)])
+def test_few_logins_and_those_with_another_timestamp_all_stay(time, count):
+    assert choose([time] * count) == [*range(count)]
+
+
+def test_a_large_log_has_few_events_of_logins_and_counts_them_all(tmp_path):
+    logins = [f"systemd[1]: Started session-{number}.scope - Session {number} of User root." for number in range(9000)]
+    lines = [*logins[:5000], LOST, *logins[5000:]]
+    store = read_file(tmp_path, "".join(f"Nov  2 10:00:01 n1 {line}\n" for line in lines), "messages")
+    assert [row.kind for row in store.rows("from raw_event where line between 5000 and 5002")] == [
+        "unit.started",
+        catalog().find("A processor failed, forming new configuration.")[0].kind,
+        "unit.started",
+    ]
+    assert len(store.rows("from raw_event")) == 4 * BESIDE_EVENT + 1
+    assert store.one("select sum(lines) as lines from raw_shape").lines == len(logins)
