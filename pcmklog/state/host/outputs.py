@@ -17,7 +17,6 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
@@ -29,6 +28,7 @@ FILE_NAME = r"(?:^|[/!])(?![^/!]*(?:grep|netns))(?:{})(?:[_. -][^/!]*)?$"
 SYSSTATS = r"sysstats\.txt"
 MAX_LINES = 300_000  # of one output; `systemctl show` has some hundred for each unit
 MAX_LINE_LENGTH = 2000
+LONG_LOG_BYTES = 1 << 18
 
 NumberedLines = list[tuple[Line, str]]
 
@@ -89,7 +89,7 @@ def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
         return [*compress(rows, map(output.path.match, names))] if output.is_name else _select_by_path(rows, output)
     files = _list_stored_texts(store)
     if len(files) <= MAX_UNNAMED:  # then only a long log needs the name
-        logs = {log.source.digest for log in find_service_logs(store) if log.source.bytes > BLOCK_BYTES}
+        logs = {log.source.digest for log in find_service_logs(store) if log.source.bytes > LONG_LOG_BYTES}
         candidates = [row for row in files if row.digest not in logs or output.path.search(row.path)]
     else:
         candidates = _select_by_path(files, output)
