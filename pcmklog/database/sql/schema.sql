@@ -54,7 +54,8 @@ create table chunk (
   place bigint,          -- of its zstd frame in all the text; a kept database has that as the table page
   size integer,          -- of the frame in bytes
   signs integer          -- what later stages have to look for in it: 1 secrets, 2 edits of the configuration, 4 commands,
-                         -- 8 status output and 16 configuration between the lines of a log
+                         -- 8 status output and 16 configuration between the lines of a log, 32 changes by tools,
+                         -- 64 logins, 128 audit records
 );
 
 -- a line that a template recognised, as it stands in one source; `event` is what remains when witnesses are joined

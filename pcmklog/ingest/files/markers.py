@@ -20,14 +20,19 @@ class Marker(IntFlag):
     COMMAND = 4
     STATUS = 8  # output of a command between the lines of a log
     CONFIG = 16  # configuration between them
+    CHANGE = 32  # by a tool of configuration management, or a shell that logs its commands
+    LOGIN = 64
+    AUDIT = 128
     RESET = 1024  # a run of NUL bytes
 
 
-ALL_MARKERS = Marker.SECRET | Marker.EDIT | Marker.COMMAND
+ALL_MARKERS = Marker.SECRET | Marker.EDIT | Marker.COMMAND | Marker.CHANGE | Marker.LOGIN | Marker.AUDIT
 NEW_EDITS = tuple(how + b"/cib/configuration" for how in (b"+  ", b"++ ", b"+~ ", b"-- "))
 OLD_EDIT = b"cib:diff: +"
 """How the CIB's daemon logs a change of the configuration: since Pacemaker 1.1.12, and before."""
 COMMANDS = (b"COMMAND=", b"type=USER_CMD", b"Invoked: ", b"crm(live")
+TOOL_WORDS = (b"Invoked with ",)
+"""In the lines that `state/host/changes` reads."""
 # What stands beside secrets in any case; what stands in very many lines of cluster logs is not among it.
 BESIDE_SECRETS = (
     "com2sec", "inguser", "sink ", "radius", "tacacs", "kinit", "ldap", "redis-cli", "openssl", "rabbitmq", "thin:",
@@ -64,6 +69,7 @@ CAPITALS = (b"_KEY=",)
 EXACT = (
     dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
     | dict.fromkeys(COMMANDS, Marker.COMMAND)
+    | dict.fromkeys(TOOL_WORDS, Marker.CHANGE)
     | dict.fromkeys(CAPITALS, Marker.SECRET)
 )
 CASELESS = tuple(word.encode() for word in chain(BESIDE_SECRETS, ABOVE_SECRETS))
