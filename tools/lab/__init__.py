@@ -2,7 +2,8 @@
 
 A scenario (scenario.py) drives a Cluster (cluster.py) of Nodes (node.py). A node is a set of namespaces over an overlay
 of a Debian tree (trees.py). A run has network, mount and process namespaces of its own (runs.py), so its traffic has no
-way out, and nothing of it is left when it ends.
+way out, and nothing of it is left when it ends. Logins and Ansible come from a further machine of the run
+(workstation.py), and site/ adds what else happens on a day.
 """
 
 from tools.lab import services

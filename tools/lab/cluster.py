@@ -3,14 +3,17 @@
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Literal
 
-from tools.lab import collectors, network
+from tools.lab import collectors, network, workstation
 from tools.lab.client import Client, Outage
 from tools.lab.journal import Journal
 from tools.lab.machine import LabError, call
 from tools.lab.node import Node, wait_until
+from tools.lab.playbooks import Task
 from tools.lab.power import PowerSwitch
 from tools.lab.setup import Setup, install_files
+from tools.lab.site.player import SiteLife
 
 FIRST_NODE_NUMBER = 11
 
@@ -35,7 +38,12 @@ class Cluster:
         (work / "san").mkdir()
         call("mount", "-t", "tmpfs", "-o", f"size={setup.disk_mb}m,mode=755", "san", work / "san")
         network.create_bridges()
-        install_files(setup, self.nodes, self.hosts, work)
+        newest = setup.list_suites()[-1]  # an old Ansible does not run on a newer Python
+        machine = Node(workstation.NAME, workstation.ADMIN_NUMBER, newest, work, cgroup, self.journal)
+        install_files(setup, self.nodes, self.hosts, machine, work)
+        self._workstation = workstation.Workstation(machine, self.journal)
+        seed = setup.site_seed
+        self._site = None if seed is None else SiteLife(seed, self.nodes, self._workstation, self.journal)
 
     def start(self) -> None:
         """Boot all machines, and wait until the nodes have formed the cluster."""
@@ -44,6 +52,8 @@ class Cluster:
         for node in self.nodes:
             if not node.wait_until_joined():
                 raise LabError(f"{node.name} has not joined the new cluster.")
+        if self._site:
+            self._site.start()
 
     def get_running_node(self) -> Node:
         if running := [node for node in self.nodes if node.pid]:
@@ -57,6 +67,16 @@ class Cluster:
         node.run("crm -F configure load update /root/cluster.crm")
         self.journal.add(node.name, "the cluster is configured")
         self.wait_until_idle()
+
+    def type_as_root(self, node: Node, *commands: str) -> None:
+        """Have root log in through ssh and type commands, which may fail. Only bash's history keeps them."""
+        self._workstation.type_as_root(node, commands)
+
+    def run_playbook(
+        self, *tasks: Task, on: Sequence[Node] | None = None, user: Literal["root", "ops"] = "root"
+    ) -> None:
+        """Have Ansible run tasks, which must succeed, on all nodes or on some. As `ops` it works through sudo."""
+        self._workstation.run_playbook(self.nodes if on is None else on, tasks, user)
 
     def wait_until_idle(self, then_s: float = 0, longest_s: int = 120) -> None:
         """Wait until the cluster has nothing left to do, and some seconds more."""
@@ -82,6 +102,8 @@ class Cluster:
 
     def collect(self, tool: collectors.Collector = "tar", on: Node | None = None, also: Sequence[str] = ()) -> None:
         """Make the bundle. `also` are further files or folders for "tar", of which it takes what the run changed."""
+        if self._site:
+            self._site.stop()
         node, name = on or self.get_running_node(), self.setup.name
         self.status = node.try_run("timeout 20 crm_mon -1rfA").stdout
         self.outages = [outage for client in self.clients.values() for outage in client.outages]

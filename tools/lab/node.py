@@ -74,6 +74,13 @@ class Node:
         target.chmod(mode)
         os.chown(target, target.parent.stat().st_uid, target.parent.stat().st_gid)
 
+    def extend(self, path: str, text: str) -> None:
+        """Append to a file of the tree before the first boot. It keeps its owner and mode."""
+        source, target = self.folder / "base" / path.lstrip("/"), self._make_parents(path)
+        target.write_text(source.read_text() + text)
+        os.chown(target, source.stat().st_uid, source.stat().st_gid)
+        target.chmod(stat.S_IMODE(source.stat().st_mode))
+
     def uninstall(self, path: str) -> None:
         """Hide a file of the tree before the first boot."""
         os.mknod(self._make_parents(path), stat.S_IFCHR, 0)  # overlayfs's whiteout

@@ -9,6 +9,7 @@ from xml.etree import ElementTree as ET
 from tools.lab import network
 from tools.lab.machine import call
 from tools.lab.node import Node
+from tools.lab.site.install import install_site
 from tools.lab.trees import SUITES, get_tree
 
 SSH_CONFIG = "Host *\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null\n LogLevel ERROR\n"
@@ -27,6 +28,7 @@ class Setup:
     token_ms: int = 5000
     timezone: str = "Etc/UTC"
     disk_mb: int = 300  # the size of the shared disk
+    site_seed: int | None = None  # with a number, the nodes have the life of a site: see site/life.toml
 
     def get_suite(self, node: str) -> str:
         return self.suite_of.get(node, self.suite)
@@ -39,18 +41,20 @@ class Setup:
         return [suite for suite in SUITES["suite"] if suite in used]
 
 
-def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], work: Path) -> None:
+def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], workstation: Node, work: Path) -> None:
     """Give all machines their names and ssh keys, and the members one configuration."""
     call("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "root", "-f", work / "key")
     names = "127.0.0.1 localhost\n" + "".join(f"{one.address} {one.name}\n" for one in (*members, *hosts))
-    for node in (*members, *hosts):
+    public_key = (work / "key.pub").read_text()
+    for node in (*members, *hosts, workstation):
         node.install("/etc/hostname", node.name + "\n")
         node.install("/etc/hosts", names)
         node.install("/etc/machine-id", os.urandom(16).hex() + "\n")
         node.install("/etc/timezone", setup.timezone + "\n")
         (node.upper / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{setup.timezone}")
         node.install("/root/.ssh/id_ed25519", (work / "key").read_text(), 0o600)
-        node.install("/root/.ssh/authorized_keys", (work / "key.pub").read_text(), 0o600)
+        node.install("/root/.ssh/authorized_keys", public_key, 0o600)
+        node.install("/home/ops/.ssh/authorized_keys", public_key)
         node.install("/root/.ssh/config", SSH_CONFIG, 0o600)
     authkey = os.urandom(128).hex()
     oldest = get_tree(setup.list_suites()[0])
@@ -61,7 +65,9 @@ def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], 
         node.install("/etc/corosync/authkey", authkey, 0o400)
         node.install("/var/lib/pacemaker/cib/cib.xml", cib, 0o600)
         node.install("/var/lib/pacemaker/cib/cib.xml.sig", digest, 0o600)
-    for host in hosts:
+        if setup.site_seed is not None:
+            install_site(node, setup.site_seed, public_key)
+    for host in (*hosts, workstation):
         for unit in ("corosync", "pacemaker"):
             host.uninstall(f"/etc/systemd/system/multi-user.target.wants/{unit}.service")
 
