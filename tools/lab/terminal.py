@@ -11,6 +11,7 @@ from typing import IO
 from tools.lab.machine import LabError
 
 ROOT_PROMPT = re.compile(rb"root@[\w.-]+:[^\r\n]*# \Z")  # of Debian's /etc/bash.bashrc
+STYLES = re.compile(r"\r|\x1b\[[\d;?]*[A-Za-z]")  # with the carriage returns
 
 
 def type_commands(login: Sequence[str], commands: Sequence[str], longest_s: float) -> Iterator[tuple[str, str]]:
@@ -50,6 +51,6 @@ def read_until_prompt(screen: IO[bytes], after: str, longest_s: float) -> tuple[
         prompt = ROOT_PROMPT.search(printed, printed.rfind(b"\n") + 1)
         if prompt or not piece:
             text = printed[: prompt.start()] if prompt else printed
-            return text.decode(errors="replace").replace("\r", ""), bool(prompt)
+            return STYLES.sub("", text.decode(errors="replace")), bool(prompt)
     last = printed[-400:].decode(errors="replace").strip()
     raise LabError(f"No prompt came within {longest_s:g} s of {after}: {last}")
