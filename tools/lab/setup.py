@@ -10,7 +10,7 @@ from tools.lab import network
 from tools.lab.machine import call
 from tools.lab.node import Node
 from tools.lab.site.install import install_site
-from tools.lab.trees import SUITES, get_tree
+from tools.lab.trees import OPERATOR, SUITES, get_tree
 
 SSH_CONFIG = "Host *\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null\n LogLevel ERROR\n"
 
@@ -54,7 +54,7 @@ def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], 
         (node.upper / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{setup.timezone}")
         node.install("/root/.ssh/id_ed25519", (work / "key").read_text(), 0o600)
         node.install("/root/.ssh/authorized_keys", public_key, 0o600)
-        node.install("/home/ops/.ssh/authorized_keys", public_key)
+        node.install(f"/home/{OPERATOR}/.ssh/authorized_keys", public_key)
         node.install("/root/.ssh/config", SSH_CONFIG, 0o600)
     authkey = os.urandom(128).hex()
     oldest = get_tree(setup.list_suites()[0])

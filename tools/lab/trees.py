@@ -11,6 +11,7 @@ from pathlib import Path
 from tools.lab.machine import FILES, HOME, LabError, call
 
 SUITES = tomllib.loads((FILES / "suites.toml").read_text())
+OPERATOR = "ops"
 # As a package, pacemaker-remote conflicts with pacemaker; so it is only unpacked.
 UNPACK_REMOTE = (
     'cd "$1"/tmp && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get download pacemaker-remote'
@@ -97,7 +98,7 @@ def adapt_to_lab(tree: Path) -> None:
     (tree / "usr/sbin/modprobe").unlink(missing_ok=True)
     (tree / "usr/sbin/modprobe").write_text("#!/bin/sh\n")  # the Filesystem agent insists on one
     (tree / "usr/sbin/modprobe").chmod(0o755)
-    call("chroot", tree, "useradd", "--create-home", "--gid", "users", "--shell", "/bin/bash", "ops")
+    call("chroot", tree, "useradd", "--create-home", "--gid", "users", "--shell", "/bin/bash", OPERATOR)
     (tree / "etc/sudoers.d/ops").write_text("Defaults !use_pty\nops ALL=(ALL) NOPASSWD: ALL\n")
     (tree / "etc/sudoers.d/ops").chmod(0o440)
 

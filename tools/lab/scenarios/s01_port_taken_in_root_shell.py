@@ -19,13 +19,15 @@ TRUTH = Truth(
 
 def run(cluster: Cluster) -> None:
     web_a, web_b = cluster.nodes
+    for node in cluster.nodes:  # the client needs a port on which Apache does not answer
+        node.write("/etc/nginx/conf.d/portal.conf", "server {\n    listen 8080;\n}\n")
     cluster.configure(
         services.address("portal-ip", 80),
         services.nginx("portal-nginx"),
         "group portal portal-ip portal-nginx",
         "location portal-home portal 50: web-a",
     )
-    cluster.watch("portal-nginx", 80, 80)
+    cluster.watch("portal-nginx", 80, 8080)
     sleep(30)
     cluster.type_as_root(
         web_b,
@@ -34,7 +36,7 @@ def run(cluster: Cluster) -> None:
         "systemctl enable --now apache2",
         "curl -sI http://localhost/packages.txt",
     )
-    sleep(90)
+    sleep(60)
     web_a.sudo("pcs node standby web-a")
     cluster.wait_until_idle(then_s=40)
-    cluster.collect("tar", also=["/etc/systemd/system", "/etc/cron.d", "/root/.bash_history"])
+    cluster.collect("tar", also=["/etc/systemd/system", "/etc/nginx", "/etc/cron.d", "/root/.bash_history"])

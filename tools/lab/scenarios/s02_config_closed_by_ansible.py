@@ -11,7 +11,7 @@ TRUTH = Truth(
     " at the next start. Decoys: the other files of that play, and the life of the site.",
     fix="Run `chown redis:redis /etc/redis/redis.conf` on both nodes, correct the playbook, and clean up the resource.",
     cause_texts=["can't open config file", "path=/etc/redis/redis.conf", "redis.conf': Permission denied"],
-    fix_texts=["chown redis", "chmod 640", "chmod 0640", "ls -l /etc/redis/redis.conf"],
+    fix_texts=["chown redis", "chmod 640", "chmod 0640", "access to /etc/redis/redis.conf"],
     deciding_lines=["path=/etc/redis/redis.conf", "can't open config file '/etc/redis/redis.conf': Permission denied"],
     false_texts=["syntax error", "was fenced", "Address already in use"],
 )

@@ -10,7 +10,7 @@ TRUTH = Truth(
     question="Several people worked on the nodes today, and syslog is full of errors. Is the cluster all right?",
     cause="Nothing of the cluster failed. Ansible changed haproxy.cfg and reloaded HAProxy, and root set a failure-timeout and"
     " rotated Apache's logs; the service ran throughout. The errors are those of a site job and of unrelated programs.",
-    false_texts=["was fenced", "was down", "failed to start"],
+    false_texts=["was fenced", "was down", "could not be started"],
 )
 RAISE_LIMIT = {"lineinfile": {"path": "/etc/haproxy/haproxy.cfg", "insertafter": "^global", "line": "\tmaxconn 400"}}
 CHECK = {"command": "haproxy -c -f /etc/haproxy/haproxy.cfg"}
