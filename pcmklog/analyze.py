@@ -18,6 +18,7 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
+    from pcmklog.query.evidence.select import EvidenceLists
     from pcmklog.query.examined import Examined
     from pcmklog.query.export import ExportSource
     from pcmklog.query.quick_open import SavedAnalysis
@@ -32,10 +33,12 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
-    "derive", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
+    "derive", "evidence", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
     "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
     "whois", "why",
 ]  # fmt: skip
+
+SUMMARY_WIDTH = 120
 
 
 def __getattr__(name: str) -> Any:
@@ -70,6 +73,31 @@ def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) 
     found = timelines.build_timeline(done.store, done.bundle.name, done.findings, wanted)
     clean = _redactor_for(done, options)
     return clean(found) if clean else found
+
+
+def evidence(
+    paths: Sequence[Path],
+    name: str | None = None,
+    wanted: Wanted | None = None,
+    *,
+    summary: bool = True,
+    **options: Unpack[Options],
+) -> EvidenceLists:
+    """List what changed, differs, is new and stands: for an incident or finding, a time range, or the most urgent."""
+    from pcmklog import pipeline
+    from pcmklog.query.evidence.select import choose_subject, write_evidence
+    from pcmklog.report.text.summary import render
+    from pcmklog.words import shown_in
+
+    done = _run_pipeline(paths, **options)
+    with closing(done.store), shown_in(done.store.zone):
+        choice = choose_subject(done, name, wanted)
+        choice = choice._replace(done=pipeline.explain(choice.done))
+        clean = _redactor_for(done, options)
+        found: EvidenceLists = clean(write_evidence(done, choice)) if clean else write_evidence(done, choice)
+        if summary:
+            found["summary"] = render(pipeline.assemble_report(choice.done, clean, stories=False), width=SUMMARY_WIDTH)
+        return found
 
 
 def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **options: Unpack[Options]) -> dict[str, Any]:

@@ -36,7 +36,7 @@ def narrow_to_window(
     told.sort(key=lambda one: not (one.is_open or window.has(one.began, None)))
     inside = {name for incident in told for name in incident.findings}
     inside |= {finding.id for finding in findings if window.has(finding.at, finding.until)}
-    known = _with_causes(inside, {finding.id: finding for finding in findings})
+    known = find_with_causes(inside, {finding.id: finding for finding in findings})
     window = Window(
         since,
         until,
@@ -47,7 +47,8 @@ def narrow_to_window(
     return [finding for finding in findings if finding.id in known], told, window
 
 
-def _with_causes(names: Iterable[str], by_id: Mapping[str, Finding]) -> set[str]:
+def find_with_causes(names: Iterable[str], by_id: Mapping[str, Finding]) -> set[str]:
+    """Return these ids of findings, and those of all that led to them."""
     found: set[str] = set()
     open_ = [*names]
     while open_:

@@ -17,7 +17,7 @@ from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.choose import Story, build_story
-from pcmklog.incidents.window import Window, narrow_to_window
+from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.model import Bundle, Finding
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
@@ -55,11 +55,23 @@ class Examined(NamedTuple):
 
     def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:
         """Return the timeline of an incident; without `application_lines`, only those that its report cites."""
-        part = next((one for one in self.parts if one.name == report.cluster), None)
-        own = {finding.id for finding in (part or self).findings}
+        store, findings = self.find_cluster(report.incident.root)
+        own = {finding.id for finding in findings}
         incidents = [one for one in self.incidents if one.root in own]
         is_private = None if application_lines else partial(is_of_application, self.store)
-        return build_story((part or self).store, report, incidents, is_private)
+        return build_story(store, report, incidents, is_private, findings)
+
+    def find_cluster(self, finding: str) -> tuple[Store, Sequence[Finding]]:
+        """Return the tables and the findings of the cluster that has the finding with this id."""
+        part = next((one for one in self.parts if any(own.id == finding for own in one.findings)), None)
+        return (part.store, part.localize_findings()) if part else (self.store, self.findings)
+
+    def keep_incident(self, incident: Incident) -> Examined:
+        """Leave out the other incidents, but for those of their findings that led to this one."""
+        others = {name for one in self.incidents if one is not incident for name in one.findings}
+        others -= find_with_causes(incident.findings, {finding.id: finding for finding in self.findings})
+        findings = [finding for finding in self.findings if finding.id not in others]
+        return _keep_findings(self, findings)._replace(incidents=[incident])
 
     def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
         """Move the findings that a baseline accepts to `accepted`."""

@@ -7,35 +7,34 @@ should find the deciding line in it.
 from __future__ import annotations
 
 import heapq
-from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from math import inf, log2
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from math import inf
+from types import MappingProxyType
 from typing import NamedTuple, get_args
 
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.story.context import Period, list_context
+from pcmklog.incidents.leads.collect import Leads, read_lead_lines
+from pcmklog.incidents.leads.focus import Span, focus_on_incident
+from pcmklog.incidents.leads.lead import Lead, NewLine
+from pcmklog.incidents.story.context import list_context
 from pcmklog.incidents.story.entry import LinkedKind, StoryEntry
 from pcmklog.incidents.story.links import list_links
-from pcmklog.incidents.story.new_lines import NewLine
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Evidence
+from pcmklog.model import Evidence, Finding, Line
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.host.activity import Activity
 from pcmklog.store import Store
 
 MAX_ENTRIES = 25
 LOOK_BACK_S, LOOK_AHEAD_S = 900.0, 3.0  # before the first fault, and after the recovery
-SAME_TIME_S = 1.0  # timestamps are cut to seconds, and a line may follow the failure that it explains
 SAME_LINE_S = 3.0  # within which another file has the same line
 NEAR_S = 15.0
 MIN_QUOTE = 12  # characters; a shorter one, such as "failed", stands in other lines too
-# Changes of weight.
-PER_DOUBLING = -5  # of the distance from the next fault, counted in NEAR_S
-AFTER_ALL_FAULTS, ON_ANOTHER_NODE, AGAIN = -20, -10, -8
-MIN_WEIGHT = 35
+AGAIN, MIN_WEIGHT = -8, 35  # the change of weight for each earlier entry of its sort, and the least that is shown
+MAX_LEADS, LEAST_SCORE = 5, 4.0  # of each list
 FAULTS = ("cause", "worse", "fault", "down")
 ORDER = ("good", "clue", "command", "trigger", "change", "job", "unit", "host", "line", *get_args(LinkedKind)[2:])
 """Of the kinds of entries that have the same time."""
@@ -44,13 +43,16 @@ ORDER = ("good", "clue", "command", "trigger", "change", "job", "unit", "host", 
 class Story(NamedTuple):
     """The entries in order of time, the line of each, and how many were `left_out`.
 
-    It `is_redundant` if it only repeats what is said of an excerpt anyway.
+    It `is_redundant` if it only repeats what is said of an excerpt anyway.  `leads` are the best of what changed,
+    differs and is new, at whatever time, and `lead_lines` their lines.
     """
 
     entries: tuple[StoryEntry, ...] = ()
     lines: tuple[Evidence | None, ...] = ()
     left_out: int = 0
     is_redundant: bool = True
+    leads: Mapping[str, Sequence[Lead]] = MappingProxyType({})
+    lead_lines: Mapping[int | Line, Evidence] = MappingProxyType({})
 
 
 def build_story(
@@ -58,17 +60,20 @@ def build_story(
     report: IncidentReport,
     incidents: Sequence[Incident],
     is_private: Callable[[Evidence], bool] | None = None,
+    findings: Sequence[Finding] = (),
 ) -> Story:
-    """Return the timeline of an incident; `incidents` are all of its cluster.
+    """Return the timeline of an incident; `incidents` and `findings` are all of its cluster.
 
     A line that `is_private` gets an entry only if the report cites it.
     """
     links = list_links(store, report)
     period = find_period(links, report.incident, incidents)
+    focus = focus_on_incident(store, report.incident, findings or report.findings, incidents)
+    leads = Leads(store, focus) if focus else None
     context: list[StoryEntry] = []
-    if period:
-        found = _drop_told(store, list_context(store, report, period), links, report)
-        context = [weigh_context(entry, period, report.incident.nodes) for entry in found]
+    if leads and period:
+        is_explained = any(claim.role == "cause" and claim.finding is None for claim in report.cause)
+        context = [*_drop_told(store, list_context(leads, period, is_explained=is_explained), links, report)]
 
     def read_line(entry: StoryEntry) -> Evidence | None:
         return None if entry.proof is None else report.read_line(entry.proof)
@@ -80,21 +85,33 @@ def build_story(
     chosen = choose_entries([*links, *context], may_be_shown)
     adds_nothing = all(entry.is_linked or entry.kind == "clue" for entry in chosen)
     is_redundant = adds_nothing and (len(chosen) < 3 or is_excerpt(store))
-    return Story((*chosen,), (*map(read_line, chosen),), len(links) + len(context) - len(chosen), is_redundant)
+    story = Story((*chosen,), (*map(read_line, chosen),), len(links) + len(context) - len(chosen), is_redundant)
+    return _add_leads(store, story, leads, is_private) if leads and not is_excerpt(store) else story
 
 
-def find_period(links: Sequence[StoryEntry], incident: Incident, incidents: Iterable[Incident]) -> Period | None:
+def _add_leads(store: Store, story: Story, leads: Leads, is_private: Callable[[Evidence], bool] | None) -> Story:
+    lists = {"changed": leads.changed, "differs": leads.differs, "new": leads.new}
+    best = {name: [lead for lead in found[:MAX_LEADS] if lead.score >= LEAST_SCORE] for name, found in lists.items()}
+    lines = read_lead_lines(store, [lead for found in best.values() for lead in found])
+    if is_private:
+        private = {proof for proof, line in lines.items() if is_private(line)}
+        best = {
+            name: [lead for lead in found if private.isdisjoint((lead.proof, *lead.lines))]
+            for name, found in best.items()
+        }
+    return story._replace(leads=best, lead_lines=lines)
+
+
+def find_period(links: Sequence[StoryEntry], incident: Incident, incidents: Iterable[Incident]) -> Span | None:
     """Return the time in which other things count: some minutes before the first fault, but after earlier incidents."""
     faults = sorted(entry.at for entry in links if entry.kind in FAULTS and entry.at is not None)
     faults = [at for at in faults if incident.began is None or at >= incident.began - LOOK_BACK_S]
     if not faults:
         return None
-    spans = [(one.began - NEAR_S, one.ended + LOOK_AHEAD_S) for one in incidents if one.began and one.ended]
-    troubled = [(began, ended) for began, ended in spans if faults[0] - 2 * LOOK_BACK_S < ended < faults[0] - NEAR_S]
-    since = max([faults[0] - LOOK_BACK_S, *(ended for _, ended in troubled)])
+    ends = (other.ended + LOOK_AHEAD_S for other in incidents if other.ended)
+    since = max([faults[0] - LOOK_BACK_S, *(ended for ended in ends if ended < faults[0] - NEAR_S)])
     until = max(incident.recovered or incident.ended or -inf, *(entry.at or -inf for entry in links)) + LOOK_AHEAD_S
-    good = max((entry.at for entry in links if entry.kind == "good" and entry.at), default=-inf)
-    return Period(since, until, faults, good, troubled, [at for span in spans for at in span])
+    return since, until
 
 
 def choose_entries(
@@ -118,16 +135,6 @@ def choose_entries(
 
 def _order(entry: StoryEntry) -> tuple[float, int]:
     return -inf if entry.at is None else round(entry.at, 3), ORDER.index(entry.kind)
-
-
-def weigh_context(entry: StoryEntry, period: Period, nodes: Sequence[str]) -> StoryEntry:
-    """Lower the weight of an entry by its distance from the next fault, and if its node has no part in the incident."""
-    at, faults = entry.at or 0.0, period.faults
-    following = bisect_left(faults, at - SAME_TIME_S)
-    distance = abs(faults[min(following, len(faults) - 1)] - at)
-    weight = entry.weight + PER_DOUBLING * log2(1 + distance / NEAR_S) + AFTER_ALL_FAULTS * (following == len(faults))
-    is_elsewhere = entry.node is not None and entry.node not in nodes and entry.kind not in ("command", "change")
-    return entry._replace(weight=weight + ON_ANOTHER_NODE * is_elsewhere)
 
 
 def _drop_told(

@@ -9,10 +9,11 @@ from pcmklog import packaged
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims import AnyClaim
-    from pcmklog.incidents.story.new_lines import NewLine
+    from pcmklog.incidents.leads.lead import LastLine, NewLine, StoppedLine, UnitsChanged
     from pcmklog.model import Finding, Line
     from pcmklog.state.config.changes import Change
     from pcmklog.state.host.activity import Activity
+    from pcmklog.state.host.changes import HostChange
     from pcmklog.state.host.job_run import JobRun
 
 LinkedKind = Literal["good", "trigger", "cause", "worse", "fault", "consequence", "down", "booted", "up"]
@@ -53,13 +54,6 @@ class Consequences(NamedTuple):
     findings: tuple[Finding, ...]
 
 
-class UnitsChanged(NamedTuple):
-    """Units of systemd with which the same happened within seconds; `stopping` if the end of the stop is not logged."""
-
-    names: tuple[str, ...]
-    action: str  # stopped, stopping, failed or reloading
-
-
 class StoryEntry(NamedTuple):
     """One thing that happened; `at` is None for a cause without a time, such as a setting.
 
@@ -71,8 +65,9 @@ class StoryEntry(NamedTuple):
     node: str | None
     kind: Kind
     subject: (
-        AnyClaim | LastStart | WentDown | CameBack | Consequences | Activity | Change | JobRun | UnitsChanged | NewLine
-    )
+        AnyClaim | LastStart | WentDown | CameBack | Consequences
+        | Activity | Change | HostChange | JobRun | UnitsChanged | NewLine | StoppedLine | LastLine
+    )  # fmt: skip
     proof: int | Line | None
     weight: float
     sort: str = ""

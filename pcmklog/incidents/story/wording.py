@@ -9,34 +9,26 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.diagnosis.subjects import is_operation
 from pcmklog.incidents.downtime import MOMENT_S
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.incidents.sentences import capitalize_clause, describe_claim
-from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, StoryEntry, UnitsChanged, WentDown
+from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, StoryEntry, WentDown
 from pcmklog.incidents.story.links import cite_finding
-from pcmklog.incidents.story.new_lines import NewLine
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.config.changes import Change
-from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.job_run import JobRun
 from pcmklog.store import Row
-from pcmklog.words import clock, duration, full_stop, join_first, list_first, times
+from pcmklog.words import clock, full_stop, list_first, times
 
-MAX_NAMES, MAX_SERVICES, MAX_EDITS, MAX_UNITS = 6, 3, 3, 12
-UNIT_ACTIONS = {
-    "stopped": "systemd stopped {}",
-    "stopping": "systemd began to stop {}",
-    "reloading": "systemd reloaded {}",
-    "failed": "{} failed",
-}
+MAX_NAMES, MAX_SERVICES = 6, 3
 
 
-def describe_entry(entry: StoryEntry) -> str:  # noqa: C901, PLR0911 - one case for each kind
+def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for each kind
     """Return what an entry says; its time, node and source stand beside it."""
     match subject := entry.subject:
         case LastStart():
@@ -47,23 +39,14 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: C901, PLR0911 - one case 
             return _describe_end(subject)
         case Consequences():
             return _describe_consequences(subject.findings)
-        case Activity():
-            return subject.text
-        case Change():
-            who = f"{subject.user} changed the configuration" if subject.user else "The configuration was changed"
-            return f"{who}: {join_first(subject.edits, MAX_EDITS, '; ')}"
-        case JobRun():
-            return _describe_job(subject)
-        case UnitsChanged():
-            return UNIT_ACTIONS[subject.action].format(list_first(subject.names, MAX_UNITS))
-        case NewLine():
-            return _describe_line(subject)
         case Found(omits_quote=True) if subject.finding.lead:
             return subject.finding.lead
         case KnownProblem(role="candidate"):
             return f"Not proven, but a known problem fits: {describe_claim(subject)}"
-        case _:
+        case Claim():
             return capitalize_clause(describe_claim(subject))
+        case _:
+            return describe_subject(subject)
 
 
 def _describe_begin(down: WentDown) -> str:
@@ -95,19 +78,6 @@ def _describe_alike(findings: list[Finding]) -> str:
     nodes = [*dict.fromkeys(one.node for one in others if one.node and one.node != first.node)]
     where = f", also on {list_first(nodes, MAX_NAMES)}" if nodes else ""
     return f"{first.title.rstrip('.')} ({times(len(findings))}{where})" if others else first.title
-
-
-def _describe_job(run: JobRun) -> str:
-    starter = "systemd" if run.kind in ("timer", "oneshot") else run.kind
-    if run.ended is None or not run.is_end_certain:
-        return f"{starter} started: {run.name}"
-    seconds = run.ended - run.began
-    return f"{starter} ran a job of {duration(seconds) if seconds >= 1 else 'under 1 s'}: {run.name}"
-
-
-def _describe_line(new: NewLine) -> str:
-    text = f"{new.line.program}{': ' * bool(new.line.program)}{new.line.message}"
-    return f"{text} (at the last good startup: {', '.join(new.old_addresses)})" if new.old_addresses else text
 
 
 def summarize_harm(report: IncidentReport, *repeats: IncidentReport) -> str:

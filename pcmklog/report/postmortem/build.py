@@ -22,7 +22,7 @@ from pcmklog.report.postmortem.scope import (
     list_checked,
     list_limitations,
 )
-from pcmklog.report.postmortem.timeline import add_timeline
+from pcmklog.report.postmortem.timeline import add_leads, add_timeline
 from pcmklog.report.postmortem.types import LABELS, Entry, Incident, LineEntry, Note, Postmortem, Waterfall, make_entry
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import day, full_stop, listing
@@ -109,7 +109,10 @@ def _write_incidents(
         said.update(select_known_states(new.state)[:MAX_STATES], new.actions, new.prevention)
         incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
         if build_story:
-            add_timeline(incident, build_story(whole))
+            story = build_story(whole)
+            with whole.bind_day():
+                add_leads(incident, story)
+            add_timeline(incident, story)
         incident["picture"] = painter.draw(row, incident) if painter else None
         yield incident
 

@@ -76,6 +76,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "waterfall": None,
         "timeline": [],
         "timeline_left_out": 0,
+        "leads": {},
     }
 
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pcmklog.incidents.story.choose import Story
 from pcmklog.incidents.story.wording import describe_entry
 from pcmklog.report import facts
+from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.types import Entry, Incident, TimelineEntry
 from pcmklog.words import NOBODY, format_iso
 
@@ -35,6 +36,11 @@ def add_timeline(incident: Incident, story: Story) -> None:
     incident["timeline"], incident["timeline_left_out"] = write_timeline(story), story.left_out
     for statement in list_marked(incident):
         statement["mark"] = _find_number(statement, incident["timeline"])
+
+
+def add_leads(incident: Incident, story: Story) -> None:
+    """Put the best of what changed, differs and is new into the post-mortem of an incident."""
+    incident["leads"] = {name: write_lead_rows(leads, story.lead_lines) for name, leads in story.leads.items() if leads}
 
 
 def list_marked(incident: Incident) -> list[Entry]:

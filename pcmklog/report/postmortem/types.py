@@ -66,6 +66,22 @@ class TimelineEntry(TypedDict):
     findings: list[str]
 
 
+class LeadRow(TypedDict):
+    """An entry of the lists of what changed, differs, is new or stands; `lines` are quoted below it."""
+
+    at: str | None
+    node: str | None
+    kind: str
+    text: str
+    remarks: str
+    source: str | None  # file:line
+    lines: list[dict[str, Any]]
+    count: int  # of like occurrences on its node
+    routine: bool
+    relations: list[dict[str, str]]  # the `kind` and the `name` of what ties it to the failure
+    score: float
+
+
 class Bar(TypedDict):
     """A time range in which a node or service had one state."""
 
@@ -163,6 +179,7 @@ class Incident(TypedDict):
     waterfall: Waterfall | None
     timeline: list[TimelineEntry]  # views show it in place of `related`, unless it is empty
     timeline_left_out: int
+    leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing
 
 
 class OverviewRow(TypedDict):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
@@ -70,6 +70,17 @@ def read_etc_files(store: Store, node: str | None, is_wanted: Callable[[str], bo
         path for path in files if is_wanted(path) and not (SECRET_PATH.search(path) or MAY_BE_SECRET.search(path))
     ]
     return {path: [*read_file_lines(store, files[path]).values()] for path in wanted[:MAX_FILES]}
+
+
+def count_differing_files(store: Store) -> int:
+    """Return how many files differ in their bytes; only `MAX_FILES` of them are compared."""
+    return len(_list_differing_files(store))
+
+
+def is_compared_by_lines(path: str, copies: Iterable[Row]) -> bool:
+    """Return whether the copies of a file are small texts under /etc that are not named like a secret."""
+    is_small = all(row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES for row in copies)
+    return is_small and path.startswith("/etc/") and not (SECRET_PATH.search(path) or MAY_BE_SECRET.search(path))
 
 
 @once

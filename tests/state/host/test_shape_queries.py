@@ -10,7 +10,7 @@ from pcmklog import analyze
 from pcmklog.ingest.time.dates import Given
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.logs.routine import find_routine
-from pcmklog.state.host.logs.shapes import find_rare_lines, read_histories
+from pcmklog.state.host.logs.shapes import read_histories, summarize_shapes
 from pcmklog.store import Store
 from tests.support.logs import bundle, loaded
 from tests.support.surroundings import NODES
@@ -69,11 +69,12 @@ def test_a_line_counts_once_on_the_clusters_clock(store, program):
     assert [read_histories(store, [line], before)[0].lines for before in times] == [0, 1, 240, 241]
 
 
-def test_rare_lines_come_with_their_places_and_the_counts_of_the_peers(store):
-    (rare,) = find_rare_lines(store, None, FAULT - DAY_S, FAULT)
-    assert (rare.ts, rare.node, rare.program, rare.earlier, rare.on_peers) == (FAULT - 30, "castor", "backup", 0, 1)
-    assert "lost tape" in store.evidence(rare.proof)[0].text
-    assert find_rare_lines(store, "pollux", FAULT - DAY_S, FAULT) == []
+def test_a_shape_has_its_history_on_each_node_and_the_place_of_its_first_line(store):
+    histories = summarize_shapes(store, FAULT - DAY_S, FAULT)
+    (rare,) = (history for history in histories if not history.earlier)
+    assert (rare.first_ts, rare.node, rare.program, rare.lines) == (FAULT - 30, "castor", "backup", 1)
+    assert "lost tape" in store.evidence(rare.first_line)[0].text
+    assert [(other.node, other.earlier) for other in histories if other.shape == rare.shape][0] == ("pollux", 1)
 
 
 def test_the_limit_of_a_range_applies_before_its_pattern(store):
@@ -103,4 +104,4 @@ def test_a_saved_database_answers_without_secrets_and_names(folder, run, tmp_pat
 
 def test_a_bundle_without_such_lines_has_none(tmp_path):
     store = loaded(tmp_path, {path: text.partition("\n")[0] for path, text in NODES.items()})
-    assert find_rare_lines(store, None, -inf, inf) == []
+    assert summarize_shapes(store, -inf, inf) == []

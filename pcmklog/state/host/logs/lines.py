@@ -6,12 +6,15 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter
 
+from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
+from pcmklog.model import Line
+from pcmklog.parsers import tidy
 from pcmklog.state.host.logs.records import LogLine
-from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import read_system_logs, sift_system_logs
 from pcmklog.store import Store, once
 
-__all__ = ["LogLine", "add_earlier_lines", "read_lines"]
+__all__ = ["LogLine", "add_earlier_lines", "read_line_at", "read_lines"]
 
 MAX_LINES = 10_000
 """Of a file with more lines in the time range, the last ones are returned."""
@@ -65,6 +68,27 @@ def add_earlier_lines(
         if log.lines > MAX_LINES and (node is None or log.source.node in (node, None)) and is_wanted(log.source.path):
             earlier += log.sift(store, since, until, MAX_LINES)
     return _merge({(line.proof, line.message): line for line in (*earlier, *lines)}.values()) if earlier else lines
+
+
+def read_line_at(store: Store, proof: Line, ts: float, node: str | None) -> LogLine | None:
+    """Return the line of a log at a place, whose time and node are known; None if it has no header."""
+    text = next(iter(store.raw_lines(proof.source, proof.line, proof.line)), "")
+    if log := _map_service_logs(store).get(proof.source):
+        record = stamped[1] if (stamped := log.split(text)) else None
+    else:
+        raw = text.encode(errors="replace")
+        record = split_known_header(raw) or split_known_header(tidy(raw + b"\n")[:-1]) or split_cut_header(raw)
+    return LogLine(ts, node, _map_paths(store)[proof.source], proof, *record) if record else None
+
+
+@once
+def _map_service_logs(store: Store) -> dict[int, ServiceLog]:
+    return {log.source.id: log for log in find_service_logs(store)}
+
+
+@once
+def _map_paths(store: Store) -> dict[int, str]:
+    return {row.id: row.path for row in store.table("source")}
 
 
 @once

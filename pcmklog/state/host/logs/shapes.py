@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
+from math import inf
 from typing import NamedTuple
 
-from pcmklog.ingest.shapes.counter import RARE_LINES
 from pcmklog.ingest.shapes.variables import identify_shape
 from pcmklog.model import Line
 from pcmklog.state.host.logs.records import LogLine
@@ -17,16 +17,14 @@ select node, program, shape, sum(count_earlier(lines, first_ts, last_ts, $1)) as
   list(distinct floor(first_ts / 86400)::integer) as days
 from shape_count where first_ts < $1 and shape in (from unnest($2::bigint[])) group by all
 """
-RARE = """
-with counted as (
-  select *, sum(count_earlier(lines, first_ts, last_ts, $1)) over (partition by node, program, shape) as earlier,
-    sum(count_earlier(lines, first_ts, last_ts, $1)) over (partition by program, shape) as everywhere
-  from shape_count where first_ts <= $2 and shape <> 0
-)
-select first_ts, node, program, level, source, line, earlier, everywhere - earlier as on_peers
-from counted where first_ts >= $1 and earlier <= $3 and coalesce(node = $4, true)
-qualify row_number() over (partition by node, program, shape order by first_ts, source, line) = 1
-order by first_ts, source, line
+SUMMARY = """
+select node, program, shape, max(level) as level, sum(count_earlier(lines, first_ts, last_ts, $2))::bigint as lines,
+  sum(count_earlier(lines, first_ts, last_ts, $1))::bigint as earlier,
+  count(distinct floor(first_ts / 86400))
+    filter (first_ts < $1 and not list_contains($3::integer[], floor(first_ts / 86400)::integer)) as quiet_days,
+  sum(lines)::bigint as total, min(first_ts) as first_ts, max(last_ts) as last_ts,
+  min((first_ts, source, line)) as first_place, max((first_ts, source, line)) as last_place
+from shape_count where shape <> 0 group by all order by first_place, node, program, shape
 """
 # The hash is not shown: a weak password could be found by trying.
 NUMBERED = """
@@ -48,16 +46,30 @@ class History(NamedTuple):
     days: frozenset[int] = frozenset()
 
 
-class RareLine(NamedTuple):
-    """The first line of a shape in a time range, and how often its node and the others logged it before the range."""
+class ShapeHistory(NamedTuple):
+    """How often a program logged a shape on a node, seen from a time range.
 
-    ts: float
+    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin, on so many
+    `quiet_days`.  `late_line` is the last one that has a place of its own.
+    """
+
     node: str | None
     program: str
+    shape: Hashable
     level: str
-    proof: Line
+    lines: int
     earlier: int
-    on_peers: int
+    quiet_days: int
+    total: int
+    first_ts: float
+    last_ts: float
+    first_line: Line
+    late_line: Line
+
+    @property
+    def interval(self) -> float:
+        """The average seconds between two lines."""
+        return (self.last_ts - self.first_ts) / (self.total - 1) if self.total > 1 else inf
 
 
 def read_histories(store: Store, lines: Sequence[LogLine], before: float) -> list[History]:
@@ -71,18 +83,11 @@ def read_histories(store: Store, lines: Sequence[LogLine], before: float) -> lis
     return [found.get((line.node, line.program, shape), History()) for line, shape in zip(lines, shapes, strict=True)]
 
 
-def find_rare_lines(
-    store: Store, node: str | None, since: float, until: float, most: int = RARE_LINES
-) -> list[RareLine]:
-    """Return the lines of a node, or of all, whose shape it logged at `most` times before a time range.
-
-    A shape that began shortly before the range and goes on in it may be missing: only its first line has a place.
-    """
+def summarize_shapes(store: Store, since: float, until: float, troubled_days: Sequence[int] = ()) -> list[ShapeHistory]:
+    """Return the history of each shape on each node, in the order of their first lines; days count from 1970."""
     make_shape_table(store)
-    return [
-        RareLine(row.first_ts, row.node, row.program, row.level, Line(row.source, row.line), row.earlier, row.on_peers)
-        for row in store.rows(RARE, since, until, most, node)
-    ]
+    rows = store.rows(SUMMARY, since, until, [*troubled_days])
+    return [ShapeHistory(*row[:-2], Line(*row.first_place[1:]), Line(*row.last_place[1:])) for row in rows]
 
 
 def list_shape_rows(store: Store) -> Iterator[tuple[Row, str]]:

@@ -1,0 +1,65 @@
+"""`pcmklog evidence`: what changed, differs, is new and stands."""
+
+from __future__ import annotations
+
+import shlex
+from enum import StrEnum
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
+from pcmklog.cli.options import NamedArgument, TimeRangeOptions, ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.cli.words import parse_arguments
+from pcmklog.model import PcmklogError
+
+
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog evidence`."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
+@app.command()
+@expand_option_groups
+def evidence(  # noqa: PLR0913 - one parameter an option
+    bundles: NamedArgument,
+    *,
+    window: TimeRangeOptions,
+    size: Annotated[
+        int | None, typer.Option(metavar="BYTES", help="Most bytes of the text (16000).", show_default=False)
+    ] = None,
+    no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    reading: ReadOptions,
+) -> int:
+    """List what changed, differs, is new and stands.
+
+    pcmklog evidence BUNDLE is about the most urgent incident; add f1 or i2 for another one, or --around TIME where
+    the cluster noticed nothing.  Each entry has its file and line.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    """
+    with report_errors(debug=reading.debug):
+        from pcmklog import analyze
+        from pcmklog.query.evidence import text
+        from pcmklog.report import json_view
+
+        bundles, window, names = parse_arguments(bundles, window)
+        if len(names) > 1:
+            raise PcmklogError("Name one finding or incident, such as f1 or i1.")
+        if size is not None and size < text.SMALLEST:
+            raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
+        with prepare_analysis(reading, bundles) as options:
+            name, wanted = next(iter(names), None), build_time_selection(window)
+            found = analyze.evidence(bundles, name, wanted, summary=not no_summary, **options)
+        named = "BUNDLE" if reading.redact or len(bundles) > 1 else shlex.quote(str(bundles[0]))
+        if fmt is OutputFormat.JSON:
+            content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
+        else:
+            content = text.render_evidence(found, size or text.SIZE, named)
+        with use_pager():
+            write_stdout(content)
+        return FINE

@@ -1,0 +1,78 @@
+"""Compare the last boot or startup of a node with the one before it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pcmklog.incidents.leads.candidates import MAX_LINES, MAX_NODES, shape_of
+from pcmklog.incidents.leads.focus import Focus
+from pcmklog.incidents.leads.lead import BootDiffers, Lead, NewLine
+from pcmklog.incidents.leads.relations import ADDRESS, Relations, rate_relations
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import is_kind
+from pcmklog.store import Row, Store
+
+OTHER_ADDRESS, OTHER_UNITS = 6.0, 2.0  # points
+STARTUP_S = 5.0  # after the begin of a node's startup, in which its daemons log their settings
+ADDRESS_PART = compile_lazily(rb"\.\d{1,3}\.\d{1,3}\.\d")
+
+
+def list_boot_differences(store: Store, focus: Focus, relations: Relations) -> Iterator[Lead]:
+    """Yield the lines of a startup with other addresses than in the last good one, and the units that a boot changed."""
+    for pair in [*_pair_startups(store, focus)][:MAX_NODES]:
+        for new in compare_addresses(*(_read_startup(store, startup) for startup in pair)):
+            found = relations.find(f"{new.line.program} {new.line.message}")
+            yield Lead(
+                new, OTHER_ADDRESS + rate_relations(found), new.line.ts, new.line.node, new.line.proof, (), found
+            )
+    for node in sorted(focus.nodes)[:MAX_NODES]:
+        boots = [boot for boot in list_boot_spans(store, node) if boot.is_exact and boot.began <= focus.last_symptom]
+        if len(boots) > 1:
+            before, last = (_map_started(store, node, boot) for boot in boots[-2:])
+            added, missing = sorted(last.keys() - before.keys()), sorted(before.keys() - last.keys())
+            if changes := [*map(last.__getitem__, added), *map(before.__getitem__, missing)]:
+                best = max(changes, key=lambda change: rate_relations(relations.find(change.name)))
+                found, subject = relations.find(best.name), BootDiffers(tuple(added), tuple(missing))
+                yield Lead(subject, OTHER_UNITS + rate_relations(found), boots[-1].began, node, best.proof, (), found)
+
+
+def _map_started(store: Store, node: str, boot: BootSpan) -> dict[str, UnitChange]:
+    changes = read_unit_changes(store, node, boot.began, boot.ended, with_mounts=True)
+    started = (change for change in changes if change.action in ("started", "finished") and not change.is_base_system)
+    return {change.name: change for change in started if not change.name.startswith(("session-", "user", "Session "))}
+
+
+def compare_addresses(lines: Iterable[LogLine], earlier: Iterable[LogLine]) -> Iterator[NewLine]:
+    """Yield the lines with other addresses than the same message had earlier, where it always had the same ones."""
+    old: dict[int, set[tuple[str, ...]]] = {}
+    for line in earlier:
+        if addresses := tuple(ADDRESS.findall(line.message)):
+            old.setdefault(shape_of(line.message), set()).add(addresses)
+    for line in lines:
+        if addresses := tuple(ADDRESS.findall(line.message)):
+            known = old.pop(shape_of(line.message), set())
+            if len(known) == 1 and addresses not in known and not is_kind(line.program, "bystanders"):
+                yield NewLine(line, old_addresses=known.pop())
+
+
+def _pair_startups(store: Store, focus: Focus) -> Iterator[tuple[Row, Row]]:
+    """Yield the first startup of each node around a moment, with its last complete one before them."""
+    startups = [row for row in store.table("sequence") if row.kind == "startup" and row.began is not None]
+    latest: dict[str, Row] = {}
+    seen: set[str] = set()
+    for row in sorted(startups, key=lambda row: row.began):
+        is_near = any(since <= row.began <= until for since, until in focus.windows)
+        if is_near and row.node in latest and row.node not in seen:
+            seen.add(row.node)
+            yield row, latest[row.node]
+        elif row.outcome == "complete":
+            latest[row.node] = row
+
+
+def _read_startup(store: Store, startup: Row) -> list[LogLine]:
+    """Return the first lines of a startup that may have an address, with those of Corosync's own log."""
+    span = startup.began, startup.began + STARTUP_S
+    return read_lines(store, startup.node, *span, limit=MAX_LINES, skipped_formats=("pacemaker",), having=ADDRESS_PART)

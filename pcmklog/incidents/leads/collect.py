@@ -1,0 +1,68 @@
+"""Make the four lists for a focus."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pcmklog.incidents.leads.boots import list_boot_differences
+from pcmklog.incidents.leads.candidates import Candidates
+from pcmklog.incidents.leads.changed import list_changed
+from pcmklog.incidents.leads.differs import list_differs, list_file_limits
+from pcmklog.incidents.leads.focus import Focus
+from pcmklog.incidents.leads.lead import Lead, Limit
+from pcmklog.incidents.leads.new import list_errors, list_new
+from pcmklog.incidents.leads.relations import Relations
+from pcmklog.model import Evidence, Finding, Line
+from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.claims.observed import EndState
+
+FOR_REPORT, FOR_EVIDENCE = 1, 512
+"""So many blocks of large logs are read for rare lines from before the harm: for each incident, and for a single one."""
+
+
+class Leads:
+    """The lists of a focus, each with the best lead first.  `new` is made at once, for its errors tie the others."""
+
+    def __init__(self, store: Store, focus: Focus, blocks: int = FOR_REPORT) -> None:
+        self._store, self.focus = store, focus
+        self._relations = Relations(store, focus)
+        self._candidates = Candidates(store, focus, self._relations, blocks)
+        self.new = list_new(store, focus, self._relations, self._candidates)
+        self.errors = [*dict.fromkeys((*list_errors(self.new), *filter(None, (one.quote for one in focus.findings))))]
+        self._relations.add_errors(self.errors)
+
+    @cached_property
+    def changed(self) -> list[Lead]:
+        """What was done."""
+        return list_changed(self._store, self.focus, self._relations, self._candidates)
+
+    @cached_property
+    def differs(self) -> list[Lead]:
+        """What is not as on the peers, or as at the last good boot."""
+        return list_differs(self._store, self.focus, self._relations, self.boot_differences)
+
+    @cached_property
+    def boot_differences(self) -> list[Lead]:
+        """The part of `differs` that has times."""
+        return [*list_boot_differences(self._store, self.focus, self._relations)]
+
+    def list_stands(self, findings: Sequence[Finding], states: Iterable[EndState] = ()) -> list[Lead]:
+        """Return how things stood; `findings` are those outside of the incident."""
+        from pcmklog.incidents.leads.stands import list_stands  # noqa: PLC0415 - a report has parts of its own for it
+
+        return list_stands(self._store, self.focus, self._relations, (self.errors, self.changed), (findings, states))
+
+    @property
+    def limits(self) -> list[Limit]:
+        """The limits that were reached."""
+        return [*self._candidates.limits, *list_file_limits(self._store)]
+
+
+def read_lead_lines(store: Store, leads: Iterable[Lead]) -> dict[int | Line, Evidence]:
+    """Return the lines that the leads cite, by their proofs."""
+    proofs = [*{proof: None for lead in leads for proof in (lead.proof, *lead.lines) if proof is not None}]
+    return {proof: found[0] for proof, found in zip(proofs, store.evidences(proofs, most=1), strict=True) if found}

@@ -1,0 +1,165 @@
+"""The list "new": rare lines of any program, regular lines that stopped, and the last lines of a lost node."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from math import inf
+
+from pcmklog.incidents.diagnosis.ranking import ERROR_LEVELS, reports_trouble
+from pcmklog.incidents.diagnosis.reasons import classify_reason
+from pcmklog.incidents.diagnosis.ties import AGENT, is_of_cluster, load_vocabulary
+from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
+from pcmklog.incidents.leads.busy_times import find_occasion
+from pcmklog.incidents.leads.focus import Focus
+from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_table, rank_leads
+from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import is_kind
+from pcmklog.state.host.packages import HISTORY
+from pcmklog.state.resources.agent_output import is_noise
+from pcmklog.store import Store
+
+# Points, and what is left of them.
+BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0, 1.0, -1.5, 2.0, 5.0
+NEW_AT_STARTUP = 2.0
+OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
+LEAST = 2.5
+SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
+MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
+MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
+MIN_REGULAR, MISSED_INTERVALS, STOPPED_WITHIN_S = 10, 5, 3600.0
+LAST_LINES, LAST_WITHIN_S = 3, 900.0
+
+
+def list_new(store: Store, focus: Focus, relations: Relations, candidates: Candidates) -> list[Lead]:
+    """Return the list, the best first."""
+    rated = (_rate(store, focus, relations, found) for found in candidates.list_all() if _may_be_new(found))
+    leads = _join_bursts(_keep_best_of_shapes(lead for lead in rated if lead.score >= LEAST))
+    return rank_leads(
+        [*leads, *_list_stopped(store, focus, relations, candidates), *_list_last_lines(store, focus)], LEAST
+    )
+
+
+def list_errors(leads: Sequence[Lead]) -> list[str]:
+    """Return the messages of the best lines that report trouble."""
+    lines = (lead.subject for lead in leads if lead.score >= LEAST_OF_ERROR and isinstance(lead.subject, NewLine))
+    return [new.line.message for new in lines if new.is_trouble][:MAX_ERRORS]
+
+
+def _may_be_new(candidate: Candidate) -> bool:
+    """Return whether a line is no routine, and not of those that the list "changed" tells."""
+    line = candidate.line
+    if not candidate.rarity.value or not line.message or is_noise(line.message) or HISTORY.search(line.file):
+        return False
+    if re.fullmatch(load_lead_table()["logs_changes"], line.program):
+        return False
+    if is_of_cluster(line):
+        return not re.search("|".join(load_lead_table()["bookkeeping"]), line.message)
+    return not is_kind(line.program, "bystanders") or reports_trouble(line) or line.program.startswith("systemd")
+
+
+def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate) -> Lead:
+    line, rarity, continued = candidate
+    whole = line._replace(message=" ".join(part.message for part in (line, *continued)))
+    is_trouble = reports_trouble(whole) or (line.level == "warning" and is_of_cluster(line))
+    found = _find_relations(relations, whole)
+    occasion = find_occasion(store, line.node, line.ts)
+    is_failing = any(
+        moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments
+    )
+    points = BASE + NEAR * focus.rate_nearness(line.ts, line.node) + NEW_AT_STARTUP * (occasion == "later startup")
+    points += rate_relations(found) * (NAMED_BY_CLUSTER if is_of_cluster(line) else 1)
+    if is_trouble:
+        points += TROUBLE + REASON * (classify_reason(whole.message) is not None or line.level in ERROR_LEVELS)
+        points += ONLY_A_SUMMARY * bool(load_vocabulary("summary").search(line.message))
+    else:
+        points *= WITHOUT_TROUBLE * (OF_SYSTEMD if line.program.startswith("systemd") and not found else 1)
+    if occasion not in (None, "later startup") and not (is_failing and is_trouble):
+        points *= AT_START_OR_STOP
+    points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
+    return Lead(
+        NewLine(line, is_trouble), points, line.ts, line.node, line.proof, tuple(part.proof for part in continued), found,
+        line.program, rarity.count, rarity.first, rarity.peers, rarity.is_routine,
+    )  # fmt: skip
+
+
+def _find_relations(relations: Relations, line: LogLine) -> tuple[Relation, ...]:
+    """Return the relations of a line; that the cluster's daemons speak of their own topics says nothing."""
+    if is_of_cluster(line):
+        return tuple(relation for relation in relations.find(line.message) if relation.kind != "topic")
+    agent = AGENT.fullmatch(line.program)
+    return relations.find(f"{(agent['resource'] or agent['owner']) if agent else line.program} {line.message}")
+
+
+def _keep_best_of_shapes(leads: Iterable[Lead]) -> list[Lead]:
+    best: dict[int, Lead] = {}
+    for lead in sorted(leads, key=lambda lead: (-round(lead.score, 1), lead.at)):
+        best.setdefault(shape_of(_get_line(lead).message), lead)
+    return [*best.values()]
+
+
+def _join_bursts(leads: Sequence[Lead]) -> list[Lead]:
+    """Put the lesser lines of a program's burst below its best one, and drop what repeats a line in other words."""
+    joined: list[Lead] = []
+    by_second: dict[tuple[str | None, int], list[int]] = {}
+    for lead in leads:
+        line, second = _get_line(lead), int(lead.at or 0)
+        places = [place for at in range(second - 2, second + 3) for place in by_second.get((lead.node, at), ())]
+        if _is_repeated(line.message, [_get_line(joined[place]).message for place in places]):
+            continue
+        same = (place for place in sorted(places) if _is_same_burst(joined[place], line))
+        if (place := next(same, None)) is not None:
+            joined[place] = joined[place]._replace(lines=(*joined[place].lines, line.proof, *lead.lines))
+        else:
+            by_second.setdefault((lead.node, second), []).append(len(joined))
+            joined.append(lead)
+    return joined
+
+
+def _is_repeated(message: str, others: Collection[str]) -> bool:
+    return any(
+        min(len(message), len(other)) >= MIN_SHARED and (message in other or other in message) for other in others
+    )
+
+
+def _is_same_burst(lead: Lead, line: LogLine) -> bool:
+    first = _get_line(lead)
+    return (
+        first.program == line.program and abs(first.ts - line.ts) <= SAME_BURST_S and len(lead.lines) < MAX_COMPANIONS
+    )
+
+
+def _get_line(lead: Lead) -> LogLine:
+    assert isinstance(lead.subject, NewLine)
+    return lead.subject.line
+
+
+def _list_stopped(store: Store, focus: Focus, relations: Relations, candidates: Candidates) -> Iterator[Lead]:
+    """Yield the shapes that came regularly until shortly before the harm, unless all lines of their node ended."""
+    ends: dict[str | None, float] = {}
+    for history in candidates.histories.all:
+        ends[history.node] = max(history.last_ts, ends.get(history.node, -inf))
+    for history in candidates.histories.all:
+        last, pause = history.last_ts, MISSED_INTERVALS * history.interval
+        is_regular = history.total >= MIN_REGULAR and history.interval >= 1 and history.node is not None
+        is_near = focus.onset - max(STOPPED_WITHIN_S, pause) <= last <= focus.onset - history.interval
+        if not (is_regular and is_near and last + pause < ends[history.node]) or find_occasion(
+            store, history.node, last
+        ):
+            continue
+        if line := candidates.read_line(history.late_line, last, history.node):
+            found = _find_relations(relations, line)
+            points = STOPPED * focus.rate_nearness(last, history.node) + rate_relations(found)
+            lead = Lead(StoppedLine(line, history.interval), points, last, history.node, line.proof, (), found)
+            yield lead._replace(sort=line.program, count=history.total, first=history.first_ts)
+
+
+def _list_last_lines(store: Store, focus: Focus) -> Iterator[Lead]:
+    for absence in {absence.node: absence for absence in reversed(focus.absences)}.values():
+        ends = (absence.booted and absence.booted - 2, absence.fenced, absence.lost, absence.left)
+        until = next(filter(None, ends))
+        lines = read_lines(store, absence.node, absence.left - LAST_WITHIN_S, until, limit=LAST_LINES)
+        if own := [line for line in lines if line.node and not line.continues][-LAST_LINES:]:
+            last, before = own[-1], tuple(line.proof for line in own[:-1])
+            yield Lead(LastLine(last), LAST_LINE, last.ts, last.node, last.proof, before)

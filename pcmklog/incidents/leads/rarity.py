@@ -1,0 +1,93 @@
+"""Rate how rare the shape of a line is, from its history on its node and on the peers."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
+from pcmklog.incidents.leads.focus import Focus
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.state.host.logs.routine import MIN_DAYS
+from pcmklog.state.host.logs.shapes import ShapeHistory
+from pcmklog.store import Store
+
+# What is left of a line's points.
+SEEN_BEFORE, SEEN_ON_OTHER_DAYS, ON_PEERS, STEADY, WHEN_ALL_WAS_WELL = 0.8, 0.4, 0.85, 0.25, 0.3
+STEADY_LINES, STEADY_S = 3, 45.0  # at least so many in at least so long a time
+LATE_INTERVALS = 5  # after the begin of its log, from which on a shape has a begin of its own
+
+
+class Rarity(NamedTuple):
+    """`value` is 1 for a line that was never logged before, and 0 for routine.
+
+    It came `count` times since `first` on its node, on average every `interval` seconds, and also on the `peers`.
+    """
+
+    value: float = 1.0
+    count: int = 1
+    first: float | None = None
+    interval: float = inf
+    peers: tuple[str, ...] = ()
+
+    @property
+    def is_routine(self) -> bool:
+        """Whether it recurs without harm."""
+        return self.value <= STEADY
+
+
+class Histories:
+    """The histories of shapes by their program and shape, which a `key` of the caller stands for."""
+
+    def __init__(self, store: Store, focus: Focus, histories: Iterable[ShapeHistory]) -> None:
+        self._store, self._focus = store, focus
+        self._by_shape: dict[tuple[str, Hashable], list[ShapeHistory]] = defaultdict(list)
+        self._log_begins: dict[tuple[str | None, str], float] = {}
+        begins = {row.id: row.first_ts for row in store.table("source") if row.first_ts is not None}
+        self.all = [*histories]
+        for history in self.all:
+            self._by_shape[history.program, history.shape].append(history)
+            key, begin = (history.node, history.program), begins.get(history.first_line.source, history.first_ts)
+            self._log_begins[key] = min(begin, self._log_begins.get(key, inf))
+
+    def rate(self, node: str | None, program: str, shape: Hashable) -> Rarity:
+        """Return the rarity of a shape on a node.  Somebody chose the lines of an excerpt, so none is usual there."""
+        alike = [found for found in self._by_shape.get((program, shape), ()) if found.first_ts <= self._focus.until]
+        own = next((history for history in alike if history.node == node), None)
+        peers = tuple(sorted({history.node for history in alike if history.node} - {node}))
+        value = 1.0 if is_excerpt(self._store) else self._rate_alike(alike) * (ON_PEERS if peers else 1)
+        return (
+            Rarity(value, max(own.lines, 1), own.first_ts, own.interval, peers) if own else Rarity(value, peers=peers)
+        )
+
+    def _rate_alike(self, alike: Sequence[ShapeHistory]) -> float:
+        earlier = [history for history in alike if history.earlier]
+        days = max((history.quiet_days for history in earlier), default=0)
+        if any(history.quiet_days >= MIN_DAYS and not self._begins_late(history) for history in earlier):
+            return 0.0
+        if any(map(self._is_steady, alike)):
+            return STEADY
+        before = (history for history in alike if history.first_ts < self._focus.moments[0].began)
+        is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_S for history in alike)
+        occasions = {find_occasion(self._store, history.node, history.first_ts) for history in before}
+        if is_repeated and occasions - {None, "later startup"}:
+            return WHEN_ALL_WAS_WELL
+        return SEEN_ON_OTHER_DAYS if days > 1 else SEEN_BEFORE if earlier else 1.0
+
+    def _is_steady(self, history: ShapeHistory) -> bool:
+        """Return whether a shape has come again and again since its log began."""
+        is_lasting = history.lines >= STEADY_LINES and self._focus.onset - history.first_ts >= STEADY_S
+        is_unbroken = STEADY_S <= history.last_ts - history.first_ts < (history.quiet_days + 1) * DAY_S
+        return is_lasting and is_unbroken and not self._begins_late(history)
+
+    def _begins_late(self, history: ShapeHistory) -> bool:
+        waited = history.first_ts - self._log_begins[history.node, history.program]
+        return waited > max(LATE_INTERVALS * history.interval, DAY_S * (history.quiet_days >= MIN_DAYS) * MIN_DAYS)
+
+
+def list_troubled_days(focus: Focus) -> list[int]:
+    """Return the days since 1970 that are not quiet: those of other incidents."""
+    return sorted({int(at // DAY_S) for span in focus.troubled for at in span})

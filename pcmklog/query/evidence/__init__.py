@@ -1,0 +1,1 @@
+"""What changed, differs, is new and stands, for an incident or a span of time: `pcmklog evidence`."""

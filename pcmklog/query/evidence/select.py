@@ -1,0 +1,133 @@
+"""Choose what `pcmklog evidence` is about, and write its four lists."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from difflib import get_close_matches
+from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
+
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.leads.collect import FOR_EVIDENCE, Leads, read_lead_lines
+from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_span
+from pcmklog.incidents.leads.lead import Lead
+from pcmklog.incidents.leads.wording import describe_limit
+from pcmklog.model import SEVERITIES, Finding, PcmklogError
+from pcmklog.query.examined import Examined
+from pcmklog.query.timeline import Wanted, resolve_time_range
+from pcmklog.report.leads import write_lead_rows
+from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.words import format_iso, listing, natural, told_on
+
+if TYPE_CHECKING:
+    from pcmklog.store import Store
+
+ListName = Literal["changed", "differs", "new", "stands"]
+END_S = 60.0  # before the end of the logs, which is the focus where nothing was found
+MAX_NAMED = 5
+
+
+class EvidenceLists(TypedDict):
+    """The evidence for an incident, a finding or a span of time; each list has its best entry first.
+
+    `about` is the id of the incident or finding, "span" for a time range that was asked for, and "end" for the end of
+    the logs.  `left_out` counts the entries that had no room, and `limits` say what was not looked at.
+    """
+
+    about: str
+    at: str | None
+    until: str | None
+    zone: str
+    summary: str
+    other_incidents: list[str]
+    changed: list[LeadRow]
+    differs: list[LeadRow]
+    new: list[LeadRow]
+    stands: list[LeadRow]
+    left_out: dict[ListName, int]
+    limits: list[str]
+
+
+class Choice(NamedTuple):
+    """What the evidence is about; `done` has only the findings that its summary tells."""
+
+    about: str
+    done: Examined
+    incident: Incident | None = None
+    span: tuple[float, float] | None = None
+
+
+def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> Choice:
+    """Return the named incident or finding, the time range, or else the most urgent thing in the bundle."""
+    if wanted and (wanted.since or wanted.until or wanted.around):
+        if name:
+            raise PcmklogError(f"Name either {name} or a time, not both.")
+        return Choice("span", done.apply_time_range(wanted), span=resolve_time_range(done.store, done.findings, wanted))
+    key = (name or "").lower()
+    if incident := next((one for one in done.incidents if key in ("", one.id, *one.findings)), None):
+        return Choice(incident.id, done.keep_incident(incident), incident)
+    named = [finding for finding in done.findings if finding.id == key or not (key or finding.severity == "info")]
+    if named:
+        finding = max(named, key=lambda one: (SEVERITIES.index(one.severity or "info"), one.at is not None))
+        return Choice(finding.id, done, _make_incident(finding))
+    if name:
+        raise PcmklogError(_describe_unknown(done, name))
+    return Choice("end", done)
+
+
+def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
+    """Return the lists without a summary, in the bound time zone; `done` has all findings."""
+    ids = choice.incident.findings if choice.incident else ()
+    store, findings = done.find_cluster(ids[0]) if ids else (done.store, done.findings)
+    own = [finding for finding in findings if finding.id in ids]
+    known = {finding.id for finding in findings}
+    focus = _make_focus(store, choice, findings, [one for one in done.incidents if one.root in known])
+    found: EvidenceLists = {
+        "about": choice.about,
+        "at": None if focus is None else format_iso(choice.span[0] if choice.span else focus.onset),
+        "until": None if focus is None else format_iso(focus.until),
+        "zone": done.store.zone.name,
+        "summary": "",
+        "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
+        "changed": [], "differs": [], "new": [], "stands": [], "left_out": {}, "limits": [],
+    }  # fmt: skip
+    leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
+    states = [state for report in choice.done.reports or () for state in report.state] if own else []
+    stands = leads.list_stands([finding for finding in findings if finding.id not in ids], states)
+    lists: dict[ListName, list[Lead]] = {
+        "changed": leads.changed,
+        "differs": leads.differs,
+        "new": leads.new,
+        "stands": stands,
+    }
+    with told_on(focus.onset if focus else None):
+        for name, ranked in lists.items():
+            found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
+    found["limits"] = [*map(describe_limit, leads.limits)]
+    return found
+
+
+def _make_focus(
+    store: Store, choice: Choice, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> Focus | None:
+    if choice.span:
+        return focus_on_span(*choice.span, incidents)
+    if choice.incident and (focus := focus_on_incident(store, choice.incident, findings, incidents)):
+        return focus
+    ends = [row.last_ts for row in store.table("source") if row.role == "log" and row.last_ts is not None]
+    own = [finding for finding in findings if choice.incident and finding.id in choice.incident.findings]
+    return focus_on_span(max(ends) - END_S, max(ends), incidents, own) if ends else None
+
+
+def _make_incident(finding: Finding) -> Incident:
+    nodes = tuple(dict.fromkeys(filter(None, (finding.node, *finding.nodes))))
+    severity, name = finding.severity or "info", finding.id
+    return Incident(name, severity, finding.at, finding.until or finding.at, (name,), name, name, nodes)
+
+
+def _describe_unknown(done: Examined, name: str) -> str:
+    known = [*(incident.id for incident in done.incidents), *(finding.id for finding in done.findings)]
+    if not known:
+        return f"There is no incident or finding {name}: the bundle has none, but `--around TIME` works without."
+    alike = [one for one in sorted(known, key=natural) if one[0] == name[:1].lower()][-MAX_NAMED:]
+    nearest = alike or get_close_matches(name, known, MAX_NAMED) or known[:MAX_NAMED]
+    return f"There is no incident or finding {name}: the nearest {'are' if nearest[1:] else 'is'} {listing(nearest)}."

@@ -1,0 +1,142 @@
+"""Print the evidence as plain text of a limited size: the entries are ranked already, and the last ones give way."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Mapping
+from typing import get_args
+
+from pcmklog.query.evidence.select import EvidenceLists, ListName
+from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.report.wording import flatten_text, format_timestamp
+from pcmklog.words import list_first
+
+SIZE, SMALLEST = 16_000, 2_000  # bytes
+LISTS: tuple[ListName, ...] = get_args(ListName)
+HEADINGS: Mapping[ListName, str] = {
+    "changed": "Changed: what was done",
+    "differs": "Differs: between the nodes, or from the last boot",
+    "new": "New: rare lines, and lines that stopped",
+    "stands": "Stands: configuration and state",
+}
+FIRST_ENTRIES = 5  # of each list get room before any other, and are not shortened
+LONGEST, SHORTENED = 2_000, 280  # characters of a line in the first entries, and in the others
+SUMMARY_SHARE = 3  # the summary takes at most a third
+MAX_INCIDENTS = 6
+
+
+def fit_evidence(found: EvidenceLists, size: int, bundle: str) -> EvidenceLists:
+    """Return the evidence with the entries that `render_evidence` prints in `size` bytes."""
+    fitted: EvidenceLists = {**found, "summary": _cut_summary(found["summary"], size // SUMMARY_SHARE)}
+    writer = _Writer(found, bundle)
+    empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
+    empty["left_out"] = {name: len(found[name]) for name in LISTS if found[name]}
+    room = size - _measure("\n".join(writer.write_all(empty))) - 4 * len(LISTS) - 1
+    counts, full = dict.fromkeys(LISTS, 0), set()
+    entries = ((place, name, row) for name in LISTS for place, row in enumerate(found[name]))
+    for place, name, row in sorted(
+        entries, key=lambda entry: (min(entry[0], FIRST_ENTRIES), -entry[2]["score"], entry[0])
+    ):
+        if name not in full and (needed := _measure("\n".join(writer.write_row(place, row))) + 1) <= room:
+            room, counts[name] = room - needed, counts[name] + 1
+        else:
+            full.add(name)
+    for name in LISTS:
+        fitted[name] = found[name][: counts[name]]
+    fitted["left_out"] = {name: len(found[name]) - counts[name] for name in LISTS if name in full}
+    return fitted
+
+
+def render_evidence(found: EvidenceLists, size: int = SIZE, bundle: str = "BUNDLE") -> str:
+    """Return the text in the bound time zone; `bundle` is how the commands in it name the input."""
+    return "\n".join(_Writer(found, bundle).write_all(fit_evidence(found, size, bundle))) + "\n"
+
+
+class _Writer:
+    """Writes the lines; citations leave out the folder that all of them share."""
+
+    def __init__(self, found: EvidenceLists, bundle: str) -> None:
+        self._at, self._bundle = found["at"], bundle
+        rows = [row for name in LISTS for row in found[name]]
+        files = [
+            *(row["source"] for row in rows if row["source"]),
+            *(line["file"] for row in rows for line in row["lines"]),
+        ]
+        nodes = {row["node"] for row in rows}
+        shared = posixpath.commonprefix(files).partition("/")
+        self._folder = f"{shared[0]}/" if shared[1] and shared[0] not in nodes else ""
+
+    def write_all(self, found: EvidenceLists) -> Iterator[str]:
+        """Yield the whole text."""
+        yield from (found["summary"].rstrip(), "") if found["summary"] else ()
+        yield _write_title(found)
+        for name in LISTS:
+            total = len(found[name]) + found["left_out"].get(name, 0)
+            if total:
+                yield from ("", f"# {HEADINGS[name]} ({len(found[name])} of {total})")
+                yield from (line for place, row in enumerate(found[name]) for line in self.write_row(place, row))
+        yield from ("", *self._write_notes(found))
+
+    def write_row(self, place: int, row: LeadRow) -> Iterator[str]:
+        """Yield an entry, and the lines below it."""
+        longest = LONGEST if place < FIRST_ENTRIES else SHORTENED
+        time = format_timestamp(row["at"], self._at).partition(".")[0] if row["at"] else ""
+        source = (row["source"] or "").removeprefix(self._folder)
+        parts = (
+            f"{place + 1}.",
+            time,
+            row["node"],
+            _shorten(row["text"], longest),
+            row["remarks"] and f"({row['remarks']})",
+        )
+        yield flatten_text(" ".join(filter(None, parts))) + f"  {flatten_text(source)}" * bool(source)
+        last = source.rpartition(":")[0]
+        for line in row["lines"]:
+            file = line["file"].removeprefix(self._folder)
+            yield f"    {flatten_text(file) * (file != last)}:{line['line']}  {_shorten(line['text'], longest)}"
+            last = file
+
+    def _write_notes(self, found: EvidenceLists) -> Iterator[str]:
+        if empty := [name for name in LISTS if not found[name] and name not in found["left_out"]]:
+            yield (
+                "Nothing stands out." if len(empty) == len(LISTS) else f"Nothing stands out under: {', '.join(empty)}."
+            )
+        yield from found["limits"]
+        if count := sum(found["left_out"].values()):
+            yield f"Left out: {count:,} lesser {'entry' if count == 1 else 'entries'}; add `--format json` for all, or a larger `--size`."
+        if others := found["other_incidents"]:
+            yield f"Other incidents ({list_first(others, MAX_INCIDENTS)}): `pcmklog evidence {self._bundle} {others[0]}`"
+        if found["about"] == "end":
+            yield f"If a service failed, name the time: `pcmklog evidence {self._bundle} --around '<time>'`"
+        if len(empty) < len(LISTS):
+            yield f"The lines around a citation: `pcmklog show {self._bundle} FILE:LINE`"
+
+
+def _write_title(found: EvidenceLists) -> str:
+    at, until = (format_timestamp(time).partition(".")[0] for time in (found["at"], found["until"]))
+    if found["at"] is None:
+        about = "logs without times"
+    elif found["about"] == "span":
+        about = f"{at} to {until}"
+    else:
+        about = f"the end of the logs, {until}" if found["about"] == "end" else f"{found['about']}, from {at}"
+    return f"Evidence for {about} ({found['zone']}), the best first. It is chosen by ties, rarity and time; none is proven to be a cause."
+
+
+def _shorten(text: str, longest: int) -> str:
+    """Return a text as one line; a long one loses its middle, for the reason often stands at the end."""
+    flat = " ".join(flatten_text(text).split())
+    return flat if len(flat) <= longest else f"{flat[: longest * 2 // 3]} [...] {flat[-longest // 3 :]}"
+
+
+def _cut_summary(summary: str, room: int) -> str:
+    if _measure(summary) <= room:
+        return summary
+    return (
+        summary.encode(errors="replace")[:room].decode(errors="ignore").rpartition("\n")[0]
+        + "\n(`pcmklog analyze` has more.)"
+    )
+
+
+def _measure(text: str) -> int:
+    return len(text.encode(errors="replace"))
