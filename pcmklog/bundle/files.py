@@ -6,6 +6,7 @@ import re
 
 SCHEDULER_INPUT = re.compile(r"(?:^|[/!])pe-(?:input|warn|error)-\d+(?:\.bz2|\.xml)?$")
 CIB_HISTORY = re.compile(r"(?:^|[/!])cib-\d+\.raw(?:\.sig)?$")
+SHELL_HISTORY = re.compile(r"(?:(?:bash|zsh|[/!.]k?sh)_history|\.z?history|\.histfile)(?:[.-][\w.-]{1,30})?$")
 CHECKSUM = re.compile(rb"[0-9a-f]{32}")
 SECRET_PATH = re.compile(
     r"(?:^|[/!])(?:(?:lrm|mssql|run)/secrets/.+|pve/priv/.+|ssl/private/.+|\.ssh/.+"

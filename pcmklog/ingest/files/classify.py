@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from enum import Enum, auto
 
-from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.other_logs import has_only_weak_headers, is_log_of_other_program
 from pcmklog.ingest.files.source import Source
 
@@ -52,6 +52,7 @@ def classify_source(source: Source) -> SourceKind:
     if source.is_archived_cib:
         return SourceKind.SCHEDULER_INPUT if SCHEDULER_INPUT.search(source.path) else SourceKind.TEXT
     tests = (
+        (SourceKind.TEXT, lambda: SHELL_HISTORY.search(source.path) and source.is_text),  # whatever was pasted there
         (SourceKind.CONFIG, lambda: _is_only_config(source)),
         (SourceKind.EXTRACT, lambda: EXTRACTS.search(source.path)),
         (SourceKind.LOG, lambda: _begins_as_our_log(source) or (source.by_hand and source.has_cluster_line)),

@@ -31,8 +31,24 @@ NEW_EDITS = tuple(how + b"/cib/configuration" for how in (b"+  ", b"++ ", b"+~ "
 OLD_EDIT = b"cib:diff: +"
 """How the CIB's daemon logs a change of the configuration: since Pacemaker 1.1.12, and before."""
 COMMANDS = (b"COMMAND=", b"type=USER_CMD", b"Invoked: ", b"crm(live")
-TOOL_WORDS = (b"Invoked with ",)
-"""In the lines that `state/host/changes` reads."""
+TOOL_WORDS = (
+    b"Invoked with ", b"/Stage[", b"Executing state ", b"Executing command ", b"] action ", b"util.py[DEBUG]: ",
+    b"subp.py[DEBUG]: ", b"HISTORY: PID=", b"HISTORY (TRUNCATED): PID=",
+)  # fmt: skip
+"""Of Ansible, Puppet, Salt, Chef, cloud-init and bash; `state/host/changes` reads these and the next two kinds."""
+LOGIN_WORDS = (
+    b"Accepted password for root ", b"publickey for root ", b"/pam for root from", b"-mic for root ", b"-keyex for root ",
+    b"hostbased for root ", b"Disconnected from user root ", b"ROOT LOGIN ", b" of user root.", b" of user 'root'",
+    b"sshd:session): session closed for user root", b"login:session): session closed for user root",
+    b"su:session): session opened for user root", b"su-l:session): session opened for user root",
+    b"su:session): session closed for user root", b"su-l:session): session closed for user root",
+    b" on pts/", b" on /dev/pts/", b" on tty", b": + /dev/pts/", b": + pts/",
+)  # fmt: skip
+AUDIT_WORDS = (
+    b" argc=", b" item=0 ", b"USER_CMD ", b"ADD_USER ", b"DEL_USER ", b"ADD_GROUP ", b"DEL_GROUP ", b"_MGMT ",
+    b"_CHAUTHTOK ", b"ACCT_LOCK ", b"ACCT_UNLOCK ",
+    *(b"type=%d " % number for number in (1102, 1108, 1114, 1115, 1116, 1117, 1123, 1132, 1133, 1135, 1136)),
+)  # fmt: skip
 # What stands beside secrets in any case; what stands in very many lines of cluster logs is not among it.
 BESIDE_SECRETS = (
     "com2sec", "inguser", "sink ", "radius", "tacacs", "kinit", "ldap", "redis-cli", "openssl", "rabbitmq", "thin:",
@@ -55,7 +71,7 @@ BESIDE_SECRETS = (
     "senord", "salasana", "adgangskode", "\u0430\u0440\u043e\u043b\u044c", "密码", "密碼", "パスワード", "비밀번호",
     "?key=", "&key=", "sid=", "session=", "ticket=", "?code=", "&code=", "jwt=", "samlre", "signature=", "@tcp(",
     "@unix(", '"auth" ', "proctitle", " argc=", " data=", "cookie=", "crypt(", "scram-sha", " cmd=", "%3d", "%22",
-    "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "private key-",
+    "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (
     "value>", "value:", ": |", ": >", "debug: sent:", "key block-", "private-lines: ", "password\n", "password:\n",
@@ -70,6 +86,8 @@ EXACT = (
     dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
     | dict.fromkeys(COMMANDS, Marker.COMMAND)
     | dict.fromkeys(TOOL_WORDS, Marker.CHANGE)
+    | dict.fromkeys(LOGIN_WORDS, Marker.LOGIN)
+    | dict.fromkeys(AUDIT_WORDS, Marker.AUDIT)
     | dict.fromkeys(CAPITALS, Marker.SECRET)
 )
 CASELESS = tuple(word.encode() for word in chain(BESIDE_SECRETS, ABOVE_SECRETS))

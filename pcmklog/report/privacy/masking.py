@@ -27,6 +27,7 @@ from pcmklog.report.privacy import encodings, patterns, unnamed
 from pcmklog.report.privacy.commands import PROGRAMS
 from pcmklog.report.privacy.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
+from pcmklog.report.privacy.tool_lines import TOOL_LINES
 from pcmklog.report.privacy.web import COOKIES, WEB
 
 if TYPE_CHECKING:
@@ -176,7 +177,7 @@ ORDINARY = (
 )  # fmt: skip
 """Names in most lines of a detailed Pacemaker log that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
-PLACES = (*PROGRAMS, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
+PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
 
 
 @cache

@@ -12,6 +12,7 @@ from itertools import islice
 from math import inf
 from operator import attrgetter
 
+from pcmklog.bundle.files import SHELL_HISTORY
 from pcmklog.ingest.files.other_logs import LOG_PATH
 from pcmklog.ingest.shapes.records import Record, split_after_timestamp
 from pcmklog.ingest.time.node_clock import NodeClock, get_clock
@@ -30,8 +31,10 @@ FIRST_PAGES = 3  # of `find_pages`, which may have lines from before the time ra
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
-# The logs of the collectors, and chrony's tables of numbers.
-NO_SERVICE_LOG = compile_lazily(r"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)")
+# The logs of the collectors, chrony's tables of numbers, and the histories of shells.
+NO_SERVICE_LOG = compile_lazily(
+    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
+)
 
 
 class ServiceLog:

@@ -1,0 +1,28 @@
+"""The record of a change on a host."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pcmklog.model import Line
+
+
+@dataclass(frozen=True, kw_only=True)
+class HostChange:
+    """Something that may have changed a host.  Its texts are those of the bundle, and not masked.
+
+    `tool` is ansible, puppet, salt, chef, cloud-init, audit, history, login or su.  `action` is a module, a type of
+    resource, a function, a program, or `login`.  `targets` are the paths, units, packages and accounts that it names.
+    """
+
+    ts: float | None  # on the cluster's clock; None in a shell history without times
+    until: float | None = None  # the end of a session, if it is known
+    node: str | None
+    tool: str
+    action: str
+    targets: tuple[str, ...] = ()
+    command: str | None = None  # as a shell would take it
+    detail: str = ""  # what the other fields do not say
+    user: str | None = None
+    origin: str | None = None  # the address of a login, a class of Puppet, a recipe of Chef
+    proof: Line

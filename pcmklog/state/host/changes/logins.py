@@ -1,0 +1,174 @@
+"""Read root's logins, and the shells that people opened with su or sudo, each from its begin to its end.
+
+    sshd[812]: Accepted publickey for root from 192.0.2.7 port 50000 ssh2: ED25519 SHA256:...
+    login[812]: ROOT LOGIN ON tty1
+    su[812]: (to postgres) anna on pts/0
+    sshd[812]: pam_unix(sshd:session): session closed for user root
+    systemd-logind[500]: New session 7 of user root.
+
+logind's line counts where the bundle lacks the others.  su without a terminal is a script, such as a resource agent.
+
+Source: OpenSSH, auth.c; Linux-PAM, pam_unix_sess.c; util-linux, login-utils/{login,su-common}.c; shadow,
+src/{login,su}.c; systemd, src/login/logind-session.c.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import chain
+from math import inf
+
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.ingest.files.markers import LOGIN_WORDS, Marker
+from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
+from pcmklog.ingest.time.raw_lines import find_chunks
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.changes.change import HostChange
+from pcmklog.state.host.changes.records import find_records, search_logs
+from pcmklog.state.host.commands.logged import read_commands
+from pcmklog.state.host.logs.search import Hit
+from pcmklog.store import Row, Store
+
+ENDING_WORDS = (b"(su:session): session closed", b"(su-l:session): session closed", b"Removed session ")
+"""They end the sessions of all users and agents too, so no chunk is marked for them."""
+SAME_SESSION_S = 2.0  # within which the lines of one begin are logged
+PID = r"(?:\[(?P<pid>\d+)\])?: "
+PAM = r"pam_unix\([\w-]+:session\): session "
+TERMINAL = r"(?:/dev/)?(?P<how>(?:pts|tty)\S+)"
+BEGINS = (
+    ("sshd", compile_lazily(rf"\ssshd[\w-]*{PID}Accepted (?P<how>\S+) for root from (?P<address>\S+) port (?P<port>\d+)")),
+    ("console", compile_lazily(r"\slogin(?:\[\d+\])?: ROOT LOGIN +(?:(?i:on) )?'?(?:/dev/)?(?P<how>[\w/]*)")),
+    ("su", compile_lazily(rf"\ssu{PID}\(to (?P<account>\S+)\) (?P<user>\S*) on {TERMINAL}")),
+    ("su", compile_lazily(rf"\ssu{PID}\+ {TERMINAL} (?P<user>[^\s:]+):(?P<account>\S+)")),
+    ("su", compile_lazily(rf"\ssu{PID}{PAM}opened for user root(?:\(uid=0\))? by (?P<user>[^\s(]+)\(")),
+    ("logind", compile_lazily(r"\ssystemd-logind(?:\[\d+\])?: New session '?(?P<pid>\d+)'? of user '?root['.]")),
+)  # fmt: skip
+ENDS = (
+    ("sshd", compile_lazily(rf"\ssshd[\w-]*{PID}{PAM}closed for user root$")),
+    ("sshd", compile_lazily(r"\ssshd\S* Disconnected from user root (?P<address>\S+) port (?P<port>\d+)$")),
+    ("console", compile_lazily(rf"\slogin(?:\[\d+\])?: {PAM}closed for user root$")),
+    ("su", compile_lazily(rf"\ssu{PID}{PAM}closed for user (?P<account>\S+)")),
+    ("logind", compile_lazily(r"\ssystemd-logind(?:\[\d+\])?: Removed session (?P<pid>\d+)\.")),
+)
+SHELL = compile_lazily(r"/\S*/(?:ba|da|z|k|t?c|fi)?sh(?: -[il]+| --login)*")
+SUDO_ACCOUNT = compile_lazily(r"\bUSER=(\S+) ;")
+
+Key = tuple[str | None, str, str]
+"""The node, the kind of a session, and what its end is known by."""
+
+
+@dataclass
+class _Session:
+    kind: str
+    keys: list[Key]
+    begin: float
+    change: HostChange
+    end: float | None = None
+
+
+def read_logins(store: Store) -> Iterator[HostChange]:
+    """Yield the sessions.  One that was open when its node went down ends there."""
+    boots = group_rows(sorted(store.table("boot"), key=lambda boot: boot.ts), "node")
+    hits = [*find_records(store, Marker.LOGIN, (*LOGIN_WORDS, *ENDING_WORDS))]
+    sessions = _pair(hits)
+    if unended := [session for session in sessions if _may_end_unmarked(session)]:
+        spans = [
+            (session.begin, _find_boot_end(boots.get(session.change.node, ()), session.begin)) for session in unended
+        ]
+        since, until = min(begin for begin, _ in spans), max(end for _, end in spans)
+        chunks = find_chunks(store, since, until, [*{session.change.node or "" for session in unended}])
+        rest = (chunk for chunk in chunks if not (chunk.format or "").startswith(DAEMON_FORMATS))
+        sessions = _pair([*hits, *search_logs(store, rest, ENDING_WORDS)])
+    for change in chain((replace(session.change, until=session.end) for session in sessions), _read_sudo_shells(store)):
+        until = min(coalesce(change.until, inf), _find_boot_end(boots.get(change.node, ()), change.ts or 0.0))
+        yield replace(change, until=None if until == inf else until)
+
+
+def _pair(hits: Iterable[Hit]) -> list[_Session]:
+    """Return the sessions with their ends; one that several lines or files tell of comes once."""
+    sessions: list[_Session] = []
+    latest: dict[Key, _Session] = {}
+    for hit in sorted(hits, key=lambda hit: (hit.ts, hit.proof)):
+        if begun := _parse_begin(hit):
+            known = latest.get(begun.keys[0])
+            if known is None or hit.ts - known.begin > SAME_SESSION_S:
+                sessions.append(begun)
+                latest.update(dict.fromkeys(begun.keys, begun))
+        elif ended := _match(ENDS, hit):
+            for session in filter(None, map(latest.get, _list_keys(hit, *ended))):
+                session.end = coalesce(session.end, hit.ts)
+    told = {
+        (session.change.node, session.begin // SAME_SESSION_S + step)
+        for session in sessions
+        if session.kind != "logind"
+        for step in (-1, 0, 1)
+    }
+    return [
+        session
+        for session in sessions
+        if session.kind != "logind" or (session.change.node, session.begin // SAME_SESSION_S) not in told
+    ]
+
+
+def _parse_begin(hit: Hit) -> _Session | None:
+    if not (found := _match(BEGINS, hit)):
+        return None
+    kind, values = found
+    change = HostChange(
+        ts=hit.ts,
+        node=hit.node,
+        tool="su" if kind == "su" else "login",
+        action="su" if kind == "su" else "login",
+        targets=(values.get("account", "root"),) if kind == "su" else (),
+        detail=f"{kind} {values.get('how', '')}".rstrip(),
+        user=values.get("user") if kind == "su" else "root",
+        origin=values.get("address"),
+        proof=hit.proof,
+    )
+    return _Session(kind, _list_keys(hit, kind, values), hit.ts, change)
+
+
+def _match(patterns: Iterable[tuple[str, re.Pattern[str]]], hit: Hit) -> tuple[str, dict[str, str]] | None:
+    for kind, pattern in patterns:
+        if found := pattern.search(hit.text):
+            return kind, {name: value for name, value in found.groupdict().items() if value}
+    return None
+
+
+def _list_keys(hit: Hit, kind: str, values: dict[str, str]) -> list[Key]:
+    """Return what a session is known by: its connection and its process, or else its account."""
+    connection = f"{values['address']} {values['port']}" if "port" in values else ""
+    names = [*filter(None, (connection, values.get("pid")))] or [values.get("account", "root")]
+    return [(hit.node, kind, name) for name in names]
+
+
+def _may_end_unmarked(session: _Session) -> bool:
+    is_marked = session.kind in ("sshd", "console") or session.change.targets == ("root",)
+    return session.end is None and not is_marked
+
+
+def _find_boot_end(boots: Sequence[Row], at: float) -> float:
+    """Return the last sign of life of a node before its next boot; infinite without one."""
+    place = bisect_right(boots, at, key=lambda boot: boot.ts)
+    return max(at, coalesce(boots[place].last, boots[place].ts)) if place < len(boots) else inf
+
+
+def _read_sudo_shells(store: Store) -> Iterator[HostChange]:
+    for command in read_commands(store):
+        if command.logged_by == "sudo" and SHELL.fullmatch(command.text):
+            source, line = command.proof
+            account = SUDO_ACCOUNT.search("".join(store.raw_lines(source, line, line)))
+            yield HostChange(
+                ts=command.ts,
+                until=command.until,
+                node=command.node,
+                tool="su",
+                action="sudo",
+                targets=(account[1] if account else "root",),
+                detail=f"sudo {command.text}",
+                user=command.user,
+                proof=command.proof,
+            )

@@ -1,0 +1,92 @@
+"""Find the records that have certain words, in the logs of the system and of other programs.
+
+Only the chunks that the scanner marked are unpacked, one at a time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from math import inf
+
+import numpy as np
+
+from pcmklog.database.rawtext import decompress_frame
+from pcmklog.ingest.files.blocks import find_line_bounds
+from pcmklog.ingest.files.markers import Marker, find_offsets
+from pcmklog.ingest.time.node_clock import get_clock
+from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk, unpack_records
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.parsers.cleanup import nul_bytes
+from pcmklog.parsers.timestamps.finder import remove_colours
+from pcmklog.state.host.logs.search import Hit
+from pcmklog.state.host.logs.service_logs import NO_SERVICE_LOG
+from pcmklog.store import Row, Store
+
+ESCAPED_CONTROL = compile_lazily(r"#0(?:11|12|15|35)")  # as rsyslog writes them
+INDENTED_LINES = compile_lazily(rb"(?:\n {16}.*)*")  # journalctl aligns the further lines of a message with its first
+
+
+def find_records(
+    store: Store, marker: Marker, words: Sequence[bytes], is_wanted: Callable[[str], bool] = bool
+) -> Iterator[Hit]:
+    """Yield the records that have one of the words, file by file; `is_wanted` is asked before their times are read.
+
+    They are those of the chunks with a marker, and of the next chunk, in which what one of them began may end.
+    """
+    marked = [chunk for chunk in store.table("chunk") if chunk.signs & marker]
+    places = {(chunk.source, chunk.first_line + step) for chunk in marked for step in (0, chunk.lines)}
+    if not places:
+        return
+    logs = (chunk for chunk in find_chunks(store, -inf, inf) if _get_place(chunk) in places)
+    yield from search_logs(store, logs, words, is_wanted)
+    texts = {source.id: source for source in store.table("source") if source.role == "text"}
+    for chunk in sorted((chunk for chunk in store.table("chunk") if _get_place(chunk) in places), key=_get_place):
+        if (source := texts.get(chunk.source)) and not NO_SERVICE_LOG.search(source.path):
+            records = _cut_records(_unpack(store, chunk), words, is_wanted)
+            yield from _add_times(store, source, chunk, records)
+
+
+def search_logs(
+    store: Store, chunks: Iterable[Row], words: Sequence[bytes], is_wanted: Callable[[str], bool] = bool
+) -> Iterator[Hit]:
+    """Yield the records that have one of the words, from chunks as `find_chunks` returns them."""
+    for chunk in sorted(chunks, key=_get_place):
+        text = _unpack(store, chunk)
+        if not any(word in text for word in words):
+            continue
+        lines = unpack_records(store, chunk) if chunk.signs & Marker.RESET else unpack_chunk(store, chunk, text)
+        records = _cut_records(lines.readable, words, is_wanted)
+        found = lines.select(np.array([*records], int))
+        for (index, record), ts, node in zip(records.items(), found.ts.tolist(), found.node, strict=True):
+            yield Hit(ts, node, record, lines.get_proof(index))
+
+
+def _add_times(store: Store, source: Row, chunk: Row, records: Mapping[int, str]) -> Iterator[Hit]:
+    clock = get_clock(store, source.node)
+    for index, line in records.items():
+        for record in nul_bytes.split_records(remove_colours(line)):
+            if (ts := clock.read_time(record)) is not None:
+                yield Hit(ts, source.node, record, Line(source.id, chunk.first_line + index))
+
+
+def _cut_records(text: bytes, words: Sequence[bytes], is_wanted: Callable[[str], bool]) -> dict[int, str]:
+    """Return the records with one of the words by the index of their first line, with their line breaks."""
+    starts, ends = find_line_bounds(text)
+    records = {}
+    for index in np.unique(ends.searchsorted([at for word in words for at in find_offsets(text, word)])).tolist():
+        record = text[starts.item(index) : ends.item(index)].decode(errors="replace").rstrip("\r")
+        if not is_wanted(record):
+            continue
+        if not record[:1].isspace() and (further := INDENTED_LINES.match(text, ends.item(index))):
+            record = "\n".join([record, *map(str.strip, further[0].decode(errors="replace").split("\n")[1:])])
+        records[index] = ESCAPED_CONTROL.sub(lambda found: chr(int(found[0][1:], 8)), record)
+    return records
+
+
+def _get_place(chunk: Row) -> tuple[int, int]:
+    return chunk.source, chunk.first_line
+
+
+def _unpack(store: Store, chunk: Row) -> bytes:
+    return decompress_frame(store.frames.read(chunk.place, chunk.size))
