@@ -30,7 +30,7 @@ LEAST_ROTATED = 200
 
 
 def make_old(case: Path, target: Path, seed: int) -> Path:
-    """Write the old bundle as the folder `target/bundle`, which is returned, and `target/routine.json` for `Routine`."""
+    """Write and return the folder `target/bundle`.  `target/routine.json` is for `Routine`."""
     truth = load_truth(case)
     bundles, actions = list_bundles(case, truth), _read_actions(case)
     files = read_bundles(bundles)
@@ -110,7 +110,7 @@ def _add_routine(files, logs, runs, seed, times):
         if name not in logs.offsets and not (name.endswith("/dpkg.log") and file.link is None and not file.raw):
             continue
         offset, siblings = logs.offsets.get(name, zone), folders[PurePosixPath(name).parent]
-        rows = fill_log(name, file.text or "", siblings, offset, cut, routine, spans)
+        rows = fill_log(name, file.text or "", siblings, (offset, cut), routine, spans)
         if added := sum(row.is_added for row in rows):
             is_rotated = "/var/log/" in f"/{name}" and added >= LEAST_ROTATED and not ROTATED.fullmatch(f"/{name}")
             parts = rotate_log(name, rows, offset, cut, is_dated=is_dated) if is_rotated else {name: rows}
@@ -137,7 +137,7 @@ class Routine:
         return bool(found) and all(line not in own for own in found)
 
     def has_text(self, text: str) -> bool:
-        """Whether a whole line, with or without its stamp, host and program, was added and is none of the case's own."""
+        """Whether a whole line, with or without its header, was added and is none of the case's own."""
         return text.strip() in self._texts
 
     @cached_property

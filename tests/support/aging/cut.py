@@ -9,11 +9,13 @@ from tests.support.aging.logs import CLUSTER
 QUIET_S = 3
 TRIGGER_S = 60
 """How long before the harm its trigger is looked for."""
+CHAIN_S = 15
+"""Triggers this close are one, such as a loss of power and the lost token."""
 MARGINS_S = (45, 30, 15, 5, 0)
 """Without a trigger, a change this long before the harm may have set it off: the first that leaves a cut counts."""
 TRIGGER = re.compile(
-    r"(?:COMMAND=|^sudo |^root shell: |^ansible: ).*\b(?:(?:un)?standby|reboot|poweroff|shutdown|move|migrate|ban|fence "
-    r"|cluster (?:stop|start|restart)|resource (?:restart|start|enable|cleanup)"
+    r"(?:COMMAND=|^sudo |^root shell: |^ansible: ).*\b(?:(?:un)?standby|reboot|poweroff|shutdown|move|migrate"
+    r"|ban|fence |cluster (?:stop|start|restart)|resource (?:restart|start|enable|cleanup)"
     r"|(?:stop|restart) (?:pacemaker|corosync))\b"
     r"|loses its power|is reset|cable of \S+ is out|System is (?:rebooting|powering down)"
     r"|Token has not been received|A processor failed|link: \d+ is down|Setting standby\["
@@ -43,6 +45,8 @@ def choose_cut(lines, runs, harm):
     triggers = [line.at for line in lines if line.at > floor and TRIGGER.search(line.message)]
     harm = harm or min(triggers, default=lines[-1].at)
     near = [at for at in triggers if harm - TRIGGER_S <= at <= harm + 1]
+    while len(near) > 1 and near[-1] - near[-2] < CHAIN_S:
+        near.pop()
     limits = [min(near[-1], harm)] if near else [harm - margin for margin in MARGINS_S]
     marks = [line.at for line in lines if _is_activity(line)]
     busy = [*_list_transitions(lines), *_list_pairs(lines, harm), *_list_reboots(runs)]

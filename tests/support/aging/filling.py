@@ -43,11 +43,12 @@ class Row(NamedTuple):
     is_added: bool = False
 
 
-def fill_log(name, text, siblings, offset, cut, routine, spans):
+def fill_log(name, text, siblings, clock, routine, spans):
     """Return the rows of a shifted text with the routine that belongs into it.
 
-    `routine` has the lines of each host, and `spans` the times at which it ran.
+    `clock` is the text's offset and the cut; `routine` has the lines of each host, and `spans` the times when it ran.
     """
+    offset, cut = clock
     rows = []
     for section in filter(None, SECTION.split(text)):
         title = section.split("\n", 2)[1].split(" - ")[0] if section.startswith("#==[") else name
