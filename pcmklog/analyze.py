@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
     from pcmklog.query.export import ExportSource
     from pcmklog.query.quick_open import SavedAnalysis
+    from pcmklog.query.show.types import Shown
     from pcmklog.query.sql import BundleSession
     from pcmklog.query.timeline import Timeline, Wanted
     from pcmklog.query.timeline.rawlines import RawLine
@@ -34,7 +35,7 @@ __all__ = [
     "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
     "derive", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
     "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
-    "whois", "why",
+    "show", "whois", "why",
 ]  # fmt: skip
 
 
@@ -118,6 +119,19 @@ def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> 
     found = rawlines.select_lines(done.store, done.findings, wanted)
     clean = _redactor_for(done, options)
     return rawlines.redact_lines(found, clean.texts) if clean else found
+
+
+def show(
+    paths: Sequence[Path], place: str | None = None, *, context: int = 5, diff: bool = False, **options: Unpack[Options]
+) -> Shown:
+    """Return the lines that `place` cites (`FILE[:LINE]`), or with `diff` how the file differs; else list the files."""
+    from pcmklog.query.show.answer import check_request, show_place
+    from pcmklog.query.show.reader import FileReader
+
+    check_request(place, context, diff=diff)
+    done = _open_or_examine(paths, options, shows_findings=False)
+    reader = FileReader(done.store, _redactor_for(done, options), replaces_names=options.get("redact") is not None)
+    return show_place(reader, done.bundle.links, place, context, diff=diff)
 
 
 def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:

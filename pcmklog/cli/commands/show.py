@@ -1,0 +1,70 @@
+"""`pcmklog show`: what a citation points to."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Sequence
+from enum import StrEnum
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_name_map
+from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import use_pager, write_stdout
+
+ARCHIVE = re.compile(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
+
+
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog show`."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
+@app.command()
+@expand_option_groups
+def show(
+    words: Annotated[list[str], typer.Argument(metavar="BUNDLE [FILE[:LINE]]", show_default=False, hidden=True)],
+    *,
+    context: Annotated[
+        int, typer.Option("--context", "-C", min=0, metavar="N", help="Lines before and after.", show_default=False)
+    ] = 5,
+    diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    reading: ReadOptions,
+) -> int:
+    """Show a cited line or a file, or compare it between the nodes.
+
+    pcmklog show BUNDLE node1/messages:812
+
+    FILE is the end of a path, LINE a number or FROM-TO.  Without FILE the files are listed.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed, or the file or line is not there or cannot be shown.
+    """
+    with report_errors(debug=reading.debug):
+        from pcmklog import analyze
+        from pcmklog.query.show import output
+
+        bundles, place = _split_arguments(words)
+        with prepare_analysis(reading, bundles) as options:
+            shown = analyze.show(bundles, place, context=context, diff=diff, **options)
+        with use_pager():
+            all(map(write_stdout, (output.render_json if fmt is OutputFormat.JSON else output.render_text)(shown)))
+        save_name_map(reading, options["redact"])
+        return FINE
+
+
+def _split_arguments(words: Sequence[str]) -> tuple[list[Path], str | None]:
+    """Take the last word for the file, even if this machine has one of that name, unless it is an archive or folder."""
+    *bundles, last = words
+    # Unlike the methods of Path, these take a name of any length.
+    if not bundles or os.path.isdir(last) or (ARCHIVE.search(last) and os.path.isfile(last)):  # noqa: PTH112, PTH113
+        return [*map(Path, words)], None
+    folder = f"{bundles[0].rstrip('/')}/"
+    if len(bundles) == 1 and os.path.isfile(re.sub(r":[\d-]+$", "", last)):  # noqa: PTH113
+        last = last.removeprefix(folder)  # as the shell completes it
+    return [*map(Path, bundles)], last

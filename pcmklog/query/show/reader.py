@@ -1,0 +1,155 @@
+"""Read the lines of a file without its secrets, or say why it is not shown.
+
+Logs, the cluster's own files and the output of commands are masked as everywhere.  Any other text may configure a
+program whose secrets no list knows, so it keeps only the names of its settings and plainly harmless values.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.ingest.files.classify import LOG_NAME
+from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
+from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
+from pcmklog.report.privacy.multiline import KEY_BLOCK, OPEN_END, OPEN_END_REACH
+from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.wording import format_count, format_size
+from pcmklog.state.host.named_values import is_public_value
+from pcmklog.state.host.peer_files import COMMENTS, UNDER_ETC
+from pcmklog.state.host.plain_values import Span, classify_files, list_hidden_spans
+from pcmklog.state.host.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
+from pcmklog.store import Store
+
+OUTPUT = re.compile(
+    r"(?:^|[/!])(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/(?!.*\benviron$)"
+    r"|\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
+)
+"""What commands, collectors and the kernel wrote."""
+VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
+"""The end of a line whose value follows: in a shell, in YAML and in TOML."""
+BATCH_LINES = 2000
+MAX_COMPARED_LINES = 2000  # of a file in which each line is compared with its like on the peers
+MAX_VALUE_LINES = 200  # how far above a line the name of its secret is sought
+HIDDEN_NOTE = (
+    "Comments and values that are not plainly harmless are hidden, because any of them may be a password; "
+    "--show-secrets shows them."
+)
+
+
+class FileReader:
+    """Reads the files of a bundle; `clean` is the filter of all output, and None if secrets are asked for."""
+
+    def __init__(self, store: Store, clean: Redactor | None, *, replaces_names: bool = False) -> None:
+        self.store = store
+        self.clean: Clean = clean.texts if clean else list
+        # Whether a value is a host of the bundle has to be asked before it is replaced.
+        self._masker = Redactor(store) if replaces_names else clean
+        self._rename: Clean = self.clean if replaces_names else list
+
+    def explain_refusal(self, file: StoredFile) -> str:
+        """Return why no line of a file is shown, as a sentence; empty if its lines are."""
+        name, source = file.shown.path, file.source
+        if file.shown.kind == SECRET_KIND or self._is_private_key(file):
+            return f"{name} holds keys or passwords, and is never shown."
+        if source.role == "binary" and not SCHEDULER_INPUT.search(source.path):
+            kind = f"{source.format}, " if source.format else ""
+            return f"{name} is not text ({kind}{format_size(source.bytes)}), and is not shown."
+        if source.bytes and not file.shown.lines:
+            return f"The text of {name} was not stored when the bundle was read."
+        if self._masker and _is_unknown_text(file) and classify_files([_name_on_node(file)]) == "secret":
+            return f"The name of {name} suggests keys or passwords; only --show-secrets shows it."
+        return ""
+
+    def list_notes(self, file: StoredFile) -> list[str]:
+        """Return sentences on what the lines of a file lack."""
+        notes = [HIDDEN_NOTE] if self._hides_values(file) else []
+        if file.source.lines > file.shown.lines:
+            total = format_count(file.source.lines, "line")
+            notes.append(f"Only the first {file.shown.lines:,} of the {total} of {file.shown.path} were stored.")
+        if file.source.cut_lines:
+            notes.append(f"Lines of {file.shown.path} that are longer than a megabyte are cut.")
+        return notes
+
+    def read_lines(self, file: StoredFile, first: int, last: int) -> Iterator[str]:
+        """Yield the lines `first` to `last`, counted from the beginning of the source."""
+        hides_values = self._hides_values(file)
+        for begin in range(first, last + 1, BATCH_LINES):
+            lines = self.store.raw_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
+            if self._masker and hides_values:
+                above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
+                continued = [*_mark_continued_secrets([*above, *lines])][len(above) :]
+                pairs = zip(self._masker.texts(lines), continued, strict=True)
+                yield from self._rename([self._hide_values(file, line, is_secret=secret) for line, secret in pairs])
+            else:
+                yield from self.clean(lines)
+
+    def _is_private_key(self, file: StoredFile) -> bool:
+        head = self.store.raw_lines(file.source.id, 1, 1) if file.source.role == "text" else []
+        return any(KEY_BLOCK.match(line) or line.startswith("PuTTY-User-Key-File") for line in head)
+
+    def _hides_values(self, file: StoredFile) -> bool:
+        if self._masker is None or classify_files([_name_on_node(file)]) == "open":
+            return False
+        if name_foreign_file(self.store, file.path):
+            return True
+        return _is_unknown_text(file) and bool(UNDER_ETC.search(file.path) or not OUTPUT.search(file.path))
+
+    def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
+        """Hide the values in a line whose named secrets are hidden already."""
+        if is_secret:
+            return hide_spans(line, [(_measure_indent(line), len(line))])
+        covered = line.replace(HIDDEN, COVERED)
+        hidden = [found.span() for found in re.finditer(re.escape(HIDDEN), line)]
+        return hide_spans(line, [*hidden, *self._find_values(file, covered)])
+
+    def _find_values(self, file: StoredFile, line: str) -> list[Span]:
+        if file.shown.lines <= MAX_COMPARED_LINES and (path := name_foreign_file(self.store, file.path)):
+            return find_hidden_in_line(self.store, path, line)
+        if line.lstrip().startswith(COMMENTS):
+            return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
+        return list_hidden_spans(line, "unknown", partial(is_public_value, self.store))
+
+
+def is_log(file: StoredFile) -> bool:
+    """Return whether a file is a log of any program, in a known format or not."""
+    if file.source.role == "log" or file.source.format == "log of another program":
+        return True
+    is_named_so = LOG_NAME.search(file.path) and (LOG.search(file.path) or not UNDER_ETC.search(file.path))
+    return file.source.role == "text" and bool(is_named_so)
+
+
+def _is_unknown_text(file: StoredFile) -> bool:
+    return file.source.role == "text" and not file.source.format and not is_log(file)
+
+
+def _name_on_node(file: StoredFile) -> str:
+    """Return the path of a file under /etc, or else its name: the folders of a bundle may be called anything."""
+    found = UNDER_ETC.search(file.path)
+    return f"/{found[1]}" if found else split_path(file.path)[-1]
+
+
+def _measure_indent(line: str) -> int:
+    return len(line) - len(line.lstrip())
+
+
+def _mark_continued_secrets(lines: Sequence[str]) -> Iterator[bool]:
+    """Yield for each line whether it is part of a value that follows the name of a secret on a line above."""
+    indent: int | None = None  # of that name
+    closing, is_continued = "", False
+    for line in map(str.rstrip, lines):
+        if not line:
+            yield False
+        elif closing or is_continued or (indent is not None and _measure_indent(line) > indent):
+            closing = "" if closing in line else closing
+            is_continued = line.endswith("\\")
+            yield True
+        else:
+            end = line[-OPEN_END_REACH:]
+            is_open = OPEN_END.search(VALUE_BELOW.sub("", end)) and not line.lstrip().startswith((*COMMENTS, "</"))
+            indent = _measure_indent(line) if is_open else None
+            closing = line[-3:] if is_open and line.endswith(('"""', "'''")) else ""
+            is_continued = bool(is_open) and line.endswith("\\")
+            yield False
