@@ -12,7 +12,8 @@ from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.words import NOBODY, format_iso
 
 KINDS = {
-    "Change": "cib", "HostChange": "host change", "JobRun": "job", "UnitsChanged": "unit", "FileWritten": "file written",
+    "Change": "cib", "HostChange": "host change", "JobRun": "job", "UnitsChanged": "unit",
+    "FileWritten": "file written",
     "LinesDiffer": "lines", "ContentDiffers": "copies", "ValuesDiffer": "value", "BootDiffers": "boot",
     "NewLine": "line", "StoppedLine": "stopped", "LastLine": "last line",
     "Configured": "configuration", "FileQuoted": "file", "Durations": "durations", "Trap": "trap", "Finding": "finding",
@@ -30,9 +31,11 @@ def write_lead_rows(leads: Sequence[Lead], lines: Mapping[int | Line, Evidence])
             "kind": KINDS.get(type(lead.subject).__name__) or getattr(lead.subject, "kind", ""),
             "text": describe_subject(lead.subject),
             "remarks": describe_remarks(lead),
-            "source": facts.format_location(lines[lead.proof]._asdict()) if lead.proof in lines else None,
+            "source": facts.format_location(lines[lead.proof]._asdict())
+            if lead.proof is not None and lead.proof in lines
+            else None,
             "lines": [lines[proof]._asdict() for proof in lead.lines if proof in lines],
-            "count": lead.count,
+            "count": lead.times,
             "routine": lead.is_routine,
             "relations": [{"kind": kind, "name": name} for kind, name in lead.relations],
             "score": round(lead.score, 1),

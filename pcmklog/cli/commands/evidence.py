@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import NamedArgument, TimeRangeOptions, ReadOptions, expand_option_groups
+from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -24,7 +24,7 @@ class OutputFormat(StrEnum):
 
 @app.command()
 @expand_option_groups
-def evidence(  # noqa: PLR0913 - one parameter an option
+def evidence(
     bundles: NamedArgument,
     *,
     window: TimeRangeOptions,

@@ -21,7 +21,7 @@ ADDRESS_PART = compile_lazily(rb"\.\d{1,3}\.\d{1,3}\.\d")
 
 
 def list_boot_differences(store: Store, focus: Focus, relations: Relations) -> Iterator[Lead]:
-    """Yield the lines of a startup with other addresses than in the last good one, and the units that a boot changed."""
+    """Yield the lines with other addresses than in the last good startup, and the units that a boot changed."""
     for pair in [*_pair_startups(store, focus)][:MAX_NODES]:
         for new in compare_addresses(*(_read_startup(store, startup) for startup in pair)):
             found = relations.find(f"{new.line.program} {new.line.message}")

@@ -46,7 +46,8 @@ with keyed as (
 )
 select k.*, h.lines, h.earlier, h.quiet_days, h.first_ts, h.last_ts, k.id = h.first_id as is_first
 from keyed k join history h
-  on k.node is not distinct from h.node and (k.daemon, k.template, k.level, k.words) = (h.daemon, h.template, h.level, h.words)
+  on k.node is not distinct from h.node
+  and (k.daemon, k.template, k.level, k.words) = (h.daemon, h.template, h.level, h.words)
 where k.id = h.first_id or k.ts between $1 and $4
 qualify row_number() over (partition by k.node, k.daemon, k.template, k.level, k.words, k.ts >= $1 order by k.id) <= 20
 order by k.id

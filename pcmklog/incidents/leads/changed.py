@@ -8,8 +8,8 @@ from functools import lru_cache
 from math import inf
 
 from pcmklog.incidents.diagnosis.subjects import load_results
-from pcmklog.incidents.leads.candidates import Candidates, shape_of
 from pcmklog.incidents.leads.busy_times import find_occasion
+from pcmklog.incidents.leads.candidates import Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import FileWritten, Lead, UnitsChanged, rank_leads
 from pcmklog.incidents.leads.rarity import Rarity
@@ -140,7 +140,7 @@ def _list_files(store: Store, rater: _Rater) -> Iterator[Lead]:
 
 
 def _list_jobs(store: Store, rater: _Rater, candidates: Candidates) -> Iterator[Lead]:
-    """Yield the jobs that ran at a moment or in the minute before; those that run often only if they have a relation."""
+    """Yield the jobs that ran at a moment or in the minute before; those that run often need a relation."""
     focus = rater.focus
     for run in read_job_runs(store, focus.onset - LOOK_BACK_S, focus.last_symptom):
         ended = run.ended or run.began + UNENDED_JOB_S
@@ -170,7 +170,7 @@ def _list_recent(store: Store, rater: _Rater, candidates: Candidates, told: set[
 def _add_rarity(lead: Lead, rarity: Rarity) -> Lead:
     if not rarity.is_routine:
         return lead
-    return _mark_routine(lead)._replace(count=rarity.count, first=rarity.first)
+    return _mark_routine(lead)._replace(times=rarity.times, first=rarity.first)
 
 
 def _mark_routine(lead: Lead) -> Lead:
@@ -203,7 +203,7 @@ def _merge(leads: Sequence[Lead]) -> Lead:
     kind = best.subject.kind if isinstance(best.subject, Activity) else type(best.subject).__name__
     sort = "" if kind in ("command", "HostChange") else kind
     return best._replace(
-        count=max(best.count, len(own)), first=best.first or min(own, default=None), other_nodes=others, sort=sort
+        times=max(best.times, len(own)), first=best.first or min(own, default=None), other_nodes=others, sort=sort
     )
 
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState
 
 FOR_REPORT, FOR_EVIDENCE = 1, 512
-"""So many blocks of large logs are read for rare lines from before the harm: for each incident, and for a single one."""
+"""So many blocks of large logs are read for older rare lines: for each incident of a report, and for a single one."""
 
 
 class Leads:

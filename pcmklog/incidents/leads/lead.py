@@ -107,7 +107,7 @@ class Configured(NamedTuple):
 
 
 class FileQuoted(NamedTuple):
-    """A file that an error, a change or a parameter names; the lead's `lines` are of it, unless it was not collected."""
+    """A file that an error, a change or a parameter names; the lead's `lines` are of it, if it was collected."""
 
     path: str
     is_collected: bool = True
@@ -127,7 +127,7 @@ class Lead(NamedTuple):
     """One entry of a list.
 
     `proof` is its own line, and `lines` are further ones to be quoted below it.  Each lead lowers the `score` of the
-    later ones of its `sort`.  It stands for `count` like occurrences since `first`, also on the `other_nodes`;
+    later ones of its `sort`.  It stands for so many `times` of its kind since `first`, also on the `other_nodes`;
     `repeats` are those of a change that recurs only a few times.
     """
 
@@ -144,7 +144,7 @@ class Lead(NamedTuple):
     lines: tuple[Line, ...] = ()
     relations: tuple[Relation, ...] = ()
     sort: str = ""
-    count: int = 1
+    times: int = 1
     first: float | None = None
     other_nodes: tuple[str, ...] = ()
     is_routine: bool = False
@@ -155,7 +155,7 @@ class Limit(NamedTuple):
     """A limit that was reached: so many `lines` or `files` were not looked at."""
 
     kind: Literal["lines", "files"]
-    count: int
+    unread: int
 
 
 def rank_leads(leads: Iterable[Lead], least: float) -> list[Lead]:

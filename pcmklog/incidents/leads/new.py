@@ -9,8 +9,8 @@ from math import inf
 from pcmklog.incidents.diagnosis.ranking import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.ties import AGENT, is_of_cluster, load_vocabulary
-from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.busy_times import find_occasion
+from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_table, rank_leads
 from pcmklog.incidents.leads.relations import Relations, rate_relations
@@ -78,10 +78,9 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
     if occasion not in (None, "later startup") and not (is_failing and is_trouble):
         points *= AT_START_OR_STOP
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
-    return Lead(
-        NewLine(line, is_trouble), points, line.ts, line.node, line.proof, tuple(part.proof for part in continued), found,
-        line.program, rarity.count, rarity.first, rarity.peers, rarity.is_routine,
-    )  # fmt: skip
+    lead = Lead(NewLine(line, is_trouble), points, line.ts, line.node, line.proof, relations=found, sort=line.program)
+    lead = lead._replace(times=rarity.times, first=rarity.first, other_nodes=rarity.peers, is_routine=rarity.is_routine)
+    return lead._replace(lines=tuple(part.proof for part in continued))
 
 
 def _find_relations(relations: Relations, line: LogLine) -> tuple[Relation, ...]:
@@ -152,7 +151,7 @@ def _list_stopped(store: Store, focus: Focus, relations: Relations, candidates: 
             found = _find_relations(relations, line)
             points = STOPPED * focus.rate_nearness(last, history.node) + rate_relations(found)
             lead = Lead(StoppedLine(line, history.interval), points, last, history.node, line.proof, (), found)
-            yield lead._replace(sort=line.program, count=history.total, first=history.first_ts)
+            yield lead._replace(sort=line.program, times=history.total, first=history.first_ts)
 
 
 def _list_last_lines(store: Store, focus: Focus) -> Iterator[Lead]:

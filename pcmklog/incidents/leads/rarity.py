@@ -24,11 +24,11 @@ LATE_INTERVALS = 5  # after the begin of its log, from which on a shape has a be
 class Rarity(NamedTuple):
     """`value` is 1 for a line that was never logged before, and 0 for routine.
 
-    It came `count` times since `first` on its node, on average every `interval` seconds, and also on the `peers`.
+    It came so many `times` since `first` on its node, on average every `interval` seconds, and also on the `peers`.
     """
 
     value: float = 1.0
-    count: int = 1
+    times: int = 1
     first: float | None = None
     interval: float = inf
     peers: tuple[str, ...] = ()

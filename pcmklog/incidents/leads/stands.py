@@ -1,4 +1,4 @@
-"""The list "stands": the configuration of what failed, its traps, the files that are named, and the state at the end."""
+"""The list "stands": the configuration of what failed, its traps, named files, and the state at the end."""
 
 from __future__ import annotations
 
@@ -169,7 +169,8 @@ def _list_files(
     store: Store, focus: Focus, relations: Relations, errors: Sequence[str], changes: Sequence[Lead]
 ) -> Iterator[Lead]:
     """Yield the files that the errors and the best changes name."""
-    files, wanted = map_node_files(store), {}
+    files = map_node_files(store)
+    wanted: dict[str, tuple[float, int, str | None]] = {}  # the points, the named line and the node
     for message in errors:
         line = extract_arguments(message).get("line", "")
         for path in PATH.findall(message):

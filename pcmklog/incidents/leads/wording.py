@@ -94,15 +94,15 @@ def describe_remarks(lead: leads.Lead) -> str:
 
 def describe_limit(limit: leads.Limit) -> str:
     """Return a sentence on what a limit left out."""
-    return LIMITS[limit.kind].format(limit.count)
+    return LIMITS[limit.kind].format(limit.unread)
 
 
 def _list_remarks(lead: leads.Lead) -> Iterator[str]:
     if isinstance(lead.subject, Change) and lead.subject.command:
         yield f"by: {FOLDER.sub('', lead.subject.command)}"
-    if lead.count > 1:
+    if lead.times > 1:
         since = f" since {clock(lead.first)}" * (lead.first is not None and lead.first + 1 < (lead.at or 0.0))
-        yield f"{'routine, ' * lead.is_routine}{times(lead.count)}{since}"
+        yield f"{'routine, ' * lead.is_routine}{times(lead.times)}{since}"
     if lead.other_nodes:
         yield f"also on {list_first(lead.other_nodes, MAX_NODES)}"
     if lead.relations and lead.relations[0].kind == "error" and not isinstance(lead.subject, leads.FileQuoted):
@@ -137,8 +137,8 @@ def _describe_job(run: JobRun) -> str:
 
 def _describe_copies(differs: leads.ContentDiffers) -> str:
     if differs.lacking:
-        having = [node for group in differs.groups for node in group]
-        return f"{differs.path} was collected from {list_first(having, MAX_NODES)}, not from {list_first(differs.lacking, MAX_NODES)}"
+        having = list_first([node for group in differs.groups for node in group], MAX_NODES)
+        return f"{differs.path} was collected from {having}, not from {list_first(differs.lacking, MAX_NODES)}"
     return f"{differs.path} differs: {' | '.join(list_first(group, MAX_NODES) for group in differs.groups[:MAX_NODES])}"
 
 

@@ -20,7 +20,7 @@ EXPLAINED = -10  # for lines, where a line is known to be the cause
 
 
 def list_context(leads: Leads, period: Span, *, is_explained: bool) -> Iterator[StoryEntry]:
-    """Yield what else happened in the period.  Routine is left out, but for a job that has a relation to the failure."""
+    """Yield what else happened in the period.  Routine is left out, but for a job that is tied to the failure."""
     changed = (repeat for lead in leads.changed for repeat in lead.repeats or [lead])
     for lead in (*changed, *leads.new, *leads.boot_differences):
         kind = _classify(lead)

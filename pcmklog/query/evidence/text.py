@@ -103,9 +103,10 @@ class _Writer:
             )
         yield from found["limits"]
         if count := sum(found["left_out"].values()):
-            yield f"Left out: {count:,} lesser {'entry' if count == 1 else 'entries'}; add `--format json` for all, or a larger `--size`."
+            yield f"Lesser entries left out: {count:,}. The same command with `--format json` has all."
         if others := found["other_incidents"]:
-            yield f"Other incidents ({list_first(others, MAX_INCIDENTS)}): `pcmklog evidence {self._bundle} {others[0]}`"
+            names = list_first(others, MAX_INCIDENTS)
+            yield f"Other incidents ({names}): `pcmklog evidence {self._bundle} {others[0]}`"
         if found["about"] == "end":
             yield f"If a service failed, name the time: `pcmklog evidence {self._bundle} --around '<time>'`"
         if len(empty) < len(LISTS):
@@ -120,7 +121,7 @@ def _write_title(found: EvidenceLists) -> str:
         about = f"{at} to {until}"
     else:
         about = f"the end of the logs, {until}" if found["about"] == "end" else f"{found['about']}, from {at}"
-    return f"Evidence for {about} ({found['zone']}), the best first. It is chosen by ties, rarity and time; none is proven to be a cause."
+    return f"Evidence for {about} ({found['zone']}), ranked by ties, rarity and time. None is a proven cause."
 
 
 def _shorten(text: str, longest: int) -> str:

@@ -87,7 +87,7 @@ def summarize_shapes(store: Store, since: float, until: float, troubled_days: Se
     """Return the history of each shape on each node, in the order of their first lines; days count from 1970."""
     make_shape_table(store)
     rows = store.rows(SUMMARY, since, until, [*troubled_days])
-    return [ShapeHistory(*row[:-2], Line(*row.first_place[1:]), Line(*row.last_place[1:])) for row in rows]
+    return [ShapeHistory._make((*row[:-2], Line(*row.first_place[1:]), Line(*row.last_place[1:]))) for row in rows]
 
 
 def list_shape_rows(store: Store) -> Iterator[tuple[Row, str]]:
