@@ -37,8 +37,9 @@ TOOL_WORDS = (
 )  # fmt: skip
 """Of Ansible, Puppet, Salt, Chef, cloud-init and bash; `state/host/changes` reads these and the next two kinds."""
 LOGIN_WORDS = (
-    b"Accepted password for root ", b"publickey for root ", b"/pam for root from", b"-mic for root ", b"-keyex for root ",
-    b"hostbased for root ", b"Disconnected from user root ", b"ROOT LOGIN ", b" of user root.", b" of user 'root'",
+    b"Accepted password for root ", b"publickey for root ", b"/pam for root from", b"-mic for root ",
+    b"-keyex for root ", b"hostbased for root ", b"Disconnected from user root ",
+    b"ROOT LOGIN ", b" of user root.", b" of user 'root'",
     b"sshd:session): session closed for user root", b"login:session): session closed for user root",
     b"su:session): session opened for user root", b"su-l:session): session opened for user root",
     b"su:session): session closed for user root", b"su-l:session): session closed for user root",

@@ -108,7 +108,8 @@ def _get_module(name: str) -> _Module:
 
 @cache
 def _load_modules() -> Mapping[str, _Module]:
-    table, modules = _load_table(), {}
+    table = _load_table()
+    modules: dict[str, _Module] = {}
     for entry in table["module"]:
         words = f"{entry['arguments']} {table['file_arguments'] * entry.get('writes_file', False)}".split()
         defaults = {name: value for name, _, value in (word.partition("=") for word in words)}

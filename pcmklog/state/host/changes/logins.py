@@ -38,17 +38,18 @@ SAME_SESSION_S = 2.0  # within which the lines of one begin are logged
 PID = r"(?:\[(?P<pid>\d+)\])?: "
 PAM = r"pam_unix\([\w-]+:session\): session "
 TERMINAL = r"(?:/dev/)?(?P<how>(?:pts|tty)\S+)"
+PEER = r"(?P<address>\S+) port (?P<port>\d+)"
 BEGINS = (
-    ("sshd", compile_lazily(rf"\ssshd[\w-]*{PID}Accepted (?P<how>\S+) for root from (?P<address>\S+) port (?P<port>\d+)")),
+    ("sshd", compile_lazily(rf"\ssshd[\w-]*{PID}Accepted (?P<how>\S+) for root from {PEER}")),
     ("console", compile_lazily(r"\slogin(?:\[\d+\])?: ROOT LOGIN +(?:(?i:on) )?'?(?:/dev/)?(?P<how>[\w/]*)")),
     ("su", compile_lazily(rf"\ssu{PID}\(to (?P<account>\S+)\) (?P<user>\S*) on {TERMINAL}")),
     ("su", compile_lazily(rf"\ssu{PID}\+ {TERMINAL} (?P<user>[^\s:]+):(?P<account>\S+)")),
     ("su", compile_lazily(rf"\ssu{PID}{PAM}opened for user root(?:\(uid=0\))? by (?P<user>[^\s(]+)\(")),
     ("logind", compile_lazily(r"\ssystemd-logind(?:\[\d+\])?: New session '?(?P<pid>\d+)'? of user '?root['.]")),
-)  # fmt: skip
+)
 ENDS = (
     ("sshd", compile_lazily(rf"\ssshd[\w-]*{PID}{PAM}closed for user root$")),
-    ("sshd", compile_lazily(r"\ssshd\S* Disconnected from user root (?P<address>\S+) port (?P<port>\d+)$")),
+    ("sshd", compile_lazily(rf"\ssshd\S* Disconnected from user root {PEER}$")),
     ("console", compile_lazily(rf"\slogin(?:\[\d+\])?: {PAM}closed for user root$")),
     ("su", compile_lazily(rf"\ssu{PID}{PAM}closed for user (?P<account>\S+)")),
     ("logind", compile_lazily(r"\ssystemd-logind(?:\[\d+\])?: Removed session (?P<pid>\d+)\.")),

@@ -13,10 +13,12 @@ import numpy as np
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.files.markers import Marker, find_offsets
+from pcmklog.ingest.shapes.records import MAX_HEADER
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk, unpack_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.parsers import formats
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import remove_colours
 from pcmklog.state.host.logs.search import Hit
@@ -76,12 +78,25 @@ def _cut_records(text: bytes, words: Sequence[bytes], is_wanted: Callable[[str],
     records = {}
     for index in np.unique(ends.searchsorted([at for word in words for at in find_offsets(text, word)])).tolist():
         record = text[starts.item(index) : ends.item(index)].decode(errors="replace").rstrip("\r")
+        if " - " in record[:MAX_HEADER]:
+            record = _respell_header(record)
         if not is_wanted(record):
             continue
         if not record[:1].isspace() and (further := INDENTED_LINES.match(text, ends.item(index))):
             record = "\n".join([record, *map(str.strip, further[0].decode(errors="replace").split("\n")[1:])])
         records[index] = ESCAPED_CONTROL.sub(lambda found: chr(int(found[0][1:], 8)), record)
     return records
+
+
+def _respell_header(record: str) -> str:
+    """Return a record of RFC 5424, the form that exports get too, with `program[pid]:` before its message."""
+    line = record.encode()
+    header = next(filter(None, (form.HEADER.match(line) for form in formats())), None)
+    if header is None or not header.groupdict().get("prog") or header[0].rstrip().endswith(b":"):
+        return record
+    pid = header.groupdict().get("pid") or b""
+    tag = header["prog"] + (b"[%s]" % pid if pid.isdigit() else b"")
+    return (b"%s%s: %s" % (line[: header.start("prog")], tag, line[header.end() :].lstrip())).decode(errors="replace")
 
 
 def _get_place(chunk: Row) -> tuple[int, int]:

@@ -9,8 +9,8 @@ COMMAND = "ansible-ansible.legacy.command: Invoked with {} _uses_shell=True stdi
 def test_modules_with_their_targets_and_without_defaults(tmp_path):
     changes = read_messages(
         tmp_path,
-        "ansible-ansible.builtin.lineinfile: Invoked with path=/etc/x line=opt a=1 state=on state=present create=False",
-        "python3[7]: ansible-ansible.legacy.systemd Invoked with name=squid.service masked=True scope=system force=None",
+        "ansible-lineinfile: Invoked with path=/etc/x line=opt a=1 state=on state=present create=False",
+        "python3[7]: ansible-systemd Invoked with name=squid.service masked=True scope=system force=None",
         "ansible-apt[8]: Invoked with name=['a', 'b'] state=absent package=['a', 'b'] purge=False",
         "ansible-copy: Invoked with src=/root/.ansible/tmp/ansible-tmp-1/source dest=/etc/motd checksum=ab mode=0644",
         "ansible-site.own.thing: Invoked with name=x size=3 label=None",

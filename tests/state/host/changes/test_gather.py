@@ -21,6 +21,16 @@ def test_a_journal_in_json(tmp_path):
     assert pick(read_changes(tmp_path, {"journal.json": text}), "ts", "detail") == [(NOON, "name=n9")]
 
 
+def test_a_login_in_a_journal_in_json(tmp_path):
+    messages = "Accepted password for root from ::1 port 2 ssh2", "pam_unix(sshd:session): session closed for user root"
+    fields = {"_HOSTNAME": "n1", "SYSLOG_IDENTIFIER": "sshd", "_PID": "5"}
+    text = "".join(
+        json.dumps({"__REALTIME_TIMESTAMP": f"{(NOON + late) * 1e6:.0f}", **fields, "MESSAGE": message}) + "\n"
+        for late, message in enumerate(messages)
+    )
+    assert pick(read_changes(tmp_path, {"journal.json": text}), "until", "origin") == [(NOON + 1, "::1")]
+
+
 def test_nothing_is_unpacked_without_such_lines(tmp_path, monkeypatch):
     monkeypatch.delattr(records, "decompress_frame")
     assert not read_messages(tmp_path, "sshd[5]: Accepted publickey for anna from 192.0.2.7 port 1 ssh2")
