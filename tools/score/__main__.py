@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from pathlib import Path
 
-from tools.score import answers, campaigns, codes, misses, rounds
+from tools.score import answers, campaigns, codes, evidence, misses, rounds
 from tools.score.cases import ScoreError, find_cases, format_totals, list_bundles, load_truth
 from tools.score.runner import run_for_output, run_for_report
 
@@ -65,6 +65,16 @@ def score_campaigns(options: argparse.Namespace) -> int:
     return 0 if sum(totals["right"]) >= options.right * len(judgements) else 1
 
 
+def score_evidence(options: argparse.Namespace) -> int:
+    """Print the best place of a proof in each case, and the totals."""
+    judgements = []
+    for case in (case for case in find_cases(options.folders, options.only) if evidence.is_scored(load_truth(case))):
+        judgements.append(evidence.judge_case(case, options.old))
+        print(f"{case.name:44} {judgements[-1].place or 'missing'}", flush=True)
+    print(evidence.format_totals(judgements))
+    return 0
+
+
 def print_rounds(options: argparse.Namespace) -> int:
     """Print the table of the blind rounds."""
     found = rounds.load_rounds(find_cases(options.folders))
@@ -91,7 +101,7 @@ def _judge_codes(case: Path) -> tuple[codes.Judgement, float]:
 
 
 def build_parser() -> argparse.ArgumentParser:
-    """Return the parser of the four commands, whose help is the docstring of their modules."""
+    """Return the parser of the commands, whose help is the docstring of their modules."""
     parser = argparse.ArgumentParser(
         prog="python -m tools.score",
         description="Score pcmklog on labelled bundles. The variable PCMKLOG may name another pcmklog command.",
@@ -110,6 +120,9 @@ def build_parser() -> argparse.ArgumentParser:
     of_codes = add_command("codes", score_codes, codes.__doc__)
     of_campaigns = add_command("campaigns", score_campaigns, campaigns.__doc__)
     add_command("rounds", print_rounds, rounds.__doc__)
+    of_evidence = add_command("evidence", score_evidence, evidence.__doc__)
+    of_evidence.add_argument("--only", default="", metavar="TEXT", help="only the cases whose path has this text")
+    of_evidence.add_argument("--old", type=int, metavar="SEED", help="make each case three weeks old first")
     for command in (of_answers, of_codes):
         command.add_argument("--only", default="", metavar="TEXT", help="only the cases whose path has this text")
         command.add_argument("--jobs", type=int, default=os.cpu_count(), help="cases analysed at a time")

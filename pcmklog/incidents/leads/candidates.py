@@ -40,7 +40,7 @@ with keyed as (
 ), history as (
   select node, daemon, template, level, words, count(*) as lines, count(*) filter (ts < $1) as earlier,
     count(distinct floor(ts / 86400))
-      filter (ts < $1 and not list_contains($3::integer[], floor(ts / 86400)::integer)) as quiet_days,
+      filter (not list_contains($3::integer[], floor(ts / 86400)::integer)) as quiet_days,
     min(ts) as first_ts, max(ts) as last_ts, min(id) as first_id
   from keyed group by all
 )

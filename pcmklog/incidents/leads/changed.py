@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
@@ -11,7 +12,7 @@ from pcmklog.incidents.diagnosis.subjects import load_results
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.candidates import Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
-from pcmklog.incidents.leads.lead import FileWritten, Lead, UnitsChanged, rank_leads
+from pcmklog.incidents.leads.lead import FileWritten, Lead, UnitsChanged, load_lead_table, rank_leads
 from pcmklog.incidents.leads.rarity import Rarity
 from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.model import Line
@@ -20,9 +21,10 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.activities import Activity, read_activities, read_administration
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
+from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.host.commands.logged import FOLDER, TOOLS, changes_cluster
+from pcmklog.state.host.commands.logged import FOLDER, changes_cluster
 from pcmklog.state.host.jobs import read_job_runs
 from pcmklog.state.host.logs.routine import MIN_DAYS
 from pcmklog.state.host.written_files import list_written_files
@@ -30,8 +32,9 @@ from pcmklog.store import Store
 
 # Points.
 DRASTIC, COMMAND, PACKAGE, FILE, UNIT, JOB, LOGIN, OPEN_LOGIN = 3.0, 2.0, 1.5, 1.0, 1.0, 1.5, 0.0, 2.0
-NEAR, ON_NODE, AFTERWARDS, WORKED_SINCE, SWEEPING = 3.0, 0.5, -2.5, -1.5, -1.0
+NEAR, ON_NODE, AFTERWARDS, WORKED_SINCE, SET_UP, SWEEPING = 3.0, 0.5, -2.5, -1.5, -3.0, -1.0
 OF_ROUTINE, OF_EFFECT = 0.45, 0.5  # what is left of them; an effect is a unit that failed, or that the cluster stopped
+UNDATED = 0.6  # the nearness of what has no time, such as a line of a shell history
 LEAST = 2.0
 DRASTIC_KINDS = ("reboots", "changes_unit", "changes_network", "ends_process", "sets_password", "reloads_program")
 MANY_EDITS = 4  # of one change of the CIB, which then names nearly everything
@@ -77,7 +80,10 @@ class _Rater:
         """Return a lead that has the points of its kind with those for its time, its node and the names in its text."""
         focus, relations = self.focus, self._find(text)
         points = lead.score + rate_relations(relations) + ON_NODE * (lead.node in focus.nodes)
-        if lead.at is not None:
+        points += ON_NODE * any(subject.finding.node == lead.node for subject in focus.subjects)
+        if lead.at is None:
+            points += NEAR * UNDATED
+        else:
             points += NEAR * focus.rate_nearness(lead.at, lead.node) + AFTERWARDS * (lead.at > focus.last_symptom)
             points += WORKED_SINCE * any(lead.at < run for run in self._good_runs)
         return lead._replace(score=points, relations=relations, sort=lead.sort or text)
@@ -86,9 +92,7 @@ class _Rater:
 @lru_cache(4096)
 def _rate_command(command: str) -> float | None:
     """Return the points for what a command does; None if it only reads."""
-    if is_command_of_kind(f"{command} ", "only_reads", "only_looks") or (
-        TOOLS.match(f"{command} ") and not changes_cluster(command)
-    ):
+    if parse_script(command) is None or re.search(load_lead_table()["runs_module"], command):
         return None
     has_effects = list_effects(Activity(0.0, None, "command", "", command, Line(0, 0)))
     return (
@@ -108,7 +112,7 @@ def _list_administration(store: Store, rater: _Rater) -> Iterator[Lead]:
 def _list_host_changes(changes: Iterable[HostChange], rater: _Rater) -> Iterator[Lead]:
     onset = rater.focus.onset
     for change in changes:
-        if change.action == "login" or change.tool in ("login", "su"):
+        if change.is_session:
             was_open = (change.ts or inf) <= onset <= (change.until or (change.ts or 0.0) + LOOK_BACK_S) + BEFORE_S
             points: float | None = OPEN_LOGIN if was_open else LOGIN
             text = f"login {change.user} {change.origin}"
@@ -127,7 +131,7 @@ def _list_cib_changes(store: Store, rater: _Rater) -> Iterator[Lead]:
             points = DRASTIC + SWEEPING * min(len(change.edits) // MANY_EDITS + (len(change.owners) > MANY_EDITS), 2)
             text = " ".join((change.command, *change.owners, *change.list_terms()))
             has_run = any(name in change.ids and change.ts < at for name, at in starts.items())
-            lead = Lead(change, points + WORKED_SINCE * has_run, change.ts, change.node, change.proof)
+            lead = Lead(change, points + SET_UP * has_run, change.ts, change.node, change.proof)
             yield rater.rate(lead, text)._replace(sort="")
 
 

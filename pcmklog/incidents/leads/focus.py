@@ -74,6 +74,11 @@ class Focus:
         """The time after which nothing can be a cause."""
         return max(moment.at for moment in self.moments) + AFTER_S
 
+    def was_well(self, ts: float) -> bool:
+        """Return whether a time lies before the first failure, and in no other incident."""
+        is_troubled = any(began - NEAR_S <= ts <= ended + NEAR_S for began, ended in self.troubled)
+        return ts < self.moments[0].began and not is_troubled
+
     def rate_nearness(self, ts: float, node: str | None = None) -> float:
         """Return 1 for what happened in a failure, less for what came before it, and little for what came after."""
         best = 0.0

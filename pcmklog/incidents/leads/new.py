@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.incidents.diagnosis.ranking import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.ties import AGENT, is_of_cluster, load_vocabulary
-from pcmklog.incidents.leads.busy_times import find_occasion
+from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_table, rank_leads
@@ -22,7 +22,7 @@ from pcmklog.store import Store
 
 # Points, and what is left of them.
 BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0, 1.0, -1.5, 2.0, 5.0
-NEW_AT_STARTUP = 2.0
+NEW_AT_STARTUP, COINCIDENCE, OF_BYSTANDER = 2.0, 3.0, 0.6
 OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
 LEAST = 2.5
 SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
@@ -52,10 +52,11 @@ def _may_be_new(candidate: Candidate) -> bool:
     line = candidate.line
     if not candidate.rarity.value or not line.message or is_noise(line.message) or HISTORY.search(line.file):
         return False
-    if re.fullmatch(load_lead_table()["logs_changes"], line.program):
+    table = load_lead_table()
+    if re.fullmatch(table["logs_changes"], line.program) or re.search(table["runs_module"], line.message):
         return False
     if is_of_cluster(line):
-        return not re.search("|".join(load_lead_table()["bookkeeping"]), line.message)
+        return not re.search("|".join(table["bookkeeping"]), line.message)
     return not is_kind(line.program, "bystanders") or reports_trouble(line) or line.program.startswith("systemd")
 
 
@@ -68,7 +69,8 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
     is_failing = any(
         moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments
     )
-    points = BASE + NEAR * focus.rate_nearness(line.ts, line.node) + NEW_AT_STARTUP * (occasion == "later startup")
+    nearness = focus.rate_nearness(line.ts, line.node)
+    points = BASE + NEAR * nearness + COINCIDENCE * rarity.certainty * nearness**4 + NEW_AT_STARTUP * (occasion == "later startup")
     points += rate_relations(found) * (NAMED_BY_CLUSTER if is_of_cluster(line) else 1)
     if is_trouble:
         points += TROUBLE + REASON * (classify_reason(whole.message) is not None or line.level in ERROR_LEVELS)
@@ -77,6 +79,9 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
         points *= WITHOUT_TROUBLE * (OF_SYSTEMD if line.program.startswith("systemd") and not found else 1)
     if occasion not in (None, "later startup") and not (is_failing and is_trouble):
         points *= AT_START_OR_STOP
+    is_widespread = rarity.peers and focus.was_well((rarity.first or line.ts) + BOOT_S)
+    if not found and (is_widespread or is_kind(line.program, "bystanders")) and not line.program.startswith("systemd"):
+        points *= OF_BYSTANDER
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
     lead = Lead(NewLine(line, is_trouble), points, line.ts, line.node, line.proof, relations=found, sort=line.program)
     lead = lead._replace(times=rarity.times, first=rarity.first, other_nodes=rarity.peers, is_routine=rarity.is_routine)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Sequence
-from math import inf
+from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
@@ -18,6 +18,7 @@ from pcmklog.store import Store
 # What is left of a line's points.
 SEEN_BEFORE, SEEN_ON_OTHER_DAYS, ON_PEERS, STEADY, WHEN_ALL_WAS_WELL = 0.8, 0.4, 0.85, 0.25, 0.3
 STEADY_LINES, STEADY_S = 3, 45.0  # at least so many in at least so long a time
+SHORT_S, DOUBLINGS = 600.0, 10  # logs cover weeks after so many doublings of that time
 LATE_INTERVALS = 5  # after the begin of its log, from which on a shape has a begin of its own
 
 
@@ -25,6 +26,7 @@ class Rarity(NamedTuple):
     """`value` is 1 for a line that was never logged before, and 0 for routine.
 
     It came so many `times` since `first` on its node, on average every `interval` seconds, and also on the `peers`.
+    `certainty` grows with the time that the logs cover, from 0 for minutes to 1 for weeks.
     """
 
     value: float = 1.0
@@ -32,6 +34,7 @@ class Rarity(NamedTuple):
     first: float | None = None
     interval: float = inf
     peers: tuple[str, ...] = ()
+    certainty: float = 0.0
 
     @property
     def is_routine(self) -> bool:
@@ -52,6 +55,8 @@ class Histories:
             self._by_shape[history.program, history.shape].append(history)
             key, begin = (history.node, history.program), begins.get(history.first_line.source, history.first_ts)
             self._log_begins[key] = min(begin, self._log_begins.get(key, inf))
+        quiet = focus.onset - min(self._log_begins.values(), default=inf)
+        self._certainty = min(log2(max(quiet / SHORT_S, 1)) / DOUBLINGS, 1)
 
     def rate(self, node: str | None, program: str, shape: Hashable) -> Rarity:
         """Return the rarity of a shape on a node.  Somebody chose the lines of an excerpt, so none is usual there."""
@@ -59,18 +64,17 @@ class Histories:
         own = next((history for history in alike if history.node == node), None)
         peers = tuple(sorted({history.node for history in alike if history.node} - {node}))
         value = 1.0 if is_excerpt(self._store) else self._rate_alike(alike) * (ON_PEERS if peers else 1)
-        return (
-            Rarity(value, max(own.lines, 1), own.first_ts, own.interval, peers) if own else Rarity(value, peers=peers)
-        )
+        rarity = Rarity(value, peers=peers, certainty=self._certainty)
+        return rarity._replace(times=max(own.lines, 1), first=own.first_ts, interval=own.interval) if own else rarity
 
     def _rate_alike(self, alike: Sequence[ShapeHistory]) -> float:
-        earlier = [history for history in alike if history.earlier]
-        days = max((history.quiet_days for history in earlier), default=0)
-        if any(history.quiet_days >= MIN_DAYS and not self._begins_late(history) for history in earlier):
+        earlier = [history for history in alike if history.earlier and self._focus.was_well(history.first_ts)]
+        days = max((history.quiet_days for history in alike), default=0)
+        if any(history.quiet_days >= MIN_DAYS and not self._begins_late(history) for history in alike):
             return 0.0
         if any(map(self._is_steady, alike)):
             return STEADY
-        before = (history for history in alike if history.first_ts < self._focus.moments[0].began)
+        before = (history for history in alike if self._focus.was_well(history.first_ts))
         is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_S for history in alike)
         occasions = {find_occasion(self._store, history.node, history.first_ts) for history in before}
         if is_repeated and occasions - {None, "later startup"}:
@@ -80,7 +84,7 @@ class Histories:
     def _is_steady(self, history: ShapeHistory) -> bool:
         """Return whether a shape has come again and again since its log began."""
         is_lasting = history.lines >= STEADY_LINES and self._focus.onset - history.first_ts >= STEADY_S
-        is_unbroken = STEADY_S <= history.last_ts - history.first_ts < (history.quiet_days + 1) * DAY_S
+        is_unbroken = STEADY_S <= history.last_ts - history.first_ts < (history.quiet_days + 1.5) * DAY_S
         return is_lasting and is_unbroken and not self._begins_late(history)
 
     def _begins_late(self, history: ShapeHistory) -> bool:
@@ -89,5 +93,5 @@ class Histories:
 
 
 def list_troubled_days(focus: Focus) -> list[int]:
-    """Return the days since 1970 that are not quiet: those of other incidents."""
-    return sorted({int(at // DAY_S) for span in focus.troubled for at in span})
+    """Return the days since 1970 that are not quiet: those of its moments, and of other incidents."""
+    return sorted({int(at // DAY_S) for span in (*focus.troubled, *focus.windows) for at in span})

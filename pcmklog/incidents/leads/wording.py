@@ -115,9 +115,10 @@ def _quote(line: LogLine) -> str:
 
 def _describe_host_change(change: HostChange) -> str:
     user = change.user or "somebody"
-    if change.action == "login" or change.tool in ("login", "su"):
+    if change.is_session:
         origin = f" from {change.origin}" if change.origin else ""
-        return f"{user} was logged in{origin}" + (f" until {clock(change.until)}" if change.until else "")
+        what = f"had a shell of {listing(change.targets)}" if change.tool == "su" else f"was logged in{origin}"
+        return f"{user} {what}" + (f" until {clock(change.until)}" if change.until else "")
     if change.tool == "history":
         return f"in the history of {user}: {change.command}"
     who = TOOLS.get(change.tool, user if change.tool == "audit" else change.tool)

@@ -73,7 +73,8 @@ def build_story(
     context: list[StoryEntry] = []
     if leads and period:
         is_explained = any(claim.role == "cause" and claim.finding is None for claim in report.cause)
-        context = [*_drop_told(store, list_context(leads, period, is_explained=is_explained), links, report)]
+        times = sorted({round(entry.at) for entry in links if entry.at is not None and entry.kind != "good"})
+        context = [*_drop_told(store, list_context(leads, period, times, is_explained=is_explained), links, report)]
 
     def read_line(entry: StoryEntry) -> Evidence | None:
         return None if entry.proof is None else report.read_line(entry.proof)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.focus import Span
@@ -14,24 +14,22 @@ from pcmklog.state.host.changes import HostChange
 from pcmklog.state.host.job_run import JobRun
 
 # A weight is that of the kind, and so much for each point of the lead.
-WEIGHTS: dict[ContextKind, float] = {"command": 40, "change": 40, "job": 25, "unit": 25, "host": 25, "line": 10}
+WEIGHTS: dict[ContextKind, float] = {"command": 40, "change": 40, "job": 25, "unit": 25, "host": 25, "line": 15}
 PER_POINT = 6.0
-EXPLAINED = -10  # for lines, where a line is known to be the cause
+EXPLAINED = -15  # for what has no relation to the failure, where its cause is known
+NEAR_S = 900.0  # to an entry of the incident; a long incident has room for much that is none of its business
 
 
-def list_context(leads: Leads, period: Span, *, is_explained: bool) -> Iterator[StoryEntry]:
-    """Yield what else happened in the period.  Routine is left out, but for a job that is tied to the failure."""
+def list_context(leads: Leads, period: Span, times: Sequence[float], *, is_explained: bool) -> Iterator[StoryEntry]:
+    """Yield what else happened in the period, near one of these times.  Of routine, only jobs tied to the failure."""
     changed = (repeat for lead in leads.changed for repeat in lead.repeats or [lead])
     for lead in (*changed, *leads.new, *leads.boot_differences):
-        kind = _classify(lead)
-        if (
-            kind
-            and lead.at is not None
-            and period[0] <= lead.at <= period[1]
-            and (kind == "job" or not lead.is_routine)
-        ):
-            weight = WEIGHTS[kind] + PER_POINT * lead.score + EXPLAINED * (is_explained and kind == "line")
-            yield StoryEntry(lead.at, lead.node, kind, lead.subject, lead.proof, weight, lead.sort)  # type: ignore[arg-type]
+        kind, at = _classify(lead), lead.at
+        if kind is None or at is None or not period[0] <= at <= period[1] or (lead.is_routine and kind != "job"):
+            continue
+        if kind == "change" or any(abs(at - time) <= NEAR_S for time in times):
+            weight = WEIGHTS[kind] + PER_POINT * lead.score + EXPLAINED * (is_explained and not lead.relations)
+            yield StoryEntry(at, lead.node, kind, lead.subject, lead.proof, weight, lead.sort)  # type: ignore[arg-type]
 
 
 def _classify(lead: Lead) -> ContextKind | None:
@@ -40,7 +38,7 @@ def _classify(lead: Lead) -> ContextKind | None:
         case Activity():
             return "command" if subject.kind == "command" else "host"
         case HostChange():
-            return "host" if subject.tool in ("login", "su") else "command"
+            return "host" if subject.is_session else "command"
         case NewLine() | StoppedLine() | LastLine():
             return "line"
         case _:

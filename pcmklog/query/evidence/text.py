@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import posixpath
 from collections.abc import Iterator, Mapping
 from typing import get_args
 
@@ -63,8 +62,9 @@ class _Writer:
             *(line["file"] for row in rows for line in row["lines"]),
         ]
         nodes = {row["node"] for row in rows}
-        shared = posixpath.commonprefix(files).partition("/")
-        self._folder = f"{shared[0]}/" if shared[1] and shared[0] not in nodes else ""
+        tops = {file.partition("/")[0] for file in files}
+        is_shared = len(tops) == 1 and tops.isdisjoint(nodes) and all(file.count("/") > 1 for file in files)
+        self._folder = f"{tops.pop()}/" if is_shared else ""
 
     def write_all(self, found: EvidenceLists) -> Iterator[str]:
         """Yield the whole text."""

@@ -127,6 +127,7 @@ COMMANDS = (
     *((["analyze"], ["--format", fmt, "--output", "-"]) for fmt in ("html", "json", "md", "text", "svg")),
     *((["timeline"], ["--format", fmt]) for fmt in ("text", "csv", "json", "md", "svg")),
     (["lines"], []),
+    *((["evidence"], ["--format", fmt]) for fmt in ("text", "json")),
 )
 
 

@@ -26,3 +26,8 @@ class HostChange:
     user: str | None = None
     origin: str | None = None  # the address of a login, a class of Puppet, a recipe of Chef
     proof: Line
+
+    @property
+    def is_session(self) -> bool:
+        """Whether it is a login or a shell, in which anything may have been done."""
+        return self.tool in ("login", "su")

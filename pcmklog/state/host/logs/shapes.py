@@ -21,7 +21,7 @@ SUMMARY = """
 select node, program, shape, max(level) as level, sum(count_earlier(lines, first_ts, last_ts, $2))::bigint as lines,
   sum(count_earlier(lines, first_ts, last_ts, $1))::bigint as earlier,
   count(distinct floor(first_ts / 86400))
-    filter (first_ts < $1 and not list_contains($3::integer[], floor(first_ts / 86400)::integer)) as quiet_days,
+    filter (first_ts < $2 and not list_contains($3::integer[], floor(first_ts / 86400)::integer)) as quiet_days,
   sum(lines)::bigint as total, min(first_ts) as first_ts, max(last_ts) as last_ts,
   min((first_ts, source, line)) as first_place, max((first_ts, source, line)) as last_place
 from shape_count where shape <> 0 group by all order by first_place, node, program, shape
@@ -49,8 +49,8 @@ class History(NamedTuple):
 class ShapeHistory(NamedTuple):
     """How often a program logged a shape on a node, seen from a time range.
 
-    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin, on so many
-    `quiet_days`.  `late_line` is the last one that has a place of its own.
+    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin.  `quiet_days` are the days
+    until its end that have such a line and no trouble.  `late_line` is the last one that has a place of its own.
     """
 
     node: str | None
