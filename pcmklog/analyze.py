@@ -34,8 +34,8 @@ if TYPE_CHECKING:
 __all__ = [
     "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
     "derive", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules", "make_redactor",
-    "no_progress", "picture", "reopen", "scheduler_input", "shown", "timeline", "told", "transitions", "unseen",
-    "show", "whois", "why",
+    "no_progress", "picture", "reopen", "scheduler_input", "show", "shown", "timeline", "told", "transitions",
+    "unseen", "whois", "why",
 ]  # fmt: skip
 
 

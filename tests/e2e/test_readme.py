@@ -18,6 +18,7 @@ EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
+    "show": (0, r"> +689  .*07:00:00"),
     "whois": (0, r"Addresses +10\.20\.0\.23"),
     "why": (0, r"move vip from pcmk-3 to pcmk-1"),
     "check": (0, r"(?i)not checked"),

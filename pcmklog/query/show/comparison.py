@@ -21,11 +21,12 @@ MAX_JUDGED_CHARS = 2000  # of a line in which a node's own values are sought
 
 
 class _Text(NamedTuple):
-    """The lines of a copy as they are, and as they are shown."""
+    """The lines of a copy as they are, as they are shown, and as they are shown where they differ."""
 
     file: StoredFile
     raw: list[str]
     shown: list[str]
+    differing: list[str]
 
 
 def compare_copies(reader: FileReader, copies: Sequence[StoredFile], context: int) -> FileComparison:
@@ -48,7 +49,7 @@ def compare_copies(reader: FileReader, copies: Sequence[StoredFile], context: in
         )
         for number, group in enumerate(groups)
     )
-    notes = [refusal] if refusal else [note for text in texts for note in reader.list_notes(text.file)]
+    notes = [refusal] if refusal else [note for text in texts for note in reader.list_notes(text.file, differs=True)]
     if texts and not all(version.hunks for version in versions[1:]):
         notes.append("Copies without a changed line differ in their line ends, or in what was not stored.")
     return FileComparison(versions, _list_missing(reader, copies), tuple(dict.fromkeys(notes)))
@@ -65,7 +66,8 @@ def _read_raw(store: Store, file: StoredFile) -> list[str]:
 
 
 def _read_text(reader: FileReader, file: StoredFile) -> _Text:
-    return _Text(file, _read_raw(reader.store, file), [*reader.read_lines(file, 1, file.shown.lines)])
+    shown, differing = ([*reader.read_lines(file, 1, file.shown.lines, differs=differs)] for differs in (False, True))
+    return _Text(file, _read_raw(reader.store, file), shown, differing)
 
 
 def _list_hunks(store: Store, old: _Text, new: _Text, context: int) -> Iterator[tuple[DiffLine, ...]]:
@@ -93,9 +95,9 @@ def _list_changed(store: Store, old: _Text, new: _Text, change: Change) -> Itera
     pairs = zip(change.old, change.new, strict=True) if len(change.old) == len(change.new) else ()
     remarks = dict(enumerate(_judge_pair(store, old, new, *pair) for pair in pairs))
     for place, at in enumerate(change.old):
-        yield DiffLine("-", at + old.file.shown.first_line, None, old.shown[at], remarks.get(place, ""))
+        yield DiffLine("-", at + old.file.shown.first_line, None, old.differing[at], remarks.get(place, ""))
     for place, at in enumerate(change.new):
-        yield DiffLine("+", None, at + new.file.shown.first_line, new.shown[at], remarks.get(place, ""))
+        yield DiffLine("+", None, at + new.file.shown.first_line, new.differing[at], remarks.get(place, ""))
 
 
 def _judge_pair(store: Store, old: _Text, new: _Text, old_index: int, new_index: int) -> Remark:
@@ -109,4 +111,5 @@ def _judge_pair(store: Store, old: _Text, new: _Text, old_index: int, new_index:
         is_certain = not any(role.startswith("some") for role in parts[1::2])
         if is_certain and parts == generalize_line(after, second, first, path):
             return "own"
-    return "hidden" if old.shown[old_index] == new.shown[new_index] and HIDDEN in old.shown[old_index] else ""
+    shown = old.differing[old_index]
+    return "hidden" if shown == new.differing[new_index] and HIDDEN in shown else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Sequence
-from os.path import commonprefix
+from itertools import takewhile
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import raise_ambiguity
@@ -50,7 +50,8 @@ def _locate_on_node(node: str, files: Sequence[StoredFile]) -> list[tuple[Stored
     """Return each file with the part of its path that is the same on every node."""
     name = re.compile(rf"(?i)(?<![a-z\d])(?:{re.escape(node)}|{re.escape(shorten_name(node))})(?![a-z\d])")
     paths = [split_path(file.path) for file in files]
-    shared = len(commonprefix([parts[:-1] for parts in paths]))
+    levels = zip(*(parts[:-1] for parts in paths), strict=False)
+    shared = len([*takewhile(lambda folders: len({*folders}) == 1, levels)])
     located = []
     for file, parts in zip(files, paths, strict=True):
         if found := UNDER_ETC.search(file.path):

@@ -25,7 +25,7 @@ from pcmklog.store import Store
 
 OUTPUT = re.compile(
     r"(?:^|[/!])(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/(?!.*\benviron$)"
-    r"|\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
+    r"|(?<!\.conf)(?<!\.cfg|\.cnf|\.ini|\.env)\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
 )
 """What commands, collectors and the kernel wrote."""
 VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
@@ -63,9 +63,9 @@ class FileReader:
             return f"The name of {name} suggests keys or passwords; only --show-secrets shows it."
         return ""
 
-    def list_notes(self, file: StoredFile) -> list[str]:
+    def list_notes(self, file: StoredFile, *, differs: bool = False) -> list[str]:
         """Return sentences on what the lines of a file lack."""
-        notes = [HIDDEN_NOTE] if self._hides_values(file) else []
+        notes = [HIDDEN_NOTE] if self._hides_values(file, differs=differs) else []
         if file.source.lines > file.shown.lines:
             total = format_count(file.source.lines, "line")
             notes.append(f"Only the first {file.shown.lines:,} of the {total} of {file.shown.path} were stored.")
@@ -73,9 +73,12 @@ class FileReader:
             notes.append(f"Lines of {file.shown.path} that are longer than a megabyte are cut.")
         return notes
 
-    def read_lines(self, file: StoredFile, first: int, last: int) -> Iterator[str]:
-        """Yield the lines `first` to `last`, counted from the beginning of the source."""
-        hides_values = self._hides_values(file)
+    def read_lines(self, file: StoredFile, first: int, last: int, *, differs: bool = False) -> Iterator[str]:
+        """Yield the lines `first` to `last`, counted from the beginning of the source.
+
+        What `differs` between nodes is more likely a secret, so there the output of unknown commands loses values too.
+        """
+        hides_values = self._hides_values(file, differs=differs)
         for begin in range(first, last + 1, BATCH_LINES):
             lines = self.store.raw_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
             if self._masker and hides_values:
@@ -90,12 +93,14 @@ class FileReader:
         head = self.store.raw_lines(file.source.id, 1, 1) if file.source.role == "text" else []
         return any(KEY_BLOCK.match(line) or line.startswith("PuTTY-User-Key-File") for line in head)
 
-    def _hides_values(self, file: StoredFile) -> bool:
+    def _hides_values(self, file: StoredFile, *, differs: bool) -> bool:
         if self._masker is None or classify_files([_name_on_node(file)]) == "open":
             return False
         if name_foreign_file(self.store, file.path):
             return True
-        return _is_unknown_text(file) and bool(UNDER_ETC.search(file.path) or not OUTPUT.search(file.path))
+        return _is_unknown_text(file) and bool(
+            differs or UNDER_ETC.search(file.path) or not OUTPUT.search(file.source.path)
+        )
 
     def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
