@@ -86,6 +86,7 @@ def render(shown):
         ("beta2/var/log/messages:7", [6, 7, 8], [7]),
         ("beta2/messages:1", [1, 2], [1]),
         ("`beta2/var/\n    log/messages:7`", [6, 7, 8], [7]),
+        ("old.tar.gz\\!log/app.log.1.gz:1", [1, 2], [1]),
         ("beta2/messages:7-8", [6, 7, 8, 9], [7, 8]),
         ("beta2/messages:3, 4 and 9", [2, 3, 4, 5, 8, 9, 10], [3, 4, 9]),
         ("alpha1/old.tar.gz!log/app.log.1.gz:3", [2, 3], [3]),
@@ -187,7 +188,7 @@ def test_a_text_beyond_the_limit_says_where_it_ends(tmp_path, monkeypatch):
 
 
 def test_the_changes_turn_one_text_into_the_other():
-    chance = random.Random(1)  # noqa: S311 - test data
+    chance = random.Random(1)
     for _ in range(300):
         old, new = (chance.choices("abcdefghijkl", k=chance.randrange(15)) for _ in range(2))
         patched = [*old]

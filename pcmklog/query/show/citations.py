@@ -14,6 +14,7 @@ from pcmklog.words import list_first
 SPAN = r"\d{1,18}(?:-\d{1,18})?"
 CITATION = re.compile(rf"(?P<name>.+?):(?P<lines>{SPAN}(?:(?:, ?| and ){SPAN})*)[:,.]?")
 LINE_BREAK = re.compile(r"\s*\n\s*")  # the summary wraps a long path
+MARKDOWN_ESCAPE = re.compile(r"\\(?=[^A-Za-z0-9\s])")
 MAX_CANDIDATES, MAX_NEAREST = 8, 3
 MAX_COMPARED_CHARS = 200
 LIST_HINT = "`pcmklog show BUNDLE` lists the files"
@@ -42,7 +43,8 @@ def parse_citation(text: str) -> Citation:
 def resolve_citation(files: Sequence[StoredFile], text: str) -> tuple[Citation, list[StoredFile]]:
     """Return the citation and all files that it may mean; raise PcmklogError if there is none."""
     citation = parse_citation(text)
-    for reading in dict.fromkeys((citation, Citation(text))):  # a name may end like a line number
+    unescaped = parse_citation(MARKDOWN_ESCAPE.sub("", text))
+    for reading in dict.fromkeys((citation, unescaped, Citation(text))):  # a name may end like a line number
         if matches := _match_files(files, split_path(reading.name)):
             return reading, matches
     name, colon, rest = text.rpartition(":")

@@ -7,14 +7,15 @@ program whose secrets no list knows, so it keeps only the names of its settings 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import partial
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.ingest.files.classify import LOG_NAME
+from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
 from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
-from pcmklog.report.privacy.multiline import KEY_BLOCK, OPEN_END, OPEN_END_REACH
+from pcmklog.report.privacy.multiline import KEY_BLOCK
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.named_values import is_public_value
@@ -28,8 +29,6 @@ OUTPUT = re.compile(
     r"|(?<!\.conf)(?<!\.cfg|\.cnf|\.ini|\.env)\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
 )
 """What commands, collectors and the kernel wrote."""
-VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
-"""The end of a line whose value follows: in a shell, in YAML and in TOML."""
 BATCH_LINES = 2000
 MAX_COMPARED_LINES = 2000  # of a file in which each line is compared with its like on the peers
 MAX_VALUE_LINES = 200  # how far above a line the name of its secret is sought
@@ -81,13 +80,16 @@ class FileReader:
         hides_values = self._hides_values(file, differs=differs)
         for begin in range(first, last + 1, BATCH_LINES):
             lines = self.store.raw_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
-            if self._masker and hides_values:
-                above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
-                continued = [*_mark_continued_secrets([*above, *lines])][len(above) :]
-                pairs = zip(self._masker.texts(lines), continued, strict=True)
-                yield from self._rename([self._hide_values(file, line, is_secret=secret) for line, secret in pairs])
-            else:
-                yield from self.clean(lines)
+            if self._masker is None:
+                yield from lines
+                continue
+            above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
+            values = find_values_below([*above, *lines])[len(above) :]
+            shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
+            if hides_values:
+                marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
+                shown = [self._hide_values(file, line, is_secret=mark) for line, mark in zip(shown, marks, strict=True)]
+            yield from self._rename(shown)
 
     def _is_private_key(self, file: StoredFile) -> bool:
         head = self.store.raw_lines(file.source.id, 1, 1) if file.source.role == "text" else []
@@ -105,7 +107,7 @@ class FileReader:
     def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
         if is_secret:
-            return hide_spans(line, [(_measure_indent(line), len(line))])
+            return hide_spans(line, [(measure_indent(line), len(line))])
         covered = line.replace(HIDDEN, COVERED)
         hidden = [found.span() for found in re.finditer(re.escape(HIDDEN), line)]
         return hide_spans(line, [*hidden, *self._find_values(file, covered)])
@@ -134,27 +136,3 @@ def _name_on_node(file: StoredFile) -> str:
     """Return the path of a file under /etc, or else its name: the folders of a bundle may be called anything."""
     found = UNDER_ETC.search(file.path)
     return f"/{found[1]}" if found else split_path(file.path)[-1]
-
-
-def _measure_indent(line: str) -> int:
-    return len(line) - len(line.lstrip())
-
-
-def _mark_continued_secrets(lines: Sequence[str]) -> Iterator[bool]:
-    """Yield for each line whether it is part of a value that follows the name of a secret on a line above."""
-    indent: int | None = None  # of that name
-    closing, is_continued = "", False
-    for line in map(str.rstrip, lines):
-        if not line:
-            yield False
-        elif closing or is_continued or (indent is not None and _measure_indent(line) > indent):
-            closing = "" if closing in line else closing
-            is_continued = line.endswith("\\")
-            yield True
-        else:
-            end = line[-OPEN_END_REACH:]
-            is_open = OPEN_END.search(VALUE_BELOW.sub("", end)) and not line.lstrip().startswith((*COMMENTS, "</"))
-            indent = _measure_indent(line) if is_open else None
-            closing = line[-3:] if is_open and line.endswith(('"""', "'''")) else ""
-            is_continued = bool(is_open) and line.endswith("\\")
-            yield False

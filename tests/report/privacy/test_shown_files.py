@@ -44,7 +44,10 @@ def make_show(paths, redact=None):
 
 
 def read_each_line(show, name):
-    return "\n".join(next(show(f"{name}:{found.number}").lines).text for found in show(name).lines)
+    """The file as a whole, and its first lines once more, each asked for alone."""
+    whole = [*show(name).lines]
+    alone = (cited for found in whole[:60] for cited in show(f"{name}:{found.number}").lines)
+    return "\n".join(found.text for found in (*whole, *alone))
 
 
 @pytest.mark.slow
