@@ -70,7 +70,12 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
         moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments
     )
     nearness = focus.rate_nearness(line.ts, line.node)
-    points = BASE + NEAR * nearness + COINCIDENCE * rarity.certainty * nearness**4 + NEW_AT_STARTUP * (occasion == "later startup")
+    points = (
+        BASE
+        + NEAR * nearness
+        + COINCIDENCE * rarity.certainty * nearness**4
+        + NEW_AT_STARTUP * (occasion == "later startup")
+    )
     points += rate_relations(found) * (NAMED_BY_CLUSTER if is_of_cluster(line) else 1)
     if is_trouble:
         points += TROUBLE + REASON * (classify_reason(whole.message) is not None or line.level in ERROR_LEVELS)

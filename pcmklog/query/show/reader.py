@@ -7,14 +7,15 @@ program whose secrets no list knows, so it keeps only the names of its settings 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import partial
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.ingest.files.classify import LOG_NAME
+from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
 from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
-from pcmklog.report.privacy.multiline import KEY_BLOCK, OPEN_END, OPEN_END_REACH
+from pcmklog.report.privacy.multiline import KEY_BLOCK
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.named_values import is_public_value
@@ -25,11 +26,9 @@ from pcmklog.store import Store
 
 OUTPUT = re.compile(
     r"(?:^|[/!])(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/(?!.*\benviron$)"
-    r"|\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
+    r"|(?<!\.conf)(?<!\.cfg|\.cnf|\.ini|\.env)\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
 )
 """What commands, collectors and the kernel wrote."""
-VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
-"""The end of a line whose value follows: in a shell, in YAML and in TOML."""
 BATCH_LINES = 2000
 MAX_COMPARED_LINES = 2000  # of a file in which each line is compared with its like on the peers
 MAX_VALUE_LINES = 200  # how far above a line the name of its secret is sought
@@ -63,9 +62,9 @@ class FileReader:
             return f"The name of {name} suggests keys or passwords; only --show-secrets shows it."
         return ""
 
-    def list_notes(self, file: StoredFile) -> list[str]:
+    def list_notes(self, file: StoredFile, *, differs: bool = False) -> list[str]:
         """Return sentences on what the lines of a file lack."""
-        notes = [HIDDEN_NOTE] if self._hides_values(file) else []
+        notes = [HIDDEN_NOTE] if self._hides_values(file, differs=differs) else []
         if file.source.lines > file.shown.lines:
             total = format_count(file.source.lines, "line")
             notes.append(f"Only the first {file.shown.lines:,} of the {total} of {file.shown.path} were stored.")
@@ -73,34 +72,42 @@ class FileReader:
             notes.append(f"Lines of {file.shown.path} that are longer than a megabyte are cut.")
         return notes
 
-    def read_lines(self, file: StoredFile, first: int, last: int) -> Iterator[str]:
-        """Yield the lines `first` to `last`, counted from the beginning of the source."""
-        hides_values = self._hides_values(file)
+    def read_lines(self, file: StoredFile, first: int, last: int, *, differs: bool = False) -> Iterator[str]:
+        """Yield the lines `first` to `last`, counted from the beginning of the source.
+
+        What `differs` between nodes is more likely a secret, so there the output of unknown commands loses values too.
+        """
+        hides_values = self._hides_values(file, differs=differs)
         for begin in range(first, last + 1, BATCH_LINES):
             lines = self.store.raw_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
-            if self._masker and hides_values:
-                above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
-                continued = [*_mark_continued_secrets([*above, *lines])][len(above) :]
-                pairs = zip(self._masker.texts(lines), continued, strict=True)
-                yield from self._rename([self._hide_values(file, line, is_secret=secret) for line, secret in pairs])
-            else:
-                yield from self.clean(lines)
+            if self._masker is None:
+                yield from lines
+                continue
+            above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
+            values = find_values_below([*above, *lines])[len(above) :]
+            shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
+            if hides_values:
+                marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
+                shown = [self._hide_values(file, line, is_secret=mark) for line, mark in zip(shown, marks, strict=True)]
+            yield from self._rename(shown)
 
     def _is_private_key(self, file: StoredFile) -> bool:
         head = self.store.raw_lines(file.source.id, 1, 1) if file.source.role == "text" else []
         return any(KEY_BLOCK.match(line) or line.startswith("PuTTY-User-Key-File") for line in head)
 
-    def _hides_values(self, file: StoredFile) -> bool:
+    def _hides_values(self, file: StoredFile, *, differs: bool) -> bool:
         if self._masker is None or classify_files([_name_on_node(file)]) == "open":
             return False
         if name_foreign_file(self.store, file.path):
             return True
-        return _is_unknown_text(file) and bool(UNDER_ETC.search(file.path) or not OUTPUT.search(file.path))
+        return _is_unknown_text(file) and bool(
+            differs or UNDER_ETC.search(file.path) or not OUTPUT.search(file.source.path)
+        )
 
     def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
         if is_secret:
-            return hide_spans(line, [(_measure_indent(line), len(line))])
+            return hide_spans(line, [(measure_indent(line), len(line))])
         covered = line.replace(HIDDEN, COVERED)
         hidden = [found.span() for found in re.finditer(re.escape(HIDDEN), line)]
         return hide_spans(line, [*hidden, *self._find_values(file, covered)])
@@ -129,27 +136,3 @@ def _name_on_node(file: StoredFile) -> str:
     """Return the path of a file under /etc, or else its name: the folders of a bundle may be called anything."""
     found = UNDER_ETC.search(file.path)
     return f"/{found[1]}" if found else split_path(file.path)[-1]
-
-
-def _measure_indent(line: str) -> int:
-    return len(line) - len(line.lstrip())
-
-
-def _mark_continued_secrets(lines: Sequence[str]) -> Iterator[bool]:
-    """Yield for each line whether it is part of a value that follows the name of a secret on a line above."""
-    indent: int | None = None  # of that name
-    closing, is_continued = "", False
-    for line in map(str.rstrip, lines):
-        if not line:
-            yield False
-        elif closing or is_continued or (indent is not None and _measure_indent(line) > indent):
-            closing = "" if closing in line else closing
-            is_continued = line.endswith("\\")
-            yield True
-        else:
-            end = line[-OPEN_END_REACH:]
-            is_open = OPEN_END.search(VALUE_BELOW.sub("", end)) and not line.lstrip().startswith((*COMMENTS, "</"))
-            indent = _measure_indent(line) if is_open else None
-            closing = line[-3:] if is_open and line.endswith(('"""', "'''")) else ""
-            is_continued = bool(is_open) and line.endswith("\\")
-            yield False
