@@ -88,7 +88,7 @@ class Focus:
             else:
                 nearness = JUST_AFTER / (1 + (ts - moment.at) / NEAR_S)
             nearness *= FOR_OTHER_NODE if node and moment.node not in (None, node) else 1
-            best = max(best, nearness * (1 if moment.began - 1 <= self.onset <= moment.at else FOR_OTHER_MOMENT))
+            best = max(best, nearness * (1 if abs(moment.at - self.onset) <= 1 else FOR_OTHER_MOMENT))
         return best
 
 

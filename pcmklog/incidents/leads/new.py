@@ -70,12 +70,8 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
         moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments
     )
     nearness = focus.rate_nearness(line.ts, line.node)
-    points = (
-        BASE
-        + NEAR * nearness
-        + COINCIDENCE * rarity.certainty * nearness**4
-        + NEW_AT_STARTUP * (occasion == "later startup")
-    )
+    points = BASE + NEAR * nearness + NEW_AT_STARTUP * (occasion == "later startup")
+    points += COINCIDENCE * rarity.certainty * nearness**4 * (not is_of_cluster(line))  # the cluster only reacts
     points += rate_relations(found) * (NAMED_BY_CLUSTER if is_of_cluster(line) else 1)
     if is_trouble:
         points += TROUBLE + REASON * (classify_reason(whole.message) is not None or line.level in ERROR_LEVELS)
