@@ -14,6 +14,7 @@ from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.paths import ROOT
 from tests.support.reports import unpack_lines, with_embedded_lines
+from tests.support.shown_files import find_shown_secrets
 
 SECRET = "S3cr+t!x"  # noqa: S105 - nobody's
 LINES = (
@@ -213,3 +214,13 @@ def test_option_shows_passwords(run, telling, options):
 def test_the_secret_of_a_new_token_of_proxmox_is_hidden():
     row = "│ value        │ 7d1c9a52-0b6e-4c1f-9a55-2f0e6b1d7c33 │"
     assert masked(row) == "│ value        │ [hidden by pcmklog] │"
+
+
+@pytest.mark.slow
+def test_no_file_that_is_shown_has_a_password(tmp_path):
+    forms = [*LINES, *listed("secrets.txt")]
+
+    def fill(values):
+        return [form.replace("{}", value) for form, value in zip(forms, values, strict=True)]
+
+    assert not find_shown_secrets(tmp_path, fill, len(forms))

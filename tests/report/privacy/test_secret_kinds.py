@@ -13,8 +13,10 @@ import pytest
 
 from pcmklog.analyze import analyze, examine, make_redactor
 from pcmklog.report.privacy.masking import HIDDEN, masked
+from pcmklog.report.privacy.standins import StandIns
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.reports import with_embedded_lines
+from tests.support.shown_files import find_shown_secrets, make_show, read_each_line
 
 FAULT = 1200  # the second in which the start of `shop` begins
 SERVICE_LOG = "n2/var/log/widgetd/widgetd.log"
@@ -209,3 +211,17 @@ def test_many_tokens_do_not_end_the_search_for_known_values(tmp_path):
     done = examine([write_bundle(tmp_path, {"n2/var/log/nginx/access.log": late})], jobs=1)
     shown = make_redactor(done, secrets=False, redact=None).texts([TYPED, f"got {tokens[0]}.", tokens[-1], "0" * 32])
     assert shown == [HIDDEN, f"got {HIDDEN}.", HIDDEN, "0" * 32]
+
+
+@pytest.mark.slow
+def test_no_shown_line_has_one_even_if_it_begins_above(planted):
+    show = make_show([planted])
+    for shown in (read_each_line(show, name) for name in ("n2/messages", SERVICE_LOG, "audit.log")):
+        assert HIDDEN in shown
+        assert not find_leaks(shown)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("redact", [None, StandIns()], ids=["plain", "redacted"])
+def test_no_shown_file_has_one_below_a_line_that_other_files_have_too(tmp_path, redact):
+    assert not find_shown_secrets(tmp_path, fill, len(RECORDS), redact)

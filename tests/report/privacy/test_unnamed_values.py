@@ -13,6 +13,7 @@ from pcmklog.report.privacy.standins import StandIns
 from pcmklog.state.host.plain_values import list_hidden_spans
 from tests.support import diagnosis
 from tests.support.logs import bundle
+from tests.support.shown_files import SETTINGS, find_shown_secrets, show_files
 
 SECRETS = ("marzipan", "Zq7+wv!x9", "Winter2026", "83920174")
 SUDO = "Nov  2 10:00:00 n1 sudo:  ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/"
@@ -203,3 +204,36 @@ def test_a_log_with_the_nul_bytes_of_a_reset_is_copied_without_its_secrets(tmp_p
 def test_a_directive_may_have_a_digit():
     line = "com2sec local default marzipan"
     assert hide_spans(line, list_hidden_spans(line, "unknown", lambda _: False)) == f"com2sec local default {HIDDEN}"
+
+
+@pytest.mark.slow
+def test_no_file_that_is_shown_has_them(tmp_path):
+    forms = [*(SUDO + edit for edit in EDITS), *LINES]
+
+    def fill(values):
+        return [form.replace("@@", value) for form, value in zip(forms, values, strict=True)]
+
+    assert not find_shown_secrets(tmp_path, fill, len(forms))
+
+
+CONTINUED = '''\
+password: |
+  walnut first
+  hazel second
+port: 5432
+secret = """
+almond third
+"""
+db_password = \\
+cashew fourth
+<password>
+  4711
+</password>
+# was pecan
+'''
+
+
+def test_shown_configuration_has_no_comment_and_no_word_below_the_name_of_a_secret(tmp_path):
+    shown = show_files(tmp_path, dict.fromkeys(SETTINGS, CONTINUED.splitlines()))
+    assert "port: 5432" in shown
+    assert not [word for word in ("walnut", "hazel", "almond", "cashew", "4711", "pecan") if word in shown]
