@@ -68,7 +68,7 @@ def test_the_cause_is_old_and_the_trigger_is_not(tmp_path):
     ]
     own = [row for name, number, row in commands if not routine.has_line(name, number)]
     assert own == [row for _, _, row in commands if not routine.has_text(row)]
-    assert len(commands) > 1000 > 10 > len(own)
+    assert len(commands) > 100 * len(own)
     assert next(row for row in own if "standby" in row).startswith("2026-12-26")
     assert next(row for row in own if "remount" in row).startswith("2026-12-05")
 
