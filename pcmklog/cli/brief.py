@@ -44,7 +44,7 @@ class BriefHelpMixin:
         """Writes the usual options; all after `--help-all`."""
         if ctx.parent is None and hasattr(self, "format_commands") and not ctx.meta.get(ALL):
             self.format_commands(ctx, formatter)  # the program's own commands leave one line for its options
-            formatter.write(f"\nOptions: --version, -h or --help, and {ALL} for all of them.\n")
+            formatter.write(f"Options: --version, -h or --help, and {ALL} for all of them.\n")
             return
         left_out = [] if ctx.meta.get(ALL) else self._rare(self.get_params(ctx))
         for parameter in left_out:

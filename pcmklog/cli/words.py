@@ -23,6 +23,7 @@ NOUNS = frozenset(("about", "diff", "host", "log", "node", "of", "resource", "sh
 FILE = compile_lazily(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
 OTHERS = {
     "whois BUNDLE NAME": "about describe node resource rsc who",
+    "evidence BUNDLE": "changes digest leads",
     "transition BUNDLE": "latest peinputs scheduler transitions",
     "transition BUNDLE 10 12": "diff wdiff",
     "timeline BUNDLE": "events history status when",

@@ -82,7 +82,10 @@ class Examined(NamedTuple):
         """Keep the findings of a time range, and earlier ones that caused them."""
         from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only reports on a time range need it
 
-        since, until = resolve_time_range(self.store, self.findings, wanted)
+        return self.keep_span(*resolve_time_range(self.store, self.findings, wanted))
+
+    def keep_span(self, since: float, until: float) -> Examined:
+        """Keep the findings between two times, and earlier ones that caused them."""
         findings, incidents, window = narrow_to_window(self.findings, self.incidents, since, until)
         return _keep_findings(self, findings)._replace(incidents=incidents, window=window)
 

@@ -110,7 +110,7 @@ def test_routine_and_commands_that_only_read_are_in_no_list(found):
 
 
 def test_the_error_of_the_start_and_a_rare_line_without_grave_words_lead_what_is_new(found):
-    error, rare, *others = list_texts(found["new"])
+    error, rare, *others = (text for text in list_texts(found["new"]) if "Result of start" not in text)
     assert ("invalid value for threads" in error, "released bond slave" in rare) == (True, True)
     assert any("came every 60 s until then: poller: round complete" in text for text in others)
     assert not any("eth7" in text for text in others)
@@ -131,7 +131,7 @@ def test_the_named_file_the_configuration_and_the_usual_duration_stand(found):
 
 def test_each_citation_is_shown_by_the_command_that_the_text_names(found, bundle):
     citation = re.search(r"invalid value for threads.*  (\S+:\d+)\n", render_evidence({**found, "summary": ""}))[1]
-    assert "invalid value for threads" in str(analyze.show([bundle], citation))
+    assert "invalid value for threads" in str([*analyze.show([bundle], citation).lines])
 
 
 @pytest.mark.parametrize("size", [SMALLEST, 3000, 16_000])

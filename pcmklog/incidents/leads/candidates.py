@@ -26,7 +26,7 @@ MAX_NODES = 4  # of a larger cluster, whose lines are all read around a moment
 MAX_LINES = 1000  # of a file around a moment; of the lines before them, only the first of each shape is read
 RUN_PROGRAMS = ("executor", "fencer", "mcp")  # the roles of the daemons whose details tell why another program failed
 MAX_CONTINUED = 4  # lines of a record
-SMALL_BLOCK_LINES = 2000  # a block with no more is not counted against the limit
+SMALL_LOG_BYTES = 1 << 20  # a log of no more is not counted against the limit
 # The shapes of the lines of Corosync and Pacemaker are their words; of Pacemaker's, the details do not count.
 EVENTS = Query(
     requires="event",
@@ -71,6 +71,7 @@ class Candidates:
         self._store, self._focus, self._relations, self._blocks = store, focus, relations, blocks
         self._opened: set[int] = set()
         self._unread = 0
+        self._large = {row.id for row in store.table("source") if (row.bytes or 0) > SMALL_LOG_BYTES}
         self.histories = Histories(
             store, focus, summarize_shapes(store, focus.since, focus.until, list_troubled_days(focus))
         )
@@ -95,7 +96,7 @@ class Candidates:
         """Return the line at a place, unless that would exceed the limit."""
         chunks = get_chunks(self._store, proof.source)
         chunk = chunks[bisect_right(chunks, proof.line, key=lambda row: row.first_line) - 1]
-        if chunk.lines > SMALL_BLOCK_LINES and len(chunks) > 1 and chunk.place not in self._opened:
+        if proof.source in self._large and chunk.place not in self._opened:
             if len(self._opened) >= self._blocks:
                 self._unread += 1
                 return None

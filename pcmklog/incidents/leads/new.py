@@ -21,7 +21,7 @@ from pcmklog.state.resources.agent_output import is_noise
 from pcmklog.store import Store
 
 # Points, and what is left of them.
-BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0, 1.0, -1.5, 2.0, 5.0
+BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0, 1.0, -1.5, 1.5, 5.0
 NEW_AT_STARTUP, COINCIDENCE, OF_BYSTANDER = 2.0, 3.0, 0.6
 OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
 LEAST = 2.5
@@ -155,7 +155,7 @@ def _list_stopped(store: Store, focus: Focus, relations: Relations, candidates: 
             continue
         if line := candidates.read_line(history.late_line, last, history.node):
             found = _find_relations(relations, line)
-            points = STOPPED * focus.rate_nearness(last, history.node) + rate_relations(found)
+            points = STOPPED + NEAR * focus.rate_nearness(last, history.node) + rate_relations(found)
             lead = Lead(StoppedLine(line, history.interval), points, last, history.node, line.proof, (), found)
             yield lead._replace(sort=line.program, times=history.total, first=history.first_ts)
 

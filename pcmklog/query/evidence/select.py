@@ -61,7 +61,8 @@ def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> C
     if wanted and (wanted.since or wanted.until or wanted.around):
         if name:
             raise PcmklogError(f"Name either {name} or a time, not both.")
-        return Choice("span", done.apply_time_range(wanted), span=resolve_time_range(done.store, done.findings, wanted))
+        span = resolve_time_range(done.store, done.findings, wanted, of_all_lines=True)
+        return Choice("span", done.keep_span(*span), span=span)
     key = (name or "").lower()
     if incident := next((one for one in done.incidents if key in ("", one.id, *one.findings)), None):
         return Choice(incident.id, done.keep_incident(incident), incident)

@@ -38,6 +38,7 @@ from edited c join source s on s.id = c.source
 """
 EDITS = "select -rowid - 1 as id, edits, author from edited"
 SPAN = "select min(ts) as first, max(ts) as last from event"
+SPAN_OF_LINES = "select min(first_ts) as first, max(last_ts) as last from source where role = 'log'"
 
 
 @dataclass(frozen=True)
@@ -230,9 +231,14 @@ def resolve_nodes(rows: DuckDBPyRelation, wanted: Sequence[str]) -> tuple[str, .
     return tuple(node for node in every if node in some)
 
 
-def resolve_time_range(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[float, float]:
-    """Return the start and end of the requested time range; raise PcmklogError if it is invalid or has no logs."""
-    span = store.one(SPAN)
+def resolve_time_range(
+    store: Store, findings: Sequence[Finding], wanted: Wanted, *, of_all_lines: bool = False
+) -> tuple[float, float]:
+    """Return the start and end of the requested time range; raise PcmklogError if it is invalid or has no logs.
+
+    The logs are the events, or with `of_all_lines` whatever any program logged.
+    """
+    span = store.one(SPAN_OF_LINES if of_all_lines else SPAN)
     if span is None or span.first is None:
         raise PcmklogError("No event of this bundle has a time, so no time range can be chosen.")
     if not (wanted.since or wanted.until or wanted.around):

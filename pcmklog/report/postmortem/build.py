@@ -146,8 +146,8 @@ def suggest_reading(report: Report) -> str:
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
     if facts.has_no_logs(report):
         return "Add the logs of the nodes, if a service failed: most faults show only there."
-    command = f"`pcmklog timeline {bundle} --around '<time>'`"
-    return f"If a service failed all the same, read what was logged at that time:\n{command}"
+    command = f"`pcmklog evidence {bundle} --around '<time>'`"
+    return f"If a service failed all the same, see what changed and what is new at that time:\n{command}"
 
 
 def _quote_inputs(report: Report) -> str:
