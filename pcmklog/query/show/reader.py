@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
@@ -18,6 +18,7 @@ from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
 from pcmklog.report.privacy.multiline import KEY_BLOCK
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import format_count, format_size
+from pcmklog.state.host.changes.history import may_be_password
 from pcmklog.state.host.named_values import is_public_value
 from pcmklog.state.host.peer_files import COMMENTS, UNDER_ETC
 from pcmklog.state.host.plain_values import Span, classify_files, list_hidden_spans
@@ -86,6 +87,8 @@ class FileReader:
             above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
             values = find_values_below([*above, *lines])[len(above) :]
             shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
+            if SHELL_HISTORY.search(file.source.path):
+                shown = [HIDDEN if may_be_password(line) else text for line, text in zip(lines, shown, strict=True)]
             if hides_values:
                 marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
                 shown = [self._hide_values(file, line, is_secret=mark) for line, mark in zip(shown, marks, strict=True)]

@@ -28,6 +28,7 @@ WORDS = (b"HISTORY: PID=", b"HISTORY (TRUNCATED): PID=")
 LOGGED = compile_lazily(r"(?s)HISTORY(?: \(TRUNCATED\))?: PID=\d+ UID=(\d+) (?:\(seq=(\d+)\) )?(.*)")
 BASH_TIME = compile_lazily(r"#([0-9]{9,10})\s*")
 ZSH_TIME = compile_lazily(r": ([0-9]{9,10}):\d+;")
+STRAY_WORD = compile_lazily(r"(?![./~]*/|[a-z][a-z._-]*$|#\d+$)\S+")
 HOME = compile_lazily(r"(?:^|[/!])(?:(root)|(?:home|var/lib)/([^/!]+))/[^/!]+$")
 
 
@@ -41,11 +42,20 @@ def read_history_files(store: Store) -> Iterator[HostChange]:
 def read_logged_history(hits: Iterable[Hit]) -> Iterator[HostChange]:
     """Yield the commands that bash sent to syslog; of one in several parts, the first."""
     for hit in hits:
-        if (logged := LOGGED.search(hit.text)) and logged[2] in (None, "1"):
+        if (logged := LOGGED.search(hit.text)) and logged[2] in (None, "1") and not may_be_password(logged[3]):
             user = "root" if logged[1] == "0" else logged[1]
             typed = HostChange(ts=hit.ts, node=hit.node, tool="history", action="", user=user, proof=hit.proof)
             if change := add_command(typed, logged[3].strip()):
                 yield change
+
+
+def may_be_password(line: str) -> bool:
+    """Return whether a line of a history is one word unlike a program's name, as when a prompt came too late.
+
+    >>> [may_be_password(line) for line in ("Winter25", ": 1795331561:0;s3cret", "reboot", "./fix2.sh", "#1795331561")]
+    [True, True, False, False, False]
+    """
+    return bool(STRAY_WORD.fullmatch(ZSH_TIME.sub("", line).strip()))
 
 
 def _read_file(store: Store, source: Row) -> Iterator[HostChange]:
@@ -59,7 +69,7 @@ def _read_file(store: Store, source: Row) -> Iterator[HostChange]:
             user=home[1] or home[2] if home else None,
             proof=Line(source.id, number),
         )
-        if change := add_command(typed, command, folder):
+        if not may_be_password(command) and (change := add_command(typed, command, folder)):
             yield change
         folder = _follow_folder(folder, command)
 

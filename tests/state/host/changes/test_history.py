@@ -1,7 +1,9 @@
 import pytest
 
+from pcmklog.report.privacy.masking import HIDDEN
 from pcmklog.state.host.changes.scripts import parse_script
 from tests.support.host_changes import pick, read_changes, read_messages
+from tests.support.shown_files import make_show
 from tests.support.surroundings import NOON
 
 
@@ -15,6 +17,13 @@ def test_files_of_bash_and_zsh(tmp_path):
         (NOON + 5, "n1", "root", "pcs node standby", ()),
         (NOON + 7, "n1", "anna", "cd /srv\nrm y", ("/srv/y",)),
     ]
+
+
+def test_a_password_that_was_typed_at_the_prompt_is_no_command_and_is_not_shown(tmp_path):
+    files = {"root/.bash_history": "su - oracle\nWinter25!\nreboot\n"}
+    assert "Winter25" not in str(read_changes(tmp_path, files))
+    shown = make_show([tmp_path])(".bash_history").lines
+    assert [line.text for line in shown] == ["su - oracle", HIDDEN, "reboot"]
 
 
 def test_a_section_of_supportconfig(tmp_path):
