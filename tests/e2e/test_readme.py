@@ -16,6 +16,7 @@ TABLE = (ROOT / "README.md").read_text("utf-8").split("\n## Commands\n")[1].spli
 # The exit status of each example and what it prints, for the sample in which Corosync died on pcmk-3.
 EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
+    "evidence": (0, r"# New: .*\n1\. "),
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),

@@ -1,4 +1,4 @@
-"""Score `pcmklog evidence`: is a `proof` of each decidable fault in the four lists, and how far up?
+"""Score `pcmklog evidence`: whether a `proof` of each decidable fault is in the four lists, and how far up.
 
 found    a proof stands in the text, with 2,200 bytes kept free for the summary
 first    it stands among the first five entries of one list

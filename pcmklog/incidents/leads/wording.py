@@ -31,7 +31,8 @@ UNIT_ACTIONS = {
 }
 TOOLS = {"ansible": "Ansible", "puppet": "Puppet", "salt": "Salt", "chef": "Chef"}
 LIMITS = {
-    "lines": "{:,} rare lines from long before the harm were not read, because the logs are large.",
+    "lines": "{:,} rare lines from long before the harm were not read, because the logs are large."
+    " `--around TIME` reads those of a time.",
     "files": "{:,} more files differ between the nodes, and were not compared.",
 }
 

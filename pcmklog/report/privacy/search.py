@@ -117,11 +117,9 @@ class SecretSearch:
             if not (is_continuation or may_show_secret(text[begin:done])):
                 continue
             line, below = _read_pair(text, end - 1)
-            found |= multiline.find_continued_secrets(line, below)  # a known line may have a new value below it
-            if not self._seen.is_new(text, end):
-                continue
-            if TELLS.search(text, max(begin, end - 20), done):
+            if self._seen.is_new(text, end) and TELLS.search(text, max(begin, end - 20), done):
                 found |= extract_secrets(line)
+            found |= multiline.find_continued_secrets(line, below)  # a known line may have a new value below it
             if is_continuation:
                 found |= multiline.find_continued_secrets(_read_command(text, begin), line)
         return found

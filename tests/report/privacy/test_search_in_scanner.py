@@ -101,7 +101,9 @@ def test_a_value_may_stand_in_the_frame_below_its_name(above, below):
     assert "Xq7-below-9z" in search.values
 
 
-@pytest.mark.parametrize("form", ["<password>\n  {}\n</password>\n", "a long command that ends in --password \\\n  {}\n"])
+@pytest.mark.parametrize(
+    "form", ["<password>\n  {}\n</password>\n", "a long command that ends in --password \\\n  {}\n"]
+)
 def test_a_repeated_line_may_have_another_secret_below_it(form):
     secrets = {"Xq7-first-9z", "Xq7-second-9z"}
     assert SecretSearch().find("".join(map(form.format, sorted(secrets))).encode()).values >= secrets

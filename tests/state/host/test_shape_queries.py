@@ -74,7 +74,7 @@ def test_a_shape_has_its_history_on_each_node_and_the_place_of_its_first_line(st
     (rare,) = (history for history in histories if not history.earlier)
     assert (rare.first_ts, rare.node, rare.program, rare.lines) == (FAULT - 30, "castor", "backup", 1)
     assert "lost tape" in store.evidence(rare.first_line)[0].text
-    assert [(other.node, other.earlier) for other in histories if other.shape == rare.shape][0] == ("pollux", 1)
+    assert next((other.node, other.earlier) for other in histories if other.shape == rare.shape) == ("pollux", 1)
 
 
 def test_the_limit_of_a_range_applies_before_its_pattern(store):
