@@ -166,9 +166,16 @@ def _list_recent(store: Store, rater: _Rater, candidates: Candidates, told: set[
         assert isinstance(lead.subject, UnitsChanged)
         assert isinstance(lead.proof, Line)
         rated = rater.rate(lead, " ".join((lead.subject.action, *lead.subject.names)))
-        is_effect = lead.subject.action == "failed" or find_occasion(store, lead.node, lead.at or 0.0)
+        is_effect = lead.subject.action == "failed" or _is_orderly(store, rater.focus, lead)
         rated = rated._replace(score=rated.score * (OF_EFFECT if is_effect else 1))
         yield _add_rarity(rated, candidates.rate_line(lead.proof, lead.at or 0.0, lead.node))
+
+
+def _is_orderly(store: Store, focus: Focus, lead: Lead) -> bool:
+    """Return whether a unit stopped with its node or resource, and not just before an operation failed there."""
+    at, failed = lead.at or 0.0, (subject for subject in focus.subjects if subject.finding.node == lead.node)
+    is_in_failure = any(subject.began - SAME_STEP_S <= at < subject.until - AFTER_S for subject in failed)
+    return bool(find_occasion(store, lead.node, at)) and not is_in_failure
 
 
 def _add_rarity(lead: Lead, rarity: Rarity) -> Lead:
