@@ -16,20 +16,30 @@ from pcmklog.state.host.job_run import JobRun
 # A weight is that of the kind, and so much for each point of the lead.
 WEIGHTS: dict[ContextKind, float] = {"command": 40, "change": 40, "job": 25, "unit": 25, "host": 25, "line": 15}
 PER_POINT = 6.0
-EXPLAINED = -15  # for what has no relation to the failure, where its cause is known
 NEAR_S = 900.0  # to an entry of the incident; a long incident has room for much that is none of its business
 
 
 def list_context(leads: Leads, period: Span, times: Sequence[float], *, is_explained: bool) -> Iterator[StoryEntry]:
-    """Yield what else happened in the period, near one of these times.  Of routine, only jobs tied to the failure."""
+    """Yield what else happened in the period, near one of these times.
+
+    Of routine, only jobs count that are tied to the failure.  Where its cause is known, all but changes of the CIB
+    need such a tie, and a line has to report trouble.
+    """
     changed = (repeat for lead in leads.changed for repeat in lead.repeats or [lead])
-    for lead in (*changed, *leads.new, *leads.boot_differences):
+    told = {lead.proof for lead in leads.changed}
+    new = (lead for lead in leads.new if lead.proof not in told and (_is_trouble(lead) or not is_explained))
+    for lead in (*changed, *new, *leads.boot_differences):
         kind, at = _classify(lead), lead.at
         if kind is None or at is None or not period[0] <= at <= period[1] or (lead.is_routine and kind != "job"):
             continue
-        if kind == "change" or any(abs(at - time) <= NEAR_S for time in times):
-            weight = WEIGHTS[kind] + PER_POINT * lead.score + EXPLAINED * (is_explained and not lead.relations)
+        is_related = bool(lead.relations) or not is_explained
+        if kind == "change" or (is_related and any(abs(at - time) <= NEAR_S for time in times)):
+            weight = WEIGHTS[kind] + PER_POINT * lead.score
             yield StoryEntry(at, lead.node, kind, lead.subject, lead.proof, weight, lead.sort)  # type: ignore[arg-type]
+
+
+def _is_trouble(lead: Lead) -> bool:
+    return not isinstance(lead.subject, NewLine) or lead.subject.is_trouble
 
 
 def _classify(lead: Lead) -> ContextKind | None:
