@@ -19,7 +19,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.activities import Activity, read_activities, read_administration
-from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
 from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.commands.effects import list_effects
@@ -59,6 +59,7 @@ def list_changed(store: Store, focus: Focus, relations: Relations, candidates: C
         *_merge_repeats(regular),
         *_list_cib_changes(store, rater),
         *_list_files(store, rater),
+        *_list_left_stopped(store, rater, relations),
     ]
     return rank_leads(leads, LEAST)
 
@@ -169,6 +170,19 @@ def _list_recent(store: Store, rater: _Rater, candidates: Candidates, told: set[
         is_effect = lead.subject.action == "failed" or _is_orderly(store, rater.focus, lead)
         rated = rated._replace(score=rated.score * (OF_EFFECT if is_effect else 1))
         yield _add_rarity(rated, candidates.rate_line(lead.proof, lead.at or 0.0, lead.node))
+
+
+def _list_left_stopped(store: Store, rater: _Rater, relations: Relations) -> Iterator[Lead]:
+    """Yield the units that were stopped at any time, and not started again although Pacemaker was."""
+    resources = relations.cib.resources.values() if relations.cib else ()
+    managed = {resource.agent.rpartition(":")[2].removesuffix(".service") for resource in resources}
+    last = {(step.node, step.name): step for step in read_unit_changes(store, None, -inf, rater.focus.onset)}
+    starts = {node: step.ts for (node, name), step in last.items() if step.action == "started" and "acemaker" in name}
+    for (node, name), step in last.items():
+        is_own = name.removesuffix(".service") in managed or CONTROLLED.search(step.description)
+        if step.action == "stopped" and step.ts < starts.get(node, -inf) and not (is_own or step.is_base_system):
+            lead = Lead(UnitsChanged((name,), "left stopped"), COMMAND, step.ts, node, step.proof)
+            yield rater.rate(lead, name)._replace(sort="left stopped")
 
 
 def _is_orderly(store: Store, focus: Focus, lead: Lead) -> bool:

@@ -37,7 +37,7 @@ class UnitsChanged(NamedTuple):
     """Units of systemd with which the same happened within seconds; `stopping` if the end of the stop is not logged."""
 
     names: tuple[str, ...]
-    action: str  # stopped, stopping, failed or reloading
+    action: str  # stopped, left stopped, stopping, failed or reloading
 
 
 class FileWritten(NamedTuple):

@@ -13,6 +13,7 @@ from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_table, rank_leads
+from pcmklog.incidents.leads.rarity import ON_PEERS
 from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
@@ -24,7 +25,7 @@ from pcmklog.store import Store
 BASE, NEAR, TROUBLE, REASON, ONLY_A_SUMMARY, STOPPED, LAST_LINE = 1.0, 3.0, 2.0, 1.0, -1.5, 1.5, 5.0
 NEW_AT_STARTUP, COINCIDENCE, OF_BYSTANDER = 2.0, 3.0, 0.6
 OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
-LEAST = 2.5
+LEAST, SYMPTOM = 2.5, 3.5  # the second is the least for a rare line that proves a finding
 SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
 MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
@@ -84,6 +85,8 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
     if not found and (is_widespread or is_kind(line.program, "bystanders")) and not line.program.startswith("systemd"):
         points *= OF_BYSTANDER
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
+    if rarity.value >= ON_PEERS and any(line.message in symptom for symptom in relations.symptoms):
+        points = max(points, SYMPTOM)
     lead = Lead(NewLine(line, is_trouble), points, line.ts, line.node, line.proof, relations=found, sort=line.program)
     lead = lead._replace(times=rarity.times, first=rarity.first, other_nodes=rarity.peers, is_routine=rarity.is_routine)
     return lead._replace(lines=tuple(part.proof for part in continued))

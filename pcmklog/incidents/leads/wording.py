@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 MAX_EDITS, MAX_UNITS, MAX_NODES = 3, 12, 4
 UNIT_ACTIONS = {
     "stopped": "systemd stopped {}",
+    "left stopped": "systemd stopped {}, and did not start it again with Pacemaker",
     "stopping": "systemd began to stop {}",
     "reloading": "systemd reloaded {}",
     "failed": "{} failed",
