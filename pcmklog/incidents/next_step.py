@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
-from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
+from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, list_barriers, list_stray_copies

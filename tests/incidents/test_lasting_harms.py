@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.reasons import extract_arguments
+from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.report import render
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report

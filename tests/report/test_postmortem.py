@@ -191,7 +191,7 @@ def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
 
 def test_lessons_are_about_reasons_that_exist():
     lessons = load_lessons()
-    reasons = (ROOT / "pcmklog/incidents/diagnosis/reasons.toml").read_text()
+    reasons = (ROOT / "pcmklog/incidents/failures/reasons.toml").read_text()
     assert [name for name in lessons["reason"] if f'name = "{name}"' not in reasons] == []
 
 

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from pcmklog.state.nodes.away import Away
     from pcmklog.state.releases.installed import Mismatch
 
-Suspect = Literal[
+UsualReason = Literal[
     "corosync", "pacemaker", "key", "encryption", "other cluster", "startup", "lost messages", "firewall", "address"
 ]
 """What may keep nodes apart; the first two stand for the releases of these products."""
@@ -495,7 +495,7 @@ class ReleaseTooOld(Claim):
 class NotRuledOut(Claim):
     """A usual reason for a symptom, which the bundle neither shows nor excludes."""
 
-    suspect: Suspect
+    suspect: UsualReason
 
 
 class KnownProblem(Claim):

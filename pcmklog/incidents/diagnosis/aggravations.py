@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import FencingDelayed, StopTimedOut
 from pcmklog.incidents.diagnosis.stated import list_stated
-from pcmklog.incidents.diagnosis.subjects import find_beginning
+from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.state.fencing.requests import FencingRow, read_fencings

@@ -18,7 +18,7 @@ MAX_EDITS = 2  # of a change, whose names are looked for in commands
 WORD = re.compile(r"[\w.-]+")
 
 
-def cite_activity(activity: Activity, role: Role, basis: Basis) -> AnyClaim:
+def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyClaim:
     """Return the claim that an activity took place."""
     support = cite(basis, activity.proof, activity.ts, activity.node)
     if activity.kind == "command":

@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.incidents.diagnosis.footprints import load_footprints
-from pcmklog.incidents.diagnosis.reasons import list_named_things
+from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value
 from pcmklog.state.host.logs.programs import is_kind, list_other_names

@@ -14,7 +14,7 @@ from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable, ParameterChanged, RecoveryWaited, WorkedUntilChange
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
-from pcmklog.incidents.diagnosis.chain import Answer, follow_chain, make_move
+from pcmklog.incidents.diagnosis.chain import Answer, follow_chain, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
@@ -29,13 +29,13 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyPlanned,
     WhyRedundancyFailed,
 )
-from pcmklog.incidents.diagnosis.reasons import classify_reason
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
-from pcmklog.incidents.diagnosis.subjects import BLOCKING, Subject, is_operation
-from pcmklog.incidents.diagnosis.ties import LOST_WITHIN_S
 from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.subjects import BLOCKING, Subject, is_operation
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -66,11 +66,12 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     waited = {one.target for one in claims if isinstance(one, RecoveryWaited)}
     worse = find_aggravations(store, case.incident, case.findings)
     claims += (one for one in worse if not (isinstance(one, FencingDelayed) and one.target in waited))
-    known = make_move(find_known_problems, case, claims) or Link()
+    known = try_step(case, find_known_problems, case, claims) or Link()
     claims += known.claims
 
     chains = (second, first) if is_trigger else (first, second)  # that of the cause first
     failures = [one.question for chain in chains for one in chain if isinstance(one.question, WhyFailed)]
+    failures = [question for question in failures if not question.is_explained]
     failure = next((one for one in failures if one.has_cause), next(iter(failures), None))
     subject = failure.subject if failure else None
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)

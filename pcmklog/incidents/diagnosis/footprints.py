@@ -8,8 +8,8 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.incidents.diagnosis.reasons import list_named_things
-from pcmklog.incidents.diagnosis.subjects import RUNNING
+from pcmklog.incidents.failures.reasons import list_named_things
+from pcmklog.incidents.failures.subjects import RUNNING
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.logs.programs import is_kind, list_other_names

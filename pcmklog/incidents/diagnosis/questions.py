@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.ranking import Telling
 from pcmklog.incidents.diagnosis.remedies import Remedy
-from pcmklog.incidents.diagnosis.subjects import Subject
+from pcmklog.incidents.failures.ranking import Telling
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.state.placement.history import find_input, load_cib
@@ -55,10 +55,14 @@ class WhyFound:
 
 @dataclass(frozen=True, eq=False)
 class WhyFailed:
-    """Asks why an operation, a process or a node failed; `lines` are those that stand out, the best first."""
+    """Asks why an operation, a process or a node failed; `lines` are those that stand out, the best first.
+
+    It `is_explained` if its rule or the CIB states a cause; then only what lies behind that is sought.
+    """
 
     subject: Subject
     lines: tuple[Telling, ...]
+    is_explained: bool = False
 
     @property
     def has_cause(self) -> bool:
@@ -135,10 +139,9 @@ Question = (
 
 @dataclass(frozen=True)
 class Link:
-    """The answer of a move: what it claims, what is to be explained next, and what would undo it.
+    """The answer of a move or of the judge: what it claims, what is to be explained next, and what would undo it.
 
-    A move gives a claim the role `cause` only on a logged link or on two independent pieces of evidence; with one
-    piece it is a `candidate`.  A link that `is_fallback` gives way to one that is conclusive.
+    A link that `is_fallback` gives way to one that is conclusive.
     """
 
     claims: tuple[AnyClaim, ...] = ()

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import LogSpan, cite
 from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
-from pcmklog.incidents.diagnosis.subjects import Subject
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.store import Query, Row, Store, once

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.subjects import find_beginning
+from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.failures import Failure
 

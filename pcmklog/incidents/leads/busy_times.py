@@ -6,7 +6,7 @@ from bisect import bisect_right
 from math import inf
 from typing import Literal
 
-from pcmklog.incidents.diagnosis.subjects import load_results
+from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.incidents.leads.focus import Span, merge_spans
 from pcmklog.store import Store, once
 

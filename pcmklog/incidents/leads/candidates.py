@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.ranking import ERROR_LEVELS, reports_trouble
-from pcmklog.incidents.diagnosis.ties import is_of_cluster, unwrap
+from pcmklog.incidents.failures.line_ties import is_of_cluster, unwrap
+from pcmklog.incidents.failures.ranking import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Limit
 from pcmklog.incidents.leads.rarity import WHEN_ALL_WAS_WELL, Histories, Rarity, list_troubled_days

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from math import inf
 
-from pcmklog.incidents.diagnosis.subjects import load_results
+from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.candidates import Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus

@@ -8,7 +8,7 @@ from functools import cached_property
 from math import log2
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import find_with_causes
 from pcmklog.model import SEVERITIES, Finding

@@ -6,9 +6,9 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from math import inf
 
-from pcmklog.incidents.diagnosis.ranking import ERROR_LEVELS, reports_trouble
-from pcmklog.incidents.diagnosis.reasons import classify_reason
-from pcmklog.incidents.diagnosis.ties import AGENT, is_of_cluster, load_vocabulary
+from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster, load_vocabulary
+from pcmklog.incidents.failures.ranking import ERROR_LEVELS, reports_trouble
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus

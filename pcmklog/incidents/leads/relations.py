@@ -6,8 +6,8 @@ import posixpath
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 
-from pcmklog.incidents.diagnosis.reasons import list_named_things
-from pcmklog.incidents.diagnosis.subjects import PLACE, find_stems
+from pcmklog.incidents.failures.reasons import list_named_things
+from pcmklog.incidents.failures.subjects import PLACE, find_stems
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Relation, RelationKind, load_lead_table
 from pcmklog.lazy_regex import compile_lazily

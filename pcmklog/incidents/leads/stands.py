@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import EndState
-from pcmklog.incidents.diagnosis.reasons import extract_arguments
-from pcmklog.incidents.diagnosis.subjects import find_beginning, load_results
+from pcmklog.incidents.failures.reasons import extract_arguments
+from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.incidents.leads.configuration import RESOURCES, list_cib_parts, list_file_parts
 from pcmklog.incidents.leads.differs import SETTING_FILES
 from pcmklog.incidents.leads.focus import Focus

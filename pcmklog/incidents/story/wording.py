@@ -12,8 +12,8 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
-from pcmklog.incidents.diagnosis.subjects import is_operation
 from pcmklog.incidents.downtime import MOMENT_S
+from pcmklog.incidents.failures.subjects import is_operation
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
-from pcmklog.incidents.diagnosis.reasons import DENIED
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
-from pcmklog.incidents.diagnosis.subjects import is_operation
+from pcmklog.incidents.failures.reasons import DENIED
+from pcmklog.incidents.failures.subjects import is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding

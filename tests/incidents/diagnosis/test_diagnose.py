@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.reasons import classify_reason
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.report.html import page as html
 from pcmklog.report.markdown import ticket
 from pcmklog.report.text import summary as text

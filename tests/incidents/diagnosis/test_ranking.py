@@ -2,7 +2,7 @@
 
 from types import SimpleNamespace
 
-from pcmklog.incidents.diagnosis.ranking import find_last_errors
+from pcmklog.incidents.failures.ranking import find_last_errors
 
 
 def log_runs(*messages):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments, list_named_things
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments, list_named_things
 from tests.support.diagnosis import report_of, said, start
 
 

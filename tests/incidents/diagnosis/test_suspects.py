@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
-from pcmklog.incidents.diagnosis.suspects import list_suspects
+from pcmklog.incidents.diagnosis.suspects.reach import list_suspects
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.diagnosis import ranking
-from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject
-from pcmklog.incidents.diagnosis.ties import Tie, Ties
+from pcmklog.incidents.failures import ranking
+from pcmklog.incidents.failures.line_ties import Tie, Ties
+from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.model import Finding, Line
 from pcmklog.state.host.logs.lines import LogLine
 from tests.support.diagnosis import BOUND, CIB, line, report_of, said, start

@@ -22,8 +22,8 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyFailed,
     WhyFound,
 )
-from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.diagnosis.subjects import Subject, describe_subject, find_stems
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.failures.subjects import Subject, describe_subject, find_stems
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin, narrow_change
@@ -154,6 +154,8 @@ def find_file_edit(case: Case, question: WhyFound) -> Link | None:
 
 def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:
     """Return what was done in the last day to the paths, programs or names of a failure."""
+    if question.is_explained:
+        return None
     subject, lines = question.subject, question.lines
     node, at = subject.finding.node, subject.finding.at or 0.0
     earlier = [one for one in read_activities(case.store, at - DAY_S, at) if one.kind != "boot"]

@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.concluded import EditNamed
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Link
 from pcmklog.incidents.diagnosis.remedies import make_remedy
-from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S
+from pcmklog.incidents.failures.subjects import LOOK_BACK_S
 from pcmklog.state.host.commands.effects import Effect, is_on, read_effects
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.store import Store

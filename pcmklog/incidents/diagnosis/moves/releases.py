@@ -14,7 +14,8 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
-from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, Suspect
+from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding
@@ -35,7 +36,7 @@ class Symptom(NamedTuple):
     codes: Sequence[str]
     products: Sequence[Product]
     variant: str | None = None
-    suspects: Sequence[Suspect] = ()
+    suspects: Sequence[UsualReason] = ()
 
 
 def judge_symptom(case: Case, question: WhyFound) -> Link | None:
@@ -133,7 +134,7 @@ def _is_finished(store: Store, mismatch: Mismatch) -> bool:
     return len(last) == len(mismatch.nodes) and len({*last.values()}) == 1
 
 
-def select_suspects(symptom: Symptom, cleared: set[str]) -> list[Suspect]:
+def select_suspects(symptom: Symptom, cleared: set[str]) -> list[UsualReason]:
     """Return the suspects of a symptom that are not cleared."""
     return [suspect for suspect in symptom.suspects if suspect not in cleared]
 
@@ -141,18 +142,18 @@ def select_suspects(symptom: Symptom, cleared: set[str]) -> list[Suspect]:
 def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], rolling: Mismatch | None) -> Link | None:
     """Return what the bundle does not rule out, with the commands that decide; `rolling` releases differ, but may."""
     suspects = select_suspects(symptom, cleared | {name for name, value in finding.extra.items() if value == "equal"})
-    claims: list[AnyClaim] = [_claim_mismatch(rolling, "candidate")] if rolling and symptom.suspects else []
+    claims: list[AnyClaim] = [_claim_mismatch(rolling, None)] if rolling and symptom.suspects else []
     suspects = [one for one in suspects if not (rolling and one == rolling.product)]
-    claims += (NotRuledOut(role="candidate", suspect=one, **_cite(finding)) for one in suspects)
+    claims += (NotRuledOut(suspect=one, **_cite(finding)) for one in suspects)
     tests = [test for one in suspects if (test := _load_table()["test"].get(one))]
     remedy = make_remedy("tell-suspects-apart", ABOUT)
     remedies = (
         (replace(remedy, step="\n".join((remedy.step, *tests))),) if any(test.startswith("@") for test in tests) else ()
     )
-    return Link(tuple(claims), remedies=remedies) if claims else None
+    return judge_suspect(Suspect(Ties(fits=True), claims, remedies)) if claims else None
 
 
-def _claim_mismatch(mismatch: Mismatch, role: Role) -> ReleasesDiffer:
+def _claim_mismatch(mismatch: Mismatch, role: Role | None) -> ReleasesDiffer:
     return ReleasesDiffer(role=role, mismatch=mismatch, basis="inferred", evidence=mismatch.evidence)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.remedies import Remedy
 from pcmklog.incidents.diagnosis.stated import list_stated
@@ -21,34 +21,36 @@ from pcmklog.state.resources.blocked import find_blockage
 VARIANTS = "hana-"  # how those of the findings on a secondary begin
 NOT_SOK = ("hana-not-in-sync", "hana-stale-hook")
 BARS_SECONDARY = (*NOT_SOK, "hana-not-running", "hana-no-score", "hana-barred", "hana-unmanaged")
+HELD = Ties(needed=True, fits=True)  # of a lapse that held at the failure
 STEP_NUMBER = re.compile(r"^\d\. ", re.MULTILINE)
 
 
 def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
     """Return what barred the secondary: the cause if it held before the primary failed, else a candidate."""
     for lapse in (one for one in case.by_id.values() if one.variant.startswith(VARIANTS)):
-        if role := min(filter(None, _judge_failures(case, lapse)), key=lambda role: role != "cause", default=None):
-            claims = tuple(replace(one, role=role) for one in list_stated(case.store, lapse, "cause"))
+        if ties := max(filter(any, _list_ties(case, lapse)), key=sum, default=None):
+            claims = [replace(claim, role=None) for claim in list_stated(case.store, lapse, "cause")]
             if claims and lapse.id != case.incident.root:
-                return Link(claims, remedies=(_make_remedy(lapse, role),))
+                fix = _make_remedy(lapse)
+                return judge_suspect(Suspect(ties, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
     return None
 
 
-def _judge_failures(case: Case, lapse: Finding) -> Iterator[Role | None]:
-    """Yield the role of a lapse in each fault of the database in the incident."""
+def _list_ties(case: Case, lapse: Finding) -> Iterator[Ties]:
+    """Yield the ties of a lapse to each fault of the database in the incident."""
     logged = [one for one in list_failures(case.store) if one.at is not None and _is_in_incident(case, one.at)]
     for failure in (one for one in logged if not one.is_taken_over and one.node != lapse.node):
-        yield "cause" if _covers(lapse, failure.at) else _suspect(lapse)
+        yield HELD if _covers(lapse, failure.at) else _tie_undated(lapse)
     for finding in (one for one in case.findings if one is not lapse):
         if not any(is_database(case.store, name) for name in finding.resources):
             continue
         if _is_refused(finding, lapse) or _lacks_promotion(case, finding):
             is_timely = _covers(lapse, finding.at, SAME_FAILURE_S) or (finding.at is None and lapse.until is None)
             is_former_primary = finding.operation == "start" and _is_only_shown(lapse)  # it had that role before
-            yield "cause" if is_timely or is_former_primary else _suspect(lapse)
+            yield HELD if is_timely or is_former_primary else _tie_undated(lapse)
         elif finding.operation == "monitor" and finding.node != lapse.node and not logged:
             is_primary = finding.node == lapse.extra.get("primary")
-            yield ("cause" if is_primary else "candidate") if _covers(lapse, finding.at) else _suspect(lapse)
+            yield Ties(needed=True, fits=is_primary) if _covers(lapse, finding.at) else _tie_undated(lapse)
 
 
 def _is_only_shown(lapse: Finding) -> bool:
@@ -56,9 +58,9 @@ def _is_only_shown(lapse: Finding) -> bool:
     return lapse.until is None and "shown by" in lapse.extra
 
 
-def _suspect(lapse: Finding) -> Role | None:
-    """Return the role of a lapse that is not known to have held at a failure; a former primary shows a takeover."""
-    return "candidate" if _is_only_shown(lapse) and lapse.variant in BARS_SECONDARY else None
+def _tie_undated(lapse: Finding) -> Ties:
+    """Return the ties of a lapse that is not known to have held at a failure; a former primary shows a takeover."""
+    return Ties(needed=_is_only_shown(lapse) and lapse.variant in BARS_SECONDARY)
 
 
 def _is_refused(finding: Finding, lapse: Finding) -> bool:
@@ -82,7 +84,7 @@ def _covers(lapse: Finding, at: float | None, slack_s: float = 0.0) -> bool:
     return at is not None and lapse.at is not None and lapse.at - slack_s <= at <= (lapse.until or inf)
 
 
-def _make_remedy(lapse: Finding, role: Role) -> Remedy:
+def _make_remedy(lapse: Finding) -> Remedy:
     """Return the first step of the rule's advice."""
     step = STEP_NUMBER.split(find_table(lapse.code).variants[lapse.variant]["advice"])[1].strip()
     values = {name: text.replace("`", "'") for name, text in lapse.extra.items()}
@@ -92,5 +94,4 @@ def _make_remedy(lapse: Finding, role: Role) -> Remedy:
         values,
         find_lesson(lapse, "prevent"),
         restores=lapse.until is None and lapse.severity != "warning",
-        is_proven=role == "cause",
     )

@@ -17,9 +17,8 @@ from pcmklog.incidents.diagnosis.configuration import (
     locate_setting,
     select_search_word,
 )
-from pcmklog.incidents.diagnosis.moves.differences import find_good_peer
+from pcmklog.incidents.diagnosis.history import find_good_peer
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
-from pcmklog.incidents.diagnosis.moves.owners.parameters import select_parameter
 from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
@@ -30,11 +29,12 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNotJoined,
     WhyPlanned,
 )
-from pcmklog.incidents.diagnosis.ranking import Telling, find_systemd_stop, find_telling_lines
-from pcmklog.incidents.diagnosis.reasons import Reason, classify_reason, extract_arguments, list_named_things
 from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, name_subject
 from pcmklog.incidents.diagnosis.stated import list_stated
-from pcmklog.incidents.diagnosis.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
+from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines
+from pcmklog.incidents.failures.reasons import Reason, classify_reason, extract_arguments, list_named_things
+from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
@@ -90,11 +90,12 @@ def quote_rule(case: Case, question: WhyFound) -> Link | None:
 
 
 def quote_program(case: Case, question: WhyFound) -> Link | None:
-    """Return what the failed operation, process or node logged; nothing is sought for a fault whose cause is known."""
+    """Return what the failed operation, process or node logged; no line is sought for a fault whose cause is known."""
     store, finding = case.store, question.finding
-    subject = None if _is_explained(case, finding) else describe_subject(store, finding)
-    if subject is None:
+    if (subject := describe_subject(store, finding)) is None:
         return None
+    if _is_explained(case, finding):
+        return None if subject.is_operation else Link(questions=(WhyFailed(subject, (), is_explained=True),))
     lines = _find_lines(case, subject)
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
     is_fenced = not (subject.is_operation or finding.daemon)

@@ -14,10 +14,9 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
-from pcmklog.incidents.diagnosis.moves.changes.attributes import find_wiped_value, trace_lacking_attribute
-from pcmklog.incidents.diagnosis.moves.installation import advise_installation
+from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
-from pcmklog.incidents.diagnosis.moves.network.pings import find_silent_targets
+from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
     blame_pair,
     blame_quorum_device,
@@ -35,9 +34,10 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNoTakeover,
     WhyNotJoined,
 )
-from pcmklog.incidents.diagnosis.ranking import find_agent_complaint, find_telling_lines
 from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
+from pcmklog.incidents.diagnosis.suspects.installation import advise_installation
+from pcmklog.incidents.failures.ranking import find_agent_complaint, find_telling_lines
+from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors

@@ -22,7 +22,7 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned
-from pcmklog.incidents.diagnosis.subjects import find_beginning
+from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind

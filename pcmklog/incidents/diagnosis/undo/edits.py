@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.diagnosis.reasons import extract_arguments
 from pcmklog.incidents.diagnosis.remedies import Remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
 from pcmklog.state.host.commands.effects import Effect, is_undone, read_effects
 from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution

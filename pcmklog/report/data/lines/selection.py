@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.incidents.diagnosis.ranking import is_foreign, reports_trouble
+from pcmklog.incidents.failures.ranking import is_foreign, reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import find_application_logs

@@ -49,8 +49,8 @@ class History(NamedTuple):
 class ShapeHistory(NamedTuple):
     """How often a program logged a shape on a node, seen from a time range.
 
-    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin.  `quiet_days` are the
-    days until its end that have such a line and no trouble.  `late_line` is the last with a place of its own.
+    Of the `total` lines, `lines` came before the end of the range, and `earlier` before its begin.  `quiet_days` are
+    the days until its end that have such a line and no trouble.  `late_line` is the last that has its own place.
     """
 
     node: str | None

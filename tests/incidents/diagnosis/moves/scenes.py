@@ -4,7 +4,7 @@ import re
 from typing import NamedTuple
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.diagnosis.subjects import Subject
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.state.host.activity import Activity

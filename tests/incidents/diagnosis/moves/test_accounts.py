@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.owners.parameters import select_login
+from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_login
 from tests.incidents.diagnosis.moves.scenes import SHOP, VOLUME, operate, read_cib, tell
 from tests.rules.checks.cibs import primitive
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.ordering.constraints import list_loose_ties
+from pcmklog.incidents.diagnosis.suspects.ordering.constraints import list_loose_ties
 from pcmklog.report.text.summary import render
 from tests.incidents.diagnosis.moves.scenes import FRONT, SHOP, VOLUME, read_cib
 from tests.support.paths import ROOT

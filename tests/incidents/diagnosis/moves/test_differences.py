@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.differences import (
+from pcmklog.incidents.diagnosis.suspects.differences import (
     list_changed_lines,
     select_changed_address,
     select_file,

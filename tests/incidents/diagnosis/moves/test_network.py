@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.network.changes import select_network_changes
+from pcmklog.incidents.diagnosis.suspects.network.changes import select_network_changes
 from pcmklog.state.membership.link_losses import LinkLoss
 from tests.incidents.diagnosis.moves.scenes import (
     form_ring,

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.ordering.needs import (
+from pcmklog.incidents.diagnosis.suspects.ordering.needs import (
     Attempt,
     announces,
     drop_needless,

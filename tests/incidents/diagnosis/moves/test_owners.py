@@ -4,16 +4,16 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.owners.devices import select_move, select_rejected_value
-from pcmklog.incidents.diagnosis.moves.owners.errors import describe_error
-from pcmklog.incidents.diagnosis.moves.owners.inventory import select_missing_interface, select_port_holder
-from pcmklog.incidents.diagnosis.moves.owners.providers import (
+from pcmklog.incidents.diagnosis.suspects.owners.devices import select_move, select_rejected_value
+from pcmklog.incidents.diagnosis.suspects.owners.inventory import select_missing_interface, select_port_holder
+from pcmklog.incidents.diagnosis.suspects.owners.providers import (
     describe_provider_state,
     ended_without_stop,
     list_providers,
 )
-from pcmklog.incidents.diagnosis.moves.owners.units import select_needed_units
-from pcmklog.incidents.diagnosis.reasons import list_named_things
+from pcmklog.incidents.diagnosis.suspects.owners.units import select_needed_units
+from pcmklog.incidents.failures.errors import describe_error
+from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.inventory import Interface, Inventory, Listener
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.progress import select_progress
+from pcmklog.incidents.diagnosis.suspects.progress import select_progress
 from tests.incidents.diagnosis.moves.scenes import (
     make_line,
     operate,

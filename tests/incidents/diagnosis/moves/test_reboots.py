@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.reboots import count_ties
+from pcmklog.incidents.diagnosis.suspects.reboots import count_ties
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.moves.scenes import (
     CONTROLLER,

@@ -4,9 +4,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.moves.reboots import find_new_address
 from pcmklog.incidents.diagnosis.moves.votes import explain_missing_vote
-from pcmklog.incidents.diagnosis.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.diagnosis.suspects.reboots import find_new_address
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
 from tests.incidents.diagnosis.moves.scenes import PROOF

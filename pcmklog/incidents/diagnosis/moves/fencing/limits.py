@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FencingLimited, RecoveryWaited
+from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhoSet
 from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, make_remedy
 from pcmklog.model import Line
@@ -83,7 +84,7 @@ def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devi
         return None
     proof = Line(chosen.source, limit.setting.line or cib.resources[limit.device].line or 1)
     claim = FencingLimited(
-        role="cause" if limit.is_short else "clue",
+        role=judge_ties(Ties(logged=limit.is_short)),
         device=limit.device,
         name=limit.name,
         is_property=limit.name == PROPERTY,

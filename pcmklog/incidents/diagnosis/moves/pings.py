@@ -1,0 +1,88 @@
+"""Whose is the node attribute that a rule tests?  If it is a ping resource's, its targets fell silent."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import inf
+from typing import TYPE_CHECKING
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import TargetsSilent
+from pcmklog.incidents.claims.observed import AttributeChanged, NoPlace
+from pcmklog.incidents.diagnosis.judge import judge_suspect
+from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis.suspects.network.connections import (
+    DEFAULT_TIMEOUT_S,
+    ICMP,
+    Connection,
+    Loss,
+    suspect_network_change,
+)
+from pcmklog.model import Line
+from pcmklog.state.placement.owners import PING_AGENTS, PING_ATTRIBUTE
+from pcmklog.state.resources.evictions import find_eviction
+from pcmklog.store import Query, Store
+from pcmklog.words import listing
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib, Resource
+    from pcmklog.state.placement.explain import Reason
+
+LAST_DROP = Query(
+    requires="attrd.set",
+    sql="""
+select id, ts from event where kind = 'attrd.set' and (fields->>'name') = ? and (fields->>'node') = ? and ts <= ?
+  and (fields->>'new') = '0' and regexp_matches(fields->>'old', '^[1-9]') order by ts desc, id limit 1
+""",
+)
+
+
+def explain_eviction(case: Case, question: WhyFound) -> Link | None:
+    """Return the attribute that drove services off a node, the rule that tests it, and why a ping attribute fell."""
+    if (eviction := find_eviction(case.store, question.finding)) is None:
+        return None
+    row, reason, line = eviction.change, eviction.reason, eviction.line
+    support = cite("inferred", row.id, row.ts)
+    change = AttributeChanged(role="trigger", name=row.name, owner=row.node, old=row.old, new=row.new, **support)
+    rule = NoPlace(role="cause", reason=reason, **cite("inferred", line))
+    pings = find_silent_targets(case.store, eviction.cib, line.source, [reason], row.ts)
+    return Link((change, rule, *pings.claims), remedies=pings.remedies)
+
+
+def find_silent_targets(store: Store, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
+    """Return the targets of the ping resource whose attribute is 0 on the nodes that these reasons bar."""
+    for resource in (one for one in cib.resources.values() if one.agent in PING_AGENTS):
+        name, targets = (
+            resource.parameters.text("name", PING_ATTRIBUTE),
+            resource.parameters.text("host_list").split(),
+        )
+        barred = {one.node for one in reasons if name in one.attributes and one.node in cib.nodes}
+        silent = [node for node in cib.nodes if node in barred and cib.nodes[node].attributes.text(name) == "0"]
+        if silent and targets:
+            claim = TargetsSilent(
+                role="cause",
+                resource=resource.id,
+                attribute=name,
+                targets=tuple(targets),
+                nodes=tuple(silent),
+                **cite("inferred", Line(source, resource.line or 1)),
+            )
+            values = {"resource": resource.id, "targets": listing(targets)}
+            check = make_remedy("check-ping-target", resource.id, values)
+            cut = _blame_change(store, resource, silent, inf if at is None else at) or Link()
+            return Link((claim, *cut.claims), remedies=cut.remedies if cut.is_conclusive else (*cut.remedies, check))
+    return Link()
+
+
+def _blame_change(store: Store, ping: Resource, nodes: Sequence[str], until: float) -> Link | None:
+    """Return the changes of the network that came within one monitor before the attribute fell to 0 on these nodes."""
+    name = ping.parameters.text("name", PING_ATTRIBUTE)
+    monitors = (one for one in ping.operations if one.name == "monitor")
+    rounds = (one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_TIMEOUT_S) for one in monitors)
+    delay_s = max(rounds, default=DEFAULT_TIMEOUT_S)
+    drops = ((node, row) for node in nodes for row in store.rows(LAST_DROP, name, node, until + SLACK_S))
+    losses = [Loss(row.ts, row.id, delay_s, (node,)) for node, row in drops]
+    connection = Connection(ping.id, listing(ping.parameters.text("host_list").split()), ICMP)
+    suspect = suspect_network_change(store, connection, losses, ping.id, is_sure=len(losses) == len(nodes))
+    return judge_suspect(suspect) if suspect else None

@@ -1,0 +1,86 @@
+"""What may use the limit up, or keep the mount busy?  A unit that was started before, and ran on, is a clue.
+
+For a limit it has to be new; for a mount, its description has to name a path on it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import ConsumerStarted, MountUserRan
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.footprints import list_absolute_paths
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.moves.commands import DAY_S
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
+from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
+from pcmklog.state.host.boots.unit_jobs import find_phase
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.commands.effects import is_within
+from pcmklog.state.resources.outside.units import map_units
+
+BEFORE_S = 600.0  # from the start of a unit to the first failure
+SERIES_S = 3600.0  # within which an earlier failure of the resource counts as the first
+MAX_UNITS = 2  # where more were started, none stands out
+
+
+def list_consumers(failure: Failure) -> Iterator[Suspect]:
+    """Yield the units that may have used up a limit, or that name a busy mount in their description."""
+    if failure.reason == LIMITS:
+        yield from _list_new_units(failure)
+    elif failure.reason == "busy" and (path := extract_arguments(failure.errors[0]).get("path")):
+        yield from _list_mount_users(failure, path)
+
+
+def _list_new_units(failure: Failure) -> Iterator[Suspect]:
+    """They count on the node of the failure, or on any if the limit is one on clients."""
+    store, finding, reason = failure.store, failure.finding, classify_reason(failure.errors[0])
+    key = finding.code, finding.node, finding.resources
+    times = (one.at for one in failure.case.by_id.values() if one.at and (one.code, one.node, one.resources) == key)
+    first = min((at for at in times if at >= failure.at - SERIES_S), default=failure.at)
+    changes = read_unit_changes(
+        store, None if reason and reason.is_shared else failure.node, first - BEFORE_S, failure.at
+    )
+    foreign = _select_foreign(failure, select_running(changes, first))
+    units = [unit for unit in foreign if find_phase(store, unit.node, unit.ts) is None]
+    for unit in units if len(units) <= MAX_UNITS else ():
+        claim = ConsumerStarted(
+            name=unit.name, seconds=first - unit.ts, **cite("same time", unit.proof, unit.ts, unit.node)
+        )
+        yield Suspect(
+            Ties(), [claim], [make_remedy("curb-consumer", unit.name, {"unit": unit.name, "node": unit.node})]
+        )
+
+
+def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
+    boots = (row.ts for row in failure.store.table("boot") if row.node == failure.node and row.ts <= failure.at)
+    changes = read_unit_changes(failure.store, failure.node, max([failure.at - DAY_S, *boots]), failure.at)
+    running = select_running(changes, failure.at, begins=("starting", "started"))  # a one-shot unit is never started
+    naming = (one for one in running if any(is_within(own, path) for own in list_absolute_paths([one.description])))
+    for unit in _select_foreign(failure, naming)[-MAX_UNITS:]:
+        claim = MountUserRan(name=unit.name, path=path, **cite("inferred", unit.proof, unit.ts, unit.node))
+        values = {"path": path, "node": unit.node, "unit": unit.name}
+        yield Suspect(Ties(), [claim], [make_remedy("free-mount", unit.name, values)])
+
+
+def _select_foreign(failure: Failure, units: Iterable[UnitChange]) -> list[UnitChange]:
+    """Return the units that belong neither to the system nor to the cluster."""
+    managed = {unit for names in map_units(failure.store).values() for unit in names}
+    return [
+        one for one in units if not (one.is_base_system or one.unit in managed or is_of_cluster(one, failure.subject))
+    ]
+
+
+def select_running(
+    changes: Iterable[UnitChange], before: float, begins: Collection[str] = ("started",)
+) -> list[UnitChange]:
+    """Return the starts of services before a time that nothing has ended by the last of the changes."""
+    running: dict[tuple[str, str], UnitChange] = {}
+    for one in changes:
+        if one.action in begins and one.ts <= before and (not one.unit or one.unit.endswith(".service")):
+            running[one.node, one.name] = one
+        elif one.action in ("stopped", "finished", "failed", "deactivated"):
+            running.pop((one.node, one.name), None)
+    return [*running.values()]

@@ -1,0 +1,332 @@
+"""What differs from the last good time, and from the peer?  Compare addresses, lines, files and packages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import partial
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
+from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.failures.line_ties import names_any, unwrap
+from pcmklog.incidents.failures.ranking import list_own_lines
+from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
+from pcmklog.incidents.failures.subjects import Subject, find_stems
+from pcmklog.state.host.boots.unit_order import UNIT_FILE
+from pcmklog.state.host.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
+from pcmklog.state.host.file_times import PRECISION_S, read_file_times
+from pcmklog.state.host.inventory import HostsEntry, find_inventory
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import list_other_names
+from pcmklog.state.host.own_values import Identity, generalize_line, identify_node
+from pcmklog.state.host.packages import Version, read_versions
+from pcmklog.state.host.peer_files import FileDifference, FileLine, compare_peer_files
+from pcmklog.state.host.peer_lines import locate_line, word_peer_line
+from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.store import Store
+
+HOSTS = "/etc/hosts"
+COMPARED = ("address", "port", "path", "device", "host")
+NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
+TEMPORARY = re.compile(r"\btmp/|\d{4}")  # paths that differ in every run
+WORD = re.compile(r"[\w./-]+")
+MIN_WORD_CHARS = 4
+AGENT_PACKAGES = {"ocf:heartbeat:": "resource-agents", "stonith:fence_": "fence-agents"}
+OF_VERSIONS = ("syntax", "missing module")  # the classes of errors that another version may lead to
+FIRST_CLIENT_PORT = 32768  # Linux gives those from here on to the clients' ends
+
+
+# ---------------------------------------------------------------------- the startup of Corosync
+
+
+def select_changed_address(
+    bound: Sequence[BoundAddress], at: float, joined: Sequence[float | None]
+) -> tuple[BoundAddress, BoundAddress | None] | None:
+    """Return an address of the run at a time that no good run had, with that of the last good run on the same link.
+
+    `joined` are the begins of the runs that had other members.  Without one, only a loopback address stands out.
+    """
+    earlier = [one for one in bound if (one.run_began or one.ts) <= at]
+    run = earlier[-1].run_began if earlier else None
+    if not earlier or run in joined:
+        return None
+    good = [one for one in earlier if one.run_began in joined]
+    present = [one for one in earlier if one.run_began == run]
+    gone = [old for old in good if old.address not in {one.address for one in present}]
+    for one in (one for one in present if one.address not in {old.address for old in good}):
+        before = next((old for old in reversed(gone) if old.link == one.link), None)
+        if before or one.is_loopback:
+            return one, before
+    return None
+
+
+def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
+    """Return that Corosync took another address than when it last joined, and the line of /etc/hosts that gives it."""
+    store, node = case.store, question.node
+    bound = list_bound_addresses(store, node)
+    found = select_changed_address(bound, question.at + 1, _list_joined_runs(store, node, bound)) if bound else None
+    if found is None or len(store.table("node")) < 2:
+        return None
+    new, old = found
+    entry = _find_hosts_entry(store, node, new.address)
+    if entry and not new.is_loopback and _is_known_to_peers(store, node, entry):  # it was renumbered on purpose
+        return None
+    ties = Ties(peer=True, confirmed=entry is not None, needed=new.is_loopback)
+    claim = AddressChanged(
+        new=new.address,
+        old=old.address if old else None,
+        is_loopback=new.is_loopback,
+        **cite("inferred", new.proof, new.ts, node),
+    )
+    values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
+    if (own := find_own_entry(store, node)) and new.address in own.addresses:  # no name was resolved
+        return Suspect(ties, [claim])
+    if entry is None:
+        return Suspect(ties, [claim], [make_remedy("check-address", node, values)])
+    difference = next((one for one in compare_peer_files(store, node) if one.path == HOSTS), None)
+    modified = difference.modified if difference and old and old.ts < (difference.modified or 0) < new.ts else None
+    support = cite("inferred", entry.proof, modified, node)
+    source = FileDiffers(path=HOSTS, quote=f"{entry.address} {entry.name}", **support)
+    remedy = make_remedy("restore-address" if old else "correct-address", node, values | {"name": entry.name})
+    return Suspect(ties, [claim, source], [remedy])
+
+
+def _list_joined_runs(store: Store, node: str, bound: Sequence[BoundAddress]) -> list[float | None]:
+    """Return the begins of the runs of a node's Corosync in which it saw other members."""
+    views = [view.since for view in group_intervals(store, "members")[node] if len(view.value.split()) > 1]
+    begins = [*dict.fromkeys((one.run_began, one.run_began or 0.0) for one in bound)]
+    ends = [*(since for _, since in begins[1:]), float("inf")]
+    return [run for (run, since), until in zip(begins, ends, strict=True) if any(since <= at < until for at in views)]
+
+
+def _find_hosts_entry(store: Store, node: str, address: str) -> HostsEntry | None:
+    """Return the entry that gives an address to the name of a node, or to a name in its corosync.conf."""
+    links = {row.value for row in store.settings("corosync.conf") if row.path.endswith("_addr")}
+    first = {entry.name: entry for entry in reversed(find_inventory(store, node).hosts or ())}
+    if links and all(value[0].isdigit() or ":" in value for value in links):  # Corosync resolves no name
+        return None
+    return next((one for name, one in first.items() if one.address == address and name in (links or {node})), None)
+
+
+def _is_known_to_peers(store: Store, node: str, entry: HostsEntry) -> bool:
+    rows = store.settings("hosts")
+    return any(row.node != node and (row.path, row.value) == (entry.name, entry.address) for row in rows)
+
+
+# ---------------------------------------------------------------------- an operation or a daemon
+
+
+class ChangedLine(NamedTuple):
+    """A line of a failed run that a good run has with another value."""
+
+    line: LogLine
+    old: str
+    new: str
+
+
+def list_changed_lines(good: Sequence[LogLine], failed: Sequence[LogLine]) -> Iterator[ChangedLine]:
+    """Yield the lines that differ from their like in a good run by one address, port, path, device or host."""
+    known: dict[tuple[str, str], list[tuple[str, ...]]] = {}
+    for line in good:
+        template, values = _split_values(line.message)
+        known.setdefault((line.program, template), []).append(values)
+    for line in failed:
+        template, values = _split_values(line.message)
+        earlier = known.get((line.program, template), [])
+        if len(set(earlier)) == 1 and values not in earlier:  # else they vary in a good run too
+            pairs = [(old, new) for old, new in zip(earlier[-1], values, strict=False) if old != new]
+            if len(pairs) == 1 and not _is_temporary(pairs[0][1]):
+                yield ChangedLine(line, *pairs[0])
+
+
+def _is_temporary(value: str) -> bool:
+    return int(value) >= FIRST_CLIENT_PORT if value.isdecimal() else value[0] == "/" and bool(TEMPORARY.search(value))
+
+
+def _split_values(message: str) -> tuple[str, tuple[str, ...]]:
+    values = tuple(one.value for one in list_named_things(message) if one.kind in COMPARED)
+    for value in sorted(values, key=len, reverse=True):
+        message = message.replace(value, "*")
+    return NUMBER.sub("0", message), values
+
+
+def select_file(
+    differences: Sequence[FileDifference], subject: Subject, errors: Sequence[str], identity: Collection[str] = ()
+) -> tuple[FileDifference, FileLine, bool] | None:
+    """Return a file of the failed service that differs from its peers', a line of it, and whether that is proven.
+
+    It is if an error names a value that only this node's file has or lacks, or the file and such a word.  A line with a
+    name or an address of the node, its `identity`, has to differ.  /etc/hosts is a file of every service.
+    """
+    values = {thing.value for error in errors for thing in list_named_things(error)}
+    found = []
+    for one in differences:
+        is_named = any(one.path in error for error in errors)
+        is_own = is_named or one.path in subject.names or not subject.programs.isdisjoint(find_stems(one.path))
+        usual = {word for line in one.only_on_peers for word in _list_words(line.text)}
+        for line in (line for line in one.only_here if not names_any(line.text, identity)):
+            words = _list_words(line.text) - usual
+            is_quoted = bool(words & values) or any(one.path in error and names_any(error, words) for error in errors)
+            found += [(one, line, is_quoted)] if is_own else []
+        present = {word for line in one.only_here for word in _list_words(line.text)}
+        missed = (line for line in one.only_on_peers if is_own and (_list_words(line.text) - present) & values)
+        found += [(one, line, True) for line in missed if not find_counterpart(line, one.only_here)]
+        found += [(one, line, False) for line in one.only_on_peers[:1] if is_own and not one.only_here]
+        found += [(one, line, True) for line in _select_hosts_lines(one, errors, identity)]
+    return max(found, key=lambda entry: entry[2], default=None)
+
+
+def _select_hosts_lines(file: FileDifference, errors: Sequence[str], identity: Collection[str]) -> Iterator[FileLine]:
+    """Yield the differing lines of /etc/hosts with a name that was not resolved, or an address that was not reached."""
+    for error in errors if file.path == HOSTS else ():
+        reason = found.name if (found := classify_reason(error)) else None
+        named = {one.value for one in list_named_things(error) if one.kind in ("host", "address", "word")}
+        changed = [line for line in file.only_here if _gives_other_address(line, file.only_on_peers)]
+        for line in {"name lookup": file.only_on_peers, "timeout": changed}.get(reason or "", ()):
+            if named & set(line.text.split()) and not names_any(line.text, {*identity, "localhost"}):
+                yield line
+
+
+def _gives_other_address(line: FileLine, others: Sequence[FileLine]) -> bool:
+    address, *names = line.text.split()
+    return any(words[0] != address and set(names) & set(words[1:]) for words in (one.text.split() for one in others))
+
+
+def find_counterpart(line: FileLine, others: Sequence[FileLine]) -> FileLine | None:
+    """Return the only line of the other file that begins with the same word, or else the only one that ends so."""
+    for place in (0, -1):
+        key = WORD.findall(line.text)[place:][:1]
+        alike = [one for one in others if key and WORD.findall(one.text)[place:][:1] == key]
+        if alike and (place == 0 or line.text[0].isdigit()):  # an entry of /etc/hosts has its name last
+            return alike[0] if len(alike) == 1 else None
+    return None
+
+
+def _list_words(text: str) -> set[str]:
+    return {word for word in WORD.findall(text) if len(word) >= MIN_WORD_CHARS}
+
+
+def list_differences(failure: Failure) -> Iterator[Suspect]:
+    """Yield what is not as in the last good run, or as on a peer that works."""
+    for compare in (_compare_run, _compare_files, _compare_packages, _compare_file_times):
+        yield from compare(failure)
+
+
+def _compare_run(failure: Failure) -> Iterator[Suspect]:
+    """Yield the value in which a failed start or monitor differs from the last good start on its node."""
+    store, subject = failure.store, failure.subject
+    if failure.has_spoken or failure.operation not in ("start", "monitor"):
+        return
+    own = [run for run in subject.good_runs if run[0] == failure.node and run[1] < subject.began][:1]
+    good = [unwrap(line) for run in own for line in read_lines(store, *run)]
+    if good and (changed := next(list_changed_lines(good, list_own_lines(store, subject)), None)):
+        line, old, new = changed
+        support = cite("inferred", line.proof, line.ts, line.node)
+        yield Suspect(Ties(), [ValueDiffers(program=line.program, old=old, new=new, **support)])
+
+
+def _compare_file_times(failure: Failure) -> Iterator[Suspect]:
+    """Yield the unit file of a resource, or a program in its parameters, that was modified since its last start."""
+    subject, started = failure.subject, max(failure.list_starts(failure.node), default=-inf)
+
+    def is_used(path: str) -> bool:
+        if unit := UNIT_FILE.search(path):
+            return subject.agent_name in (unit["unit"], unit["unit"].removesuffix(".service"))
+        return path in subject.names and (path.startswith("/etc/") or "bin/" in path)  # not what it writes itself
+
+    files = read_file_times(failure.store, failure.node, is_used) if failure.is_operation and started > -inf else ()
+    for file in [file for file in files if started < file.ts <= subject.began - PRECISION_S][:1]:
+        text = f"{file.path} was modified after the last good start of {failure.name}, according to ls -l"
+        yield Suspect(Ties(), [HostRecorded(text=text, **cite("inferred", file.proof, None, failure.node))])
+
+
+def _compare_files(failure: Failure) -> Iterator[Suspect]:
+    """Yield how a file of what failed differs from that of a peer on which it works."""
+    store, subject, finding, peer = failure.store, failure.subject, failure.finding, failure.good_peer
+    if peer is None or not (files := compare_peer_files(store, finding.node)):
+        return
+    errors = [telling.line.message for telling in failure.lines] if failure.is_operation else failure.errors
+    node = finding.node or ""
+    here = identify_node(store, node)
+    compared = [
+        drop_own_differences(file, partial(identify_node, store)) for file in files if peer in file.peers_modified
+    ]
+    found = select_file(compared, subject, errors, {node, *here.addresses})
+    if found is None or (failure.has_spoken and not found[2]):
+        return
+    file, line, is_named = found
+    is_missing = line.node != node
+    other = None if is_missing else find_counterpart(line, file.only_on_peers)
+    claim = FileDiffers(
+        path=file.path,
+        quote=_quote_line(store, file.path, line),
+        is_missing=is_missing,
+        peer=peer,
+        peer_quote=_quote_line(store, file.path, other) if other else "",
+        **cite("inferred", line.proof, None, finding.node),
+    )
+    values = {"path": file.path, "peer": peer, "node": node}
+    if other or is_missing:
+        values["line"] = word_peer_line(store, file.path, other or line, node)
+    entry = "take-peer-line" if other else "add-peer-line" if is_missing else "review-line"
+    yield Suspect(Ties(named=is_named, peer=is_named), [claim], fix=[make_remedy(entry, finding, values)])
+
+
+def drop_own_differences(file: FileDifference, identify: Callable[[str], Identity]) -> FileDifference:
+    """Return a difference without the lines that both nodes have, each with its own address, name, device or id."""
+    if not (file.only_here and file.only_on_peers):
+        return file
+    here, there = identify(file.only_here[0].node), identify(file.only_on_peers[0].node)
+    forms = {line: generalize_line(line.text, here, there, file.path) for line in file.only_here}
+    peer_forms = {line: generalize_line(line.text, there, here, file.path) for line in file.only_on_peers}
+    common = {*forms.values()} & {*peer_forms.values()}
+    return file._replace(
+        only_here=tuple(line for line, form in forms.items() if form not in common),
+        only_on_peers=tuple(line for line, form in peer_forms.items() if form not in common),
+    )
+
+
+def _quote_line(store: Store, path: str, line: FileLine) -> str:
+    """Return a line, or its place if it has backticks, which mark a command in our sentences."""
+    return f"(see {locate_line(store, path, line)})" if "`" in line.text else line.text
+
+
+def select_package(
+    here: Mapping[str, Version], there: Mapping[str, Version], programs: Collection[str], agent: str = ""
+) -> str | None:
+    """Return a package of these programs, or else that of the agent, of which two nodes have different versions."""
+    differing = sorted((name for name in here if name in there and _differ(here[name], there[name])), key=len)
+    own = (name for name in differing if (stems := find_stems(name)) and stems <= set(programs))
+    agents = (name for prefix, name in AGENT_PACKAGES.items() if agent.startswith(prefix) and name in differing)
+    return next(own, None) or next(agents, None)
+
+
+def _differ(one: Version, other: Version) -> bool:
+    """Return whether two versions differ in more than that one lacks the release."""
+    shorter, longer = sorted((one.text, other.text), key=len)
+    return not f"{longer}-".startswith(f"{shorter}-")
+
+
+def _compare_packages(failure: Failure) -> Iterator[Suspect]:
+    """Yield that a peer on which the operation has succeeded has another version."""
+    store, subject = failure.store, failure.subject
+    worked = next((run for run in subject.good_runs if run[0] != failure.node), None)
+    if worked is None or failure.reason not in (None, *OF_VERSIONS):
+        return
+    peer = worked[0]
+    here, there = read_versions(store, failure.node, subject.until), read_versions(store, peer, worked[1])
+    agent = failure.resource.agent if here and there and failure.resource else ""
+    others = {stem for name in list_other_names({subject.agent_name.lower()}) for stem in find_stems(name)}
+    if name := select_package(here, there, subject.programs | others, agent):
+        old, new = there[name].text, here[name].text
+        support = cite("inferred", here[name].proof, None, failure.node)
+        claim = PackageDiffers(package=name, version=new, peer=peer, peer_version=old, resource=failure.name, **support)
+        remedy = make_remedy("check-package", failure.finding, {"package": name, "old": old, "new": new, "peer": peer})
+        yield Suspect(Ties(peer=not failure.has_spoken), [claim], [remedy])

@@ -1,0 +1,119 @@
+"""What does the node lack?  A result of "not installed" leads on to the unit, agent or program that is missing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import AgentNotRun, NotInstalled
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.footprints import find_agent_file
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.model import Event, Finding
+from pcmklog.state.placement.history import load_placement
+from pcmklog.state.resources.blocked import Blockage
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
+    from pcmklog.state.placement.explain import Reason
+
+NO_UNIT = re.compile(r"systemd unit (\S+) not found")  # Pacemaker's library of services
+NO_PROGRAM = re.compile(r"couldn't find command: (\S+)")  # check_binary of resource-agents
+NO_FILE = "No such file or directory"  # alone, it is the executor's word on the agent
+UNIT_SUFFIXES = (".service", ".socket", ".mount", ".timer", ".path", ".target")
+
+
+class Missing(NamedTuple):
+    """A `unit`, an `agent` or a `program`, with its name or path."""
+
+    part: str
+    name: str
+
+
+def name_missing(resource: Resource | None, exit_reason: str, *, is_not_installed: bool) -> Missing | None:
+    """Return what a failed operation missed.  Agents also answer "not installed" for a file of the service."""
+    if found := NO_PROGRAM.search(exit_reason):
+        return Missing("program", found[1])
+    if found := NO_UNIT.search(exit_reason):
+        return _name_unit(found[1])
+    if resource is None or not is_not_installed:
+        return None
+    if resource.agent.startswith("systemd:") and not exit_reason:
+        return _name_unit(resource.agent.partition(":")[2])
+    path = find_agent_file(resource) if exit_reason == NO_FILE else None
+    return Missing("agent", path) if path else None
+
+
+def list_missing_software(failure: Failure) -> Iterator[Suspect]:
+    """Yield what the node of a failed operation lacks, and the file of the agent if the executor could not run it."""
+    results = (event for event in failure.events if "not installed" in event.text.lower())
+    result = min(results, key=lambda event: event.ts or 0.0, default=None)
+    if failure.is_operation and failure.operation != "stop" and result:
+        said = next(filter(NO_PROGRAM.search, failure.errors), failure.finding.quote)
+        missing = name_missing(failure.resource, said, is_not_installed=True)
+        if missing and not (missing.part == "unit" and failure.has_spoken and not NO_UNIT.search(said)):
+            peer = _find_peer(failure.store, failure.name, failure.node)
+            support = cite("logged", result.id, result.ts, failure.node)
+            claim = NotInstalled(resource=failure.name, part=missing.part, name=missing.name, peer=peer, **support)
+            remedy = _advise(missing, failure.finding, failure.node, peer)
+            yield Suspect(Ties(logged=True), [claim], [remedy], gives_way=True)
+    if (event := find_execution_error(failure)) and failure.resource and (path := find_agent_file(failure.resource)):
+        yield _suspect_agent_file(failure, event, path)
+
+
+def find_execution_error(failure: Failure) -> Event | None:
+    """Return the line in which the executor says that it could not run the agent of a failed operation."""
+    events = failure.store.events("executor.action_failed", node=failure.node) if failure.is_operation else ()
+    inside = (event for event in events if failure.subject.began <= (event.ts or 0.0) <= failure.subject.until)
+    return next((event for event in inside if event.fields.get("what", "").startswith(f"{failure.name}_")), None)
+
+
+def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
+    error = event.fields.get("reason", "")
+    claim = AgentNotRun(resource=failure.name, path=path, error=error, **cite("logged", event.id, event.ts, event.node))
+    undo = Undo("undo-not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
+    nodes = (
+        other.node
+        for other in failure.store.events(event.kind)
+        if other.fields.get("reason") == error and other.fields.get("what", "").startswith(f"{failure.name}_")
+    )
+    place = listing(sorted({*filter(None, nodes)})) or "the node"
+    return Suspect(Ties(logged=True), [claim], [make_undo(undo, failure.finding, {"path": path, "place": place})])
+
+
+def advise_installation(store: Store, blockage: Blockage, reason: Reason) -> Remedy | None:
+    """Return how to install what a failure in the CIB missed; that of a probe has no finding of its own."""
+    from pcmklog.state.placement.operations import NOT_INSTALLED  # noqa: PLC0415 - most bundles have no blockage
+
+    placement, name = load_placement(store, blockage.input.source), reason.subject or reason.resource
+    if placement is None or name not in placement.resources:
+        return None
+    for failure in (one for one in placement.resources[name].failures if one.node == reason.node):
+        said = failure.entry.element.attributes.get("exit-reason", "")
+        if missing := name_missing(
+            placement.cib.resources[name], said, is_not_installed=failure.entry.rc == NOT_INSTALLED
+        ):
+            return _advise(missing, name, reason.node, _find_peer(store, name, reason.node))
+    return None
+
+
+def _name_unit(name: str) -> Missing:
+    return Missing("unit", name if name.endswith(UNIT_SUFFIXES) else f"{name}.service")
+
+
+def _find_peer(store: Store, resource: str, node: str | None) -> str:
+    """Return another node on which a resource has run."""
+    return next((run.node for run in reversed(list_runs(store)) if run.resource == resource and run.node != node), "")
+
+
+def _advise(missing: Missing, about: str | Finding, node: str | None, peer: str) -> Remedy:
+    values = dict.fromkeys(("unit", "path", "program"), missing.name)
+    values |= {"node": node or "", "source": peer or "a node that has it"}
+    return make_remedy(f"install-{missing.part}", about, values)

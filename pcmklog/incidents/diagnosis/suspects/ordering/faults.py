@@ -1,0 +1,269 @@
+"""Find the unit that a resource or Corosync needed, and that came up after it or went down before it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from math import inf
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import FailedInShutdown, UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.questions import SLACK_S
+from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.ruled_out import has_system_log
+from pcmklog.incidents.diagnosis.suspects.ordering import attempts, needs
+from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt, Lack, Need
+from pcmklog.incidents.diagnosis.suspects.owners import units
+from pcmklog.incidents.failures.errors import Error
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.subjects import Subject
+from pcmklog.model import Event, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
+from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.inventory import find_inventory
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.nodes.stacks import SYSV
+from pcmklog.state.resources import failures
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.outside.units import map_units
+from pcmklog.store import Row, Store
+
+NO_ROUTE = re.compile(r"(?i)network is unreachable")
+ABSENT = ("missing file", "missing or unreadable", "timeout", None)
+"""The classes of errors that a file system which is not mounted leads to."""
+ANNOUNCED_S = 30.0  # before a unit is ready, in which its program logs where it listens
+SAME_FAILURE_S = 5.0
+STARTUP_S = 10.0  # from the start of Corosync to its first use of its address
+
+
+# ---------------------------------------------------------------------- a resource
+
+
+def list_missing_units(failure: Failure) -> Iterator[Suspect]:
+    """Yield the unit that a resource or Corosync missed in a boot or a shutdown, or those that it may have missed."""
+    if failure.node and (
+        suspect := _find_missing_unit(failure) if failure.is_operation else _find_late_network(failure)
+    ):
+        yield suspect
+
+
+def _find_missing_unit(failure: Failure) -> Suspect | None:
+    store, subject, finding, error = failure.store, failure.subject, failure.finding, failure.error
+    lack = classify_lack(error, has_cause=failure.has_spoken)
+    if phase := find_phase(store, failure.node or "", error.at):
+        ended = error.at + (SLACK_S if phase.kind == "shutdown" else 0) if failure.has_spoken else failure.at
+        failed = attempts.read_attempt(store, phase, subject.began + SLACK_S, ended)
+        missing = _select_foreign(store, subject, needs.list_missing(failed))
+        need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
+        if need.jobs:
+            return _suspect_units(store, need, phase, finding, error.resource, lack)
+        if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
+            return None
+    return _suspect_shutdown(store, error, phase) if lack == "unknown" else None
+
+
+def classify_lack(error: Error, *, has_cause: bool) -> Lack | None:
+    """Return what an error misses; None if it gives another reason."""
+    if error.reason in ("name lookup", "address missing") or any(map(NO_ROUTE.search, error.messages)):
+        return "network"
+    if error.is_unanswered:
+        return "peer"
+    return None if has_cause or error.reason else "unknown"
+
+
+def _select_foreign(store: Store, subject: Subject, jobs: Iterable[UnitJob]) -> list[UnitJob]:
+    """Leave out the units of the system and the cluster, and those of resources: a constraint orders these."""
+    managed = {unit for names in map_units(store).values() for unit in names}
+    others = (one for one in jobs if not one.step.is_base_system and one.step.unit not in managed)
+    return [one for one in others if not units.is_of_cluster(one.step, subject)]
+
+
+def _find_named(store: Store, error: Error, phase: Phase, missing: Sequence[UnitJob]) -> Need | None:
+    """Return the mount that holds a path of an error, or the service that logged its socket or port."""
+    paths = error.list_values("path")
+    if error.reason in ABSENT and (mount := needs.select_mount(missing, paths)):
+        return Need([mount], is_proven=error.reason is not None)
+    if not (error.is_unanswered and any(map(units.LOCAL.search, error.messages))):
+        return None
+    starts = missing if phase.kind == "boot" else _list_last_starts(store, phase)
+    wanted, ports = {one.key: one for one in missing}, error.list_values("port")
+    sockets = [path for path in paths if units.LOCAL.search(path)]
+    named = [
+        wanted[one.key]
+        for one in starts
+        if one.key in wanted
+        and needs.announces(one, read_lines(store, phase.node, one.done - ANNOUNCED_S, one.done), sockets, ports)
+    ]
+    return Need(named, is_proven=True) if len(named) == 1 else None
+
+
+def _list_last_starts(store: Store, shutdown: Phase) -> list[UnitJob]:
+    boots = [one for one in list_boot_spans(store, shutdown.node, until=shutdown.since) if one.is_exact]
+    return read_unit_jobs(store, Phase("boot", shutdown.node, boots[-1].began, boots[-1].ended)) if boots else []
+
+
+def _find_unnamed(
+    store: Store, error: Error, lack: Lack | None, phase: Phase, failed: Attempt, missing: Sequence[UnitJob]
+) -> Need:
+    """Return what remains of the missing units beside the good sequences, and by the connection that failed."""
+    if lack is None or not missing:
+        return Need()
+    finding = error.subject.finding
+    runs = attempts.list_good_operations(store, error.resource, finding.operation)
+    good = attempts.read_good_attempts(store, phase, runs)
+    suspects = needs.drop_needless(missing, failed, good)
+    if lack == "peer":
+        by_step = {one.step: one for one in suspects if not one.mount_point}
+        # In a boot, a service may listen long after systemd has called it started: the only late one need not be it.
+        has_rival = phase.kind == "boot" or units.has_stopped_resource(store, phase.node, phase.since, failed.began)
+        inventory = find_inventory(store, phase.node, phase.until if phase.kind == "boot" else failed.ended)
+        steps, is_proven = units.select_needed_units(error, [*by_step], inventory, has_stopped_resource=has_rival)
+        suspects = [by_step[step] for step in steps]
+        if is_proven or not good:
+            return Need(suspects, is_proven)
+    elif _fails_anyway(store, error, phase):
+        return Need()
+    elif mount := needs.select_mount(suspects, [*error.subject.names]):
+        suspects = [mount]
+    need = needs.select_by_order(suspects, failed, good, lack)
+    return need if need.good or lack != "unknown" or _has_timed_out(store, error) else Need()
+
+
+def _list_failures(store: Store, error: Error) -> list[failures.Failure]:
+    """Return the nearest failures of the same operation on the same node."""
+    finding = error.subject.finding
+    key = error.resource, finding.operation, finding.node
+    own = [one for one in find_failures(store) if one.ts and (strip_instance(one.rsc), one.task, one.node) == key]
+    return sorted(own, key=lambda one: abs((one.ts or 0.0) - error.at))[: attempts.MAX_RUNS]
+
+
+def _fails_anyway(store: Store, error: Error, phase: Phase) -> bool:
+    """Return whether the same operation also failed there while the host was neither booting nor shutting down."""
+    times = [one.ts or 0.0 for one in _list_failures(store, error)]
+    others = (ts for ts in times if abs(ts - (error.subject.finding.at or 0.0)) > SAME_FAILURE_S)
+    return any(find_phase(store, phase.node, ts) is None for ts in others)
+
+
+def _has_timed_out(store: Store, error: Error) -> bool:
+    at = error.subject.finding.at or 0.0
+    return any(one.timed_out and abs((one.ts or 0.0) - at) <= SAME_FAILURE_S for one in _list_failures(store, error))
+
+
+def _suspect_shutdown(store: Store, error: Error, phase: Phase | None) -> Suspect | None:
+    """Return that an operation hung in a shutdown, if systemd stopped too many units to name, or its log is missing."""
+    finding, at = error.subject.finding, error.subject.finding.at or 0.0
+    node = finding.node or ""
+    last = _find_stopping_pacemaker(store, node, at)
+    if last is None or not _has_timed_out(store, error):
+        return None
+    if not all(_find_stopping_pacemaker(store, node, one.ts or 0.0) for one in _list_failures(store, error)):
+        return None  # it also fails at other times
+    if not phase and (has_system_log(store, error.subject) or read_unit_changes(store, node, last.stopping - 1, at)):
+        return None  # only Pacemaker was stopped
+    is_stop = finding.operation == "stop"  # which holds a shutdown up, and so stays a cause itself
+    claim = FailedInShutdown(
+        resource=error.resource,
+        operation=finding.operation,
+        is_host_known=phase is not None,
+        **cite("same time", last.stopping_event if is_stop else next(iter(finding.evidence), None), at, node),
+    )
+    remedy = _put_beside(make_remedy("which-stopped-unit", finding), node)
+    return Suspect(Ties(followed=True), [claim], [remedy] if phase or not is_stop else ())
+
+
+def _find_stopping_pacemaker(store: Store, node: str, at: float) -> Row | None:
+    """Return the run of Pacemaker on a node if it was shutting down at a time, on a stack that systemd starts."""
+    runs = [run for run in store.table("life") if run.node == node and (run.began or -inf) <= at]
+    last = max((run for run in runs if run.role == "mcp"), key=lambda run: run.began or -inf, default=None)
+    is_stopping = last is not None and (last.stopping or inf) <= at <= (last.ended or inf)
+    return last if is_stopping and not any(run.stack in SYSV for run in runs) else None
+
+
+# ---------------------------------------------------------------------- Corosync
+
+
+def _find_late_network(failure: Failure) -> Suspect | None:
+    """Return the unit that was still bringing up the network when Corosync missed its address in a boot."""
+    store, finding = failure.store, failure.finding
+    if finding.resources or finding.node is None or finding.at is None:
+        return None
+    if (phase := find_phase(store, finding.node, finding.at)) is None or phase.kind != "boot":
+        return None
+    at = min((one.ts for one in failure.events if one.ts is not None and misses_address(one)), default=None)
+    starts = (one.ts or inf for one in store.events("corosync.started", node=finding.node))
+    if at is None or (began := next((ts for ts in starts if 0 <= at - ts <= STARTUP_S), None)) is None:
+        return None
+    failed = attempts.read_attempt(store, phase, began, at)
+    good = attempts.read_good_attempts(store, phase, attempts.list_good_startups(store, finding.node))
+    missing = _select_foreign(store, Subject(finding, began, began, at), needs.list_missing(failed))
+    services = [one for one in needs.drop_needless(missing, failed, good) if not one.mount_point]
+    if not services or _misses_address_later(store, phase, max(one.done for one in services)):
+        return None
+    need = needs.select_by_order(services, failed, good, "network")
+    return _suspect_units(store, need, phase, finding, "Corosync", "network") if need.jobs else None
+
+
+def misses_address(event: Event) -> bool:
+    """Return whether Corosync says that it cannot resolve or use an address."""
+    if event.kind == "totem.bind_failed":
+        return (reason := classify_reason(event.text)) is not None and reason.name == "address missing"
+    return event.kind == "totem.interface_down" or (event.kind == "corosync.config_error" and "address" in event.fields)
+
+
+def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
+    """Return whether Corosync also missed its address outside a boot, after the late units were there."""
+    events = store.events("totem.bind_failed", "corosync.config_error", node=phase.node)
+    times = [one.ts for one in events if one.ts is not None and one.ts > ready and misses_address(one)]
+    return any(find_phase(store, phase.node, ts) is None for ts in times[: attempts.MAX_RUNS])
+
+
+# ---------------------------------------------------------------------- claims and steps
+
+
+def _suspect_units(store: Store, need: Need, phase: Phase, finding: Finding, name: str, lack: Lack | None) -> Suspect:
+    kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
+    claims = tuple(
+        kind(
+            unit=job.step.name,
+            resource=name,
+            good_orders=0 if place else need.good,
+            **cite("inferred", job.step.proof, job.step.ts, job.step.node),
+        )
+        for place, job in enumerate(need.jobs)
+    )
+    ties = Ties(followed=True, needed=need.is_proven)
+    return Suspect(ties, claims, [_choose_remedy(store, need, phase, finding, lack)])
+
+
+def _choose_remedy(store: Store, need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:
+    """Return the drop-in for a proven unit, unless it closes a cycle; else what tells the candidates apart."""
+    first = need.jobs[0]
+    if not finding.resources:
+        entry = "order-corosync" if need.is_proven else "try-corosync-order"
+    elif not need.is_proven:
+        entry = "which-unit" if lack == "peer" and len(need.jobs) > 1 else "try-order"
+    elif phase.kind == "boot":
+        entry = "wait-for-mount" if first.mount_point else "wait-for-unit"
+    else:
+        entry = "order-mount" if first.mount_point else "order-unit"
+    unit = first.step.unit or get_unit_order(store, phase.node).find_name(first.step.name)
+    remedy = make_remedy(entry, finding, {"unit": unit, "name": first.step.name})
+    daemon = PACEMAKER if finding.resources else COROSYNC
+    if entry != "which-unit" and (opposite := find_opposite_order(store, phase.node, unit or first.step.name, daemon)):
+        remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
+    if lack == "unknown" and not (need.is_proven or need.good):
+        remedy = _put_beside(remedy, phase.node)
+    if remedy.values["unit"] or entry == "which-unit":
+        return remedy
+    return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
+
+
+def _put_beside(remedy: Remedy, node: str) -> Remedy:
+    """Return a remedy for which only the time speaks, so that it replaces no other check of the resource."""
+    return replace(remedy, about=node, is_proven=False)

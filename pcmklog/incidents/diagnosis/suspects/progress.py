@@ -1,0 +1,97 @@
+"""Was it slow, or stuck?  Look inside an operation that timed out for the service's own progress."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import OperationWasSlow, SlowOrStuck
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.questions import SLACK_S
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeout, find_timeout
+from pcmklog.incidents.failures.line_ties import AGENT, unwrap
+from pcmklog.incidents.failures.ranking import list_own_lines, reports_trouble
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import is_kind
+from pcmklog.state.resources.failures import find_failures
+
+MIN_STEPS = 3
+LONGEST_PAUSE = 0.5  # of the timeout, between two steps and after the last
+FACTOR = 3  # by which the timeout is to be raised
+WAITING = compile_lazily(
+    r"(?i)\b(?:wait\w*|retr(?:y|ies|ying)|try(?:ing)? again|attempt|reconnect\w*|sleep\w*|not (?:yet )?ready"
+    r"|still|pending|blocked|stuck|stalled|keep-?alive|heartbeat|ping)\b"
+)
+PASSING = compile_lazily(r"\d+:\d\d(?::\d\d)?[\d.]*|\d[\d.]* ?(?:m?s|sec\w*|min\w*)\b|(?i:\bpid)\W{1,2}\d+")
+"""What changes from line to line without any work: times, durations and process ids."""
+NUMBER = compile_lazily(r"\d+")
+USUAL_S = 600.0  # before an operation, in which a running service shows its ordinary work
+
+
+def select_progress(
+    lines: Sequence[LogLine], began: float, ended: float, usual: Iterable[LogLine] = ()
+) -> list[LogLine]:
+    """Return the lines with which a service went on working until its operation was killed; none if it stood still.
+
+    A line that repeats, reports trouble or tells of waiting is no progress; neither is what the agent says, what
+    the service logs as `usual`, or what one process after the other logs as it starts.
+    """
+    ordinary = {NUMBER.sub("0", line.message) for line in usual}
+    steps: dict[str, LogLine] = {}
+    for line in lines:
+        is_service = _is_of_service(line)
+        is_idle = reports_trouble(line) or WAITING.search(line.message) or NUMBER.sub("0", line.message) in ordinary
+        if is_service and began <= line.ts < ended and not is_idle:
+            steps.setdefault(PASSING.sub("", line.message), line)
+    times = [began, *(line.ts for line in steps.values()), ended]
+    is_steady = all(later - earlier <= (ended - began) * LONGEST_PAUSE for earlier, later in pairwise(times))
+    return [*steps.values()] if is_steady and len(steps) >= MIN_STEPS else []
+
+
+def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
+    """Yield that the timeout of an operation is too short, if the service made progress to the end."""
+    case, subject, finding = failed.case, failed.subject, failed.finding
+    if not subject.is_operation or finding.operation == "monitor" or failed.has_spoken:
+        return  # during a monitor, a service logs its ordinary work
+    evidence = set(finding.evidence)
+    failure = next((one for one in find_failures(case.store) if one.timed_out and evidence & set(one.events)), None)
+    timeout = find_timeout(case, failure) if failure else None
+    if failure is None or failure.ts is None or timeout is None:
+        return
+    began = failure.ts - timeout.seconds - SLACK_S
+    was_running = failure.task != "start"  # before a start there may be another that got as far
+    usual = map(unwrap, read_lines(case.store, failure.node, began - USUAL_S, began)) if was_running else ()
+    lines = list_own_lines(case.store, subject)
+    steps = select_progress(lines, began, failure.ts, usual)
+    if not steps:
+        own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - SLACK_S]
+        if not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
+            support = cite("inferred", None, failure.ts, failure.node)
+            doubt = SlowOrStuck(
+                resource=failed.name, operation=failure.task, seconds=timeout.seconds, has_logged=bool(own), **support
+            )
+            remedy = make_remedy("time-operation" if own else "check-progress", finding, {"task": failure.task})
+            yield Suspect(Ties(fits=True), [doubt], [remedy])
+        return
+    last = steps[-1]
+    claim = OperationWasSlow(
+        resource=failed.name,
+        operation=failure.task,
+        seconds=timeout.seconds,
+        program=last.program,
+        quote=last.message,
+        **cite("inferred", last.proof, last.ts, last.node),
+    )
+    entry, seconds = "raise-timeout" if timeout.element else "raise-default-timeout", timeout.seconds * FACTOR
+    if (present := find_configured_timeout(case, failure)) and present.seconds > timeout.seconds + EARLY_S:
+        entry, seconds = "raised-timeout", present.seconds
+    values = {"task": failure.task, "seconds": str(round(seconds)), "operation": timeout.element}
+    yield Suspect(Ties(fits=True, confirmed=True), [claim], [make_remedy(entry, finding, values)])
+
+
+def _is_of_service(line: LogLine) -> bool:
+    return not AGENT.fullmatch(line.program) and not is_kind(line.program, "supervisors")

@@ -1,0 +1,286 @@
+"""What did the boot change?  Find a change that was never saved, or a saved one that took effect only then.
+
+It serves a Corosync that stays alone beside running peers, and whatever has not worked on its node since.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Collection, Iterator, Sequence
+from math import inf
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import (
+    ChangeLost,
+    CutOff,
+    FileDiffers,
+    LoadedAtBoot,
+    NotRuledOut,
+    RingAddressGone,
+    UsualReason,
+)
+from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_ties
+from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.diagnosis.suspects.differences import compare_startup
+from pcmklog.incidents.diagnosis.undo.boots import advise_repeat
+from pcmklog.model import GRAVE, Finding
+from pcmklog.rules.engine import causes
+from pcmklog.state.config.config_files import list_nodes, read_files
+from pcmklog.state.host.boots.boot_spans import BOOT_S
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.bound_addresses import is_loopback, list_bound_addresses
+from pcmklog.state.host.commands.runtime_changes import (
+    FIREWALL_UNIT,
+    LostChange,
+    Reboot,
+    find_enabled_firewall,
+    find_reboot,
+    list_edits,
+    list_lost_changes,
+    load_settings,
+    names_value,
+)
+from pcmklog.state.host.inventory import HostsEntry, find_inventory
+from pcmklog.state.host.peer_files import FileLine, compare_peer_files, read_etc_files
+from pcmklog.state.membership.isolation import Isolation, find_isolation, find_last_membership
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+DEFAULT_PORT = 5405
+FIREWALLD_SERVICE = "high-availability"
+DROPS = re.compile(r"(?i)\b(?:drop|reject)\b")
+PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
+NETWORK_KINDS = ("address", "route", "mtu")
+NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
+USUAL: tuple[UsualReason, ...] = ("firewall", "address", "key", "encryption")
+
+# ---------------------------------------------------------------------- a node that does not join
+
+
+def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect]:
+    """Yield why a Corosync did not find its running peers; where the bundle does not show it, the usual reasons."""
+    case, question = asked
+    store, node = case.store, question.node
+    if changed := compare_startup(case, question):
+        yield changed
+        return
+    isolation = find_isolation(store, node, question.at)
+    if isolation is None or any(causes.is_setting(one) and one.severity in GRAVE for one in case.findings):
+        return
+    ports = {one.port for one in list_bound_addresses(store, node) if one.port} or {DEFAULT_PORT}
+    values = {"node": node, "ports": ", ".join(map(str, sorted(ports)))}
+    reboot = find_reboot(store, node, find_last_membership(store, node, isolation.since), isolation.since)
+    suspects = [*_list_lost_changes(store, reboot, ports, values)] if reboot else []
+    suspects += (*_list_files(store, node, reboot, ports, values), *_list_lost_address(store, isolation))
+    support = cite("inferred", isolation.event, isolation.since, node)
+    if best := max(suspects, key=lambda suspect: judge_ties(suspect.ties) == "cause", default=None):
+        yield best
+    else:
+        enabled = find_enabled_firewall(store, reboot) if reboot else None
+        claims, remedy = (
+            [NotRuledOut(suspect=name, **support) for name in USUAL],
+            make_remedy("check-isolation", node, values),
+        )
+        yield Suspect(Ties(fits=True), claims, [remedy], commands=[enabled] if enabled else ())
+    is_explained = best is not None and judge_ties(best.ties) == "cause"
+    yield Suspect(Ties(logged=is_explained), [CutOff(peers=isolation.peers, **support)])
+
+
+def _list_lost_address(store: Store, isolation: Isolation) -> Iterator[Suspect]:
+    """Yield that a node lacks its ring address: proven by its list of addresses, or by both an edit and /etc/hosts."""
+    node = isolation.node
+    bound = [one for one in list_bound_addresses(store, node) if (one.run_began or one.ts) <= isolation.since + 1]
+    current = [one for one in bound if one.run_began == bound[-1].run_began]
+    if len(current) != 1:  # another link would have carried on
+        return
+    ring, inventory = current[0], find_inventory(store, node)
+    listed = {one.address for one in inventory.addresses or ()}
+    if ring.address in listed:
+        return
+    since = max((one.ts for one in bound if one is not ring), default=-inf)
+    commands = read_typed_commands(store, since, isolation.since, {node})
+    edit, new = next(
+        ((one, new) for one in commands if (new := find_new_address(one.subject, ring.address))), (None, "")
+    )
+    named = _find_renamed_address(store, node, inventory.hosts or ())
+    if not (listed or edit or named):
+        return
+    claim = RingAddressGone(address=ring.address, new=new or named, **cite("inferred", ring.proof, ring.ts, node))
+    files = _list_network_files(edit.subject) if edit else []
+    values = {"node": node, "old": ring.address, "new": new or named or "its present address"}
+    values |= {"key": f"ring{ring.link or 0}_addr", "place": listing(files) or "its network configuration"}
+    ties, remedy = (
+        Ties(needed=True, confirmed=bool(listed) or named == new),
+        make_remedy("align-ring-address", node, values),
+    )
+    yield Suspect(ties, [claim], [remedy], commands=[edit] if edit else ())
+
+
+def find_new_address(command: str, old: str) -> str:
+    """Return the address that a command puts in the place of another, in a file that may set up the network.
+
+    >>> [find_new_address(f"sed -i s/10.0.0.2/10.0.0.9/ /etc/{name}", "10.0.0.2") for name in ("netplan/a", "hosts")]
+    ['10.0.0.9', '']
+    """
+    found = re.search(rf"^sed .*\bs([/|#,]){re.escape(old)}\1([\da-f.:]+)\1", command.replace("\\", ""))
+    return found[2] if found and " -i" in command and _list_network_files(command) else ""
+
+
+def _list_network_files(command: str) -> list[str]:
+    return [word for word in command.split() if word.startswith("/etc/") and not word.startswith(NO_NETWORK_FILES)]
+
+
+def _find_renamed_address(store: Store, node: str, hosts: Sequence[HostsEntry]) -> str:
+    """Return the address of a node in /etc/hosts, if that has the ring addresses of its peers but not its own."""
+    rings = {one.name: one.addresses for file in read_files(store, "corosync.conf") for one in list_nodes(file)}
+    given = {one.name: one.address for one in reversed(hosts) if not is_loopback(one.address)}
+    differing = [name for name, addresses in rings.items() if given.get(name) not in addresses]
+    return given.get(node, "") if differing == [node] and len(rings) > 1 else ""
+
+
+def _list_lost_changes(
+    store: Store, reboot: Reboot, ports: Collection[int], values: dict[str, str]
+) -> Iterator[Suspect]:
+    """Yield the lost changes that bear on Corosync's packets; a lost rule matters only if a firewall was loaded."""
+    rows = [row for row in store.settings("corosync.conf") if row.path.endswith("_addr")]
+    addresses = {row.value for row in rows}
+    for change in list_lost_changes(store, reboot):
+        kind, target = change.setting.kind, change.target
+        covers = any(_is_in_network(address, target) for address in addresses)
+        if change.setting.filters:
+            is_tied = kind == "firewall-off" or covers or names_port(target, ports)
+            if is_tied or not target:
+                is_loaded = is_tied and (bool(change.file) or _has_loaded_firewall(store, reboot))
+                yield _suspect_change(store, change, reboot, reboot.node, values, Ties(fits=True, confirmed=is_loaded))
+        elif kind in NETWORK_KINDS and (covers or kind == "mtu" or target == "default"):
+            yield _suspect_change(store, change, reboot, reboot.node, values, Ties(fits=True, needed=covers))
+
+
+def _list_files(
+    store: Store, node: str, reboot: Reboot | None, ports: Collection[int], values: dict[str, str]
+) -> Iterator[Suspect]:
+    """Yield the firewall's files that lack the port which the peers' have, and the files that were edited before."""
+    for setting in (one for one in load_settings() if one.filters or one.kind == "address"):
+        edits = list_edits(store, reboot, setting)[-1:] if reboot else []
+        files = read_etc_files(store, node, setting.is_saved_in) if setting.filters else {}
+        texts = [line.text for lines in files.values() for line in lines]
+        if any(names_port(text, ports) for text in texts):
+            continue
+        lacking = ((path, line) for path, line in _list_peer_lines(store, node) if path in files)
+        peer = next(((path, line) for path, line in lacking if names_port(line.text, ports)), None)
+        is_loaded = reboot is not None and setting.filters and _has_loaded_firewall(store, reboot)
+        ties = Ties(only=bool(edits), fits=bool(peer) or any(map(DROPS.search, texts)), confirmed=is_loaded)
+        claims: list[AnyClaim] = [
+            LoadedAtBoot(path=edit.target, booted=reboot.at, **cite("inferred", edit.activity.proof, edit.ts, node))
+            for edit in edits
+            if reboot
+        ]
+        for path, line in [peer] if peer else ():
+            support = cite("inferred", line.proof, None, node)
+            claims.append(FileDiffers(path=path, quote=line.text, peer=line.node, is_missing=True, **support))
+        if claims:
+            entry = "open-ports-in-file" if setting.filters else "review-network-file"
+            remedy = make_remedy(entry, node, values | {"path": peer[0] if peer else edits[0].target})
+            yield Suspect(ties, claims, [remedy], commands=[edit.activity for edit in edits])
+
+
+def names_port(text: str, ports: Collection[int]) -> bool:
+    """Return whether a rule has one of Corosync's ports: alone, in a range, or as the service of firewalld.
+
+    >>> [names_port(text, {5405}) for text in ("udp dport 5405", "5404:5412", "54050", "high-availability")]
+    [True, True, False, True]
+    """
+    is_in_range = any(int(low) <= port <= int(high) for low, high in PORT_RANGE.findall(text) for port in ports)
+    return is_in_range or any(names_value(text, str(value)) for value in (*ports, FIREWALLD_SERVICE))
+
+
+def _is_in_network(address: str, network: str) -> bool:
+    try:
+        return ipaddress.ip_address(address) in ipaddress.ip_network(network, strict=False)
+    except ValueError:
+        return False
+
+
+def _has_loaded_firewall(store: Store, reboot: Reboot) -> bool:
+    """Return whether the boot started a firewall; that may come before syslog, so it counts that one was enabled."""
+    changes = read_unit_changes(store, reboot.node, reboot.at, reboot.at + BOOT_S)
+    return find_enabled_firewall(store, reboot) is not None or any(
+        one.action != "failed" and FIREWALL_UNIT.search(one.name) for one in changes
+    )
+
+
+def _list_peer_lines(store: Store, node: str) -> list[tuple[str, FileLine]]:
+    return [(file.path, line) for file in compare_peer_files(store, node) for line in file.only_on_peers]
+
+
+# ---------------------------------------------------------------------- what fails after a boot
+
+
+def list_undone_by_boot(failure: Failure) -> Iterator[Suspect]:
+    """Yield the lost change that the errors fit best."""
+    if not failure.name or failure.node is None:
+        return
+    store, node = failure.store, failure.node
+    reboot = find_reboot(store, node, max(failure.list_starts(node), default=-inf), failure.at)
+    standing = (change for change in list_lost_changes(store, reboot) if change.repeated > failure.at) if reboot else ()
+    scored = [(count_ties(change, failure.errors), change) for change in standing]
+    scored = [(score, change) for score, change in scored if score and not _is_managed(failure.case, change)]
+    if reboot and scored:
+        score, change = max(scored, key=lambda pair: pair[0])
+        yield _suspect_change(store, change, reboot, failure.finding, {"node": node}, Ties(fits=True, named=score > 1))
+
+
+def count_ties(change: LostChange, errors: Sequence[str]) -> int:
+    """Return 2 if an error is of the kind that the loss leads to and names its target, 1 for one of these, or 0."""
+    setting = change.setting
+    fitting = [error for error in errors if setting.errors and re.search(setting.errors, error, re.IGNORECASE)]
+    if any(setting.is_specific or names_value(error, change.target) for error in fitting):
+        return 2
+    if not setting.errors:
+        return int(not setting.filters and any(names_value(error, change.target) for error in errors))
+    return int(bool(fitting) and setting.kind not in ("mount", "folder", "address"))  # these errors name their thing
+
+
+def _is_managed(case: Case, change: LostChange) -> bool:
+    """Return whether the mount, address or unit is a resource, which nobody may start beside the cluster."""
+    cib = case.load_cib()
+    if cib is None:
+        return change.setting.kind in ("mount", "address", "unit")
+    resources = cib.resources.values()
+    owned = {
+        one.parameters.text(name).rstrip("/")
+        for one in resources
+        for name in ("directory", "ip")
+        if name in one.parameters
+    }
+    owned |= {one.agent.rpartition(":")[2].removesuffix(".service") for one in resources}
+    return bool(change.target) and change.target in owned
+
+
+# ---------------------------------------------------------------------- both
+
+
+def _suspect_change(
+    store: Store, change: LostChange, reboot: Reboot, about: str | Finding, values: dict[str, str], ties: Ties
+) -> Suspect:
+    lines = (pair for pair in _list_peer_lines(store, reboot.node) if pair[0] == change.file)
+    line = next(
+        (line for _, line in lines if names_value(line.text, change.target) and not DROPS.search(line.text)), None
+    )
+    claim = ChangeLost(
+        kind=change.setting.kind,
+        command=change.command,
+        booted=reboot.at,
+        path=change.file,
+        peer=line.node if line else "",
+        **cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
+    )
+    if change.setting.kind == "firewall-off":
+        return Suspect(ties, [claim], [make_remedy("open-ports", about, values)])
+    fix, test = ([*advise_repeat(store, change, about, line, is_proven=is_proven)] for is_proven in (True, False))
+    return Suspect(ties, [claim], fix=fix, test=test)

@@ -1,0 +1,79 @@
+"""Say which sources are asked about a failure, a node that stayed alone, or a whole incident."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Suspect
+from pcmklog.incidents.diagnosis.questions import (
+    Case,
+    Question,
+    WhyFailed,
+    WhyNoTakeover,
+    WhyNotJoined,
+    WhyRedundancyFailed,
+)
+from pcmklog.incidents.diagnosis.suspects import (
+    agents,
+    changes,
+    consumers,
+    differences,
+    effects,
+    installation,
+    jobs,
+    monitors,
+    owners,
+    policies,
+    progress,
+    reboots,
+    second_copies,
+    start_states,
+    together,
+    wrong_node,
+)
+from pcmklog.incidents.diagnosis.suspects.network import changes as network
+from pcmklog.incidents.diagnosis.suspects.network import connections, dead_links, tokens
+from pcmklog.incidents.diagnosis.suspects.ordering import constraints, faults, late_nodes
+
+Source = Callable[[Any], Iterable[Suspect]]
+
+OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect]], ...] = (
+    installation.list_missing_software,
+    effects.list_standing_effects,
+    reboots.list_undone_by_boot,
+    differences.list_differences,
+    progress.list_slow_operations,
+    jobs.list_jobs,
+    consumers.list_consumers,
+    network.list_changes_of_links,
+    connections.list_cut_connections,
+    faults.list_missing_units,
+    late_nodes.list_slow_units,
+    owners.list_owners,
+    changes.list_changes,
+    agents.list_wrong_results,
+    constraints.list_early_stops,
+    second_copies.list_starters,
+)
+"""A later source goes deeper, so its remedy replaces that of an earlier one."""
+OF_RECOVERY = (start_states.list_start_states, monitors.list_gaps, policies.list_holds)
+OF_REDUNDANCY = (
+    dead_links.list_dead_link,
+    tokens.list_lowered_token,
+    wrong_node.list_wrong_victims,
+    together.list_shared_fate,
+    second_copies.list_disabled_fencing,
+)
+
+
+def list_sources(case: Case, question: Question) -> list[tuple[Source, object]]:
+    """Return the sources for a question, each with what it is asked about."""
+    if isinstance(question, WhyFailed):
+        failure = Failure(case, question)
+        return [(source, failure) for source in OF_FAILURES]
+    if isinstance(question, WhyNotJoined):
+        return [(reboots.list_isolating_changes, (case, question))]
+    traps = {WhyNoTakeover: OF_RECOVERY, WhyRedundancyFailed: OF_REDUNDANCY}.get(type(question), ())
+    return [(source, case) for source in traps]

@@ -1,0 +1,53 @@
+"""Did several nodes go down at once, before any fencing?  That points to something that they share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import WentDownTogether
+from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.remedies import make_remedy
+from pcmklog.incidents.lessons import find_lesson
+from pcmklog.model import Finding
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.absences import list_loss_times
+from pcmklog.words import natural
+
+SAME_TIME_S = 3.0
+MAX_SILENCE_S = 600.0  # between the last lines of two nodes, if no peer was left to date their ends
+
+
+def list_shared_fate(case: Case) -> Iterator[Suspect]:
+    """Yield the nodes that went down with the first: lost in the same seconds, or before one could miss another."""
+    root = case.by_id[case.incident.root]
+    down = [one for one in case.findings if find_lesson(one, "silent") and one.node and one.at and one.until]
+    group = [one for one in down if _is_together(case, root, one)] if root in down else []
+    nodes = tuple(sorted({one.node or "" for one in group}, key=natural))
+    if len(nodes) < 2:
+        return
+    until = min(min(_find_loss(case, one), one.until or inf) for one in group)
+    fencings = (row for row in read_fencings(case.store) if row.target in nodes)
+    begins = (row.wanted or row.tried or row.ended or inf for row in fencings)
+    if any((root.at or 0.0) - MAX_SILENCE_S <= at < until for at in begins):
+        return
+    claim = WentDownTogether(nodes=nodes, **cite("same time", root.evidence[0], root.at))
+    yield Suspect(Ties(), [claim], [make_remedy("find-shared-fault", root.node or "", {"nodes": " ".join(nodes)})])
+
+
+def _find_loss(case: Case, finding: Finding) -> float:
+    """Return when a peer missed the node of a finding; infinity if none did."""
+    since, until = (finding.at or 0.0) - SAME_TIME_S, (finding.until or inf) + SAME_TIME_S
+    return next((at for at in list_loss_times(case.store, finding.node) if since <= at <= until), inf)
+
+
+def _is_together(case: Case, first: Finding, other: Finding) -> bool:
+    losses = _find_loss(case, first), _find_loss(case, other)
+    if min(losses) < inf:
+        return abs(losses[0] - losses[1]) <= SAME_TIME_S
+    earlier, later = sorted((first.at or 0.0, other.at or 0.0))
+    boots = [row for row in case.store.table("boot") if row.ts > later and case.incident.covers(row.ts)]
+    is_overlap = later < min(first.until or inf, other.until or inf) and later - earlier <= MAX_SILENCE_S
+    return is_overlap and {first.node, other.node} <= {row.node for row in boots}

@@ -1,0 +1,284 @@
+"""Find the lines that tell why something failed, without knowing the program that wrote them.
+
+Only lines that are tied to the subject count.  One that reports trouble gets points for its tie, for being specific and
+for coming first; it loses points if it only closes the failure, or if it is logged when all is well too.  What a node
+logs day after day is no clue.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from functools import lru_cache
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.incidents.failures.line_ties import (
+    AGENT,
+    Tie,
+    Ties,
+    find_boot_end,
+    find_ties,
+    is_of_cluster,
+    load_vocabulary,
+    names_any,
+    read_tied_range,
+    unwrap,
+)
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.subjects import Subject, find_stems
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.records import is_filler
+from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.routine import find_routine
+from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
+from pcmklog.state.resources.agent_output import is_noise
+from pcmklog.state.resources.operations import ROUNDING_S
+from pcmklog.store import Store
+
+# Points.
+FOR_TIE = {Tie.WRITER: 3, Tie.NAME: 2, Tie.PROCESS: 2, Tie.MACHINE: 1}
+DURING_THE_RUN, KNOWN_REASON, TROUBLE_WORD, ERROR_LEVEL, SPECIFIC, FIRST_OF_ITS_PROGRAM = 2, 3, 1, 1, 1, 1
+ONLY_A_WARNING, SUMMARY, ALREADY_TOLD = -2, -4, -2
+IN_A_GOOD_RUN, IN_QUIET_TIMES = -8, -4
+MIN_CAUSE, MIN_CLUE = 6, 5
+MAX_LINES = 3
+MAX_OWN_LINES = 400
+MAX_BEHIND = 3  # points by which a further line may lag the best
+SAME_BOOT_S = 2.0  # after the last event of a boot, in which other programs may still have logged
+QUIET_S = 900.0
+MIN_RUNS = 3  # of a daemon that end with the same error
+ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
+ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
+LAUNCHERS = ("su: ", "runuser: ")  # after a warning they run the command all the same
+VARIABLE = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
+
+
+class Telling(NamedTuple):
+    """A line that stands out; `is_cause` if it is tied to a failed operation or process closely enough."""
+
+    line: LogLine
+    score: int
+    is_cause: bool
+
+
+class Usual(NamedTuple):
+    """The shapes of the lines of good runs, and of those of the quiet time before or of the peers."""
+
+    good: Collection[str] = ()
+    quiet: Collection[str] = ()
+    programs: Collection[str] = ()  # that logged in good runs
+
+
+def find_telling_lines(
+    store: Store, subject: Subject, told: Collection[str], troubled: Sequence[float]
+) -> list[Telling]:
+    """Return the best one to three lines, the best first; none if no line stands out.
+
+    `told` are the texts that findings quote already, `troubled` the times of all findings, which are not quiet.
+    """
+    ties, tied = _read_tied_lines(store, subject)
+    candidates = [(line, tie) for line, tie in tied if reports_trouble(line)]
+    own = [line for line, tie in tied if tie is Tie.WRITER and subject.is_operation and _is_of_run(line, subject)]
+    if not candidates and not own:
+        return []
+    usual = _read_usual(store, subject, ties, troubled)
+    ranked = [*_rank(candidates, subject, usual, told)]
+    routine = find_routine(store, [clue.line for clue in ranked if not clue.is_cause], subject.since, troubled)
+    best = _choose_best(telling for telling in ranked if telling.line not in routine)
+    if any(one.is_cause or one.line in own for one in best) or find_systemd_stop(store, subject):
+        return best
+    new = [line for line in _choose_new(own, subject, usual) if not _is_told(line, told)]
+    return [*best, *(Telling(line, MIN_CLUE, is_cause=False) for line in new)]
+
+
+def list_own_lines(store: Store, subject: Subject) -> list[LogLine]:
+    """Return the unwrapped lines tied to a subject from its begin to its result; of many, the first and last."""
+    lines = [line for line, _ in _read_tied_lines(store, subject)[1] if _is_of_run(line, subject)]
+    half = MAX_OWN_LINES // 2
+    return lines if len(lines) <= MAX_OWN_LINES else lines[:half] + lines[-half:]
+
+
+def find_systemd_stop(store: Store, subject: Subject) -> list[Telling]:
+    """Return systemd's stop of a service just before its monitor failed; older releases log only its description."""
+    finding = subject.finding
+    if finding.operation != "monitor" or not subject.is_operation or not subject.agent:
+        return []
+    lines = read_lines(store, finding.node, subject.began, subject.until)
+    stops = (line for line in lines if line.program == "systemd" and line.message.startswith("Stopping "))
+    own = [line for line in stops if line.ts + 1 <= (finding.at or 0.0) and find_stems(line.message) & subject.agent]
+    return [Telling(line, MIN_CAUSE, is_cause=True) for line in own[-1:]]
+
+
+def find_agent_complaint(store: Store, resource: str, node: str | None, since: float, until: float) -> LogLine | None:
+    """Return the last warning or error that the agent of a resource logged on a node."""
+    lines = (line for line in map(unwrap, read_lines(store, node, since, until)) if names_any(line.program, [resource]))
+    return next((line for line in reversed([*lines]) if line.level in (*ERROR_LEVELS, "warning")), None)
+
+
+def is_foreign(line: LogLine) -> bool:
+    """Return whether a line is not of the cluster's daemons, or is the output of an agent that they pass on."""
+    return not is_of_cluster(unwrap(line))
+
+
+def reports_trouble(line: LogLine) -> bool:
+    """Return whether a line has the level of an error or a word for trouble."""
+    line = unwrap(line)
+    return line.program != "sudo" and (line.level in ERROR_LEVELS or _has_trouble_word(line.message))
+
+
+def find_last_errors(lines: Iterable[LogLine]) -> set[str]:
+    """Return the shapes of the errors that a daemon logged last in each of several short runs."""
+    runs: dict[int, list[LogLine]] = {}
+    for line in lines:
+        if line.pid and line.level in ERROR_LEVELS:
+            runs.setdefault(line.pid, []).append(line)
+    ends = [{_shape(line) for line in own if own[-1].ts - line.ts <= LAST_WORDS_S} for own in runs.values()]
+    return set.intersection(*ends[:MIN_RUNS]) if len(ends) >= MIN_RUNS else set()
+
+
+def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
+    """Return the best line, and those of the same program that add nearly as much."""
+    ordered = sorted(ranked, key=lambda one: (not one.is_cause, -one.score, one.line.ts))
+    if not ordered:
+        return []
+    best = ordered[0]
+    same = (one for one in ordered[1:] if one.is_cause and _identify_writer(one.line) == _identify_writer(best.line))
+    lines = [best, *(one for one in same if one.score >= best.score - MAX_BEHIND)][:MAX_LINES]
+    return sorted(lines, key=lambda one: classify_reason(one.line.message) is None)
+
+
+def _rank(
+    candidates: Sequence[tuple[LogLine, Tie]], subject: Subject, usual: Usual, told: Collection[str]
+) -> Iterable[Telling]:
+    """Return the causes and clues among the lines that report trouble; of those with one shape, the best."""
+    programs: set[str] = set()
+    ranked: dict[str, Telling] = {}
+    fatal = find_last_errors([line for line, _ in candidates if line.program == subject.finding.daemon])
+    for line, tie in candidates:
+        shape, is_told, during = _shape(line), _is_told(line, told), _is_of_run(line, subject)
+        if is_told and not subject.is_operation:
+            continue
+        score = FOR_TIE[tie] + DURING_THE_RUN * during + _score_content(line) + ALREADY_TOLD * is_told
+        score += IN_A_GOOD_RUN if shape in usual.good else IN_QUIET_TIMES if shape in usual.quiet else 0
+        if score >= MIN_CLUE - FIRST_OF_ITS_PROGRAM and line.program not in programs:
+            programs.add(line.program)
+            score += FIRST_OF_ITS_PROGRAM
+        is_cause = score >= MIN_CAUSE and during and (shape in fatal or _can_be_cause(line, tie, subject, usual))
+        if (is_cause or (score >= MIN_CLUE and not is_told)) and (shape not in ranked or ranked[shape].score < score):
+            ranked[shape] = Telling(line, score, is_cause)
+    return ranked.values()
+
+
+def _can_be_cause(line: LogLine, tie: Tie, subject: Subject, usual: Usual) -> bool:
+    """Return whether a line of the run may be called the cause; a warning or an inferred process needs more."""
+    if _is_warning(line) and (classify_reason(line.message) is None or line.message.startswith(LAUNCHERS)):
+        return False
+    if subject.is_operation:
+        return tie is not Tie.PROCESS or line.program in usual.programs
+    return tie is Tie.WRITER and bool(subject.finding.daemon) and classify_reason(line.message) is not None
+
+
+def _choose_new(own: Iterable[LogLine], subject: Subject, usual: Usual) -> list[LogLine]:
+    """Return what the service logged only in its failed run, whatever the words.
+
+    That is where the run first differs from a good one, and the last line; a line that its level calls routine counts
+    only if there is no other, and a good run to compare with.
+    """
+    lines = (line for line in own if not line.continues and not load_vocabulary("summary").search(line.message))
+    new = [line for line in lines if (shape := _shape(line)) not in usual.good and shape not in usual.quiet]
+    known = [line for line in new if line.program in usual.programs and subject.finding.operation != "monitor"]
+    chosen = [line for line in new if line.level not in ROUTINE_LEVELS] or known
+    ends = [*(line for line in chosen[:1] if line in known), *chosen[-1:]]
+    return [*{_shape(line): line for line in ends}.values()]
+
+
+def _read_tied_lines(store: Store, subject: Subject) -> tuple[Ties, list[tuple[LogLine, Tie]]]:
+    """Return the ties to a subject, and the lines that have one; of the cluster's, only its daemon's errors."""
+    lines = _read_range(store, subject)
+    ties = find_ties(store, subject, lines)
+    daemon = subject.finding.daemon
+    foreign = (one for one in lines if not is_of_cluster(one) or (one.program == daemon and one.level in ERROR_LEVELS))
+    tied = [(line, tie) for line in foreign if (tie := ties.find(line)) and not is_noise(line.message)]
+    messages = [line.message for line, _ in tied]
+    return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
+
+
+def _read_range(store: Store, subject: Subject) -> list[LogLine]:
+    """Return the lines of the subject's time range; somebody chose every line of an excerpt, so there all count."""
+    if is_excerpt(store):
+        lines = [line for line in read_lines(store, None, -inf, inf) if line.ts <= subject.until]
+        return [unwrap(line) for line in lines if not is_filler(store, *line.proof)]
+    node = subject.finding.node
+    everywhere = not subject.is_operation and not subject.finding.daemon  # a fence agent runs on another node
+    lines = read_tied_range(store, subject, None if everywhere else node, subject.since, subject.until)
+    ended = find_boot_end(store, subject) if everywhere else inf
+    own = (line for line in lines if line.node != node or line.ts <= ended + SAME_BOOT_S)
+    return [line for line in own if _is_on_its_node(line, subject) or line.program.startswith("fence_")]
+
+
+def _identify_writer(line: LogLine) -> str:
+    """Return the program of a line; what an agent logs and what it prints have one writer."""
+    return "agent" if AGENT.fullmatch(line.program) else line.program
+
+
+def _is_told(line: LogLine, told: Collection[str]) -> bool:
+    return any(text in line.message or line.message in text for text in told)
+
+
+def _is_of_run(line: LogLine, subject: Subject) -> bool:
+    return line.ts >= subject.began and _is_on_its_node(line, subject)
+
+
+def _is_on_its_node(line: LogLine, subject: Subject) -> bool:
+    finding = subject.finding
+    return line.node is None or line.node == finding.node or (finding.node is None and line.node in finding.nodes)
+
+
+@lru_cache(4096)
+def _has_trouble_word(message: str) -> bool:
+    plain = load_vocabulary("harmless").sub("", message)
+    return load_vocabulary("trouble").search(plain) is not None or classify_reason(plain) is not None
+
+
+def _score_content(line: LogLine) -> int:
+    message = line.message
+    return (
+        KNOWN_REASON * (classify_reason(message) is not None)
+        + TROUBLE_WORD * _has_trouble_word(message)
+        + ERROR_LEVEL * (line.level in ERROR_LEVELS)
+        + SPECIFIC * bool(load_vocabulary("specific").search(message))
+        + SUMMARY * bool(load_vocabulary("summary").search(message))
+        + ONLY_A_WARNING * _is_warning(line)
+    )
+
+
+def _is_warning(line: LogLine) -> bool:
+    return line.level == "warning" or "warning:" in line.message[:40].lower()
+
+
+def _read_usual(store: Store, subject: Subject, ties: Ties, troubled: Sequence[float]) -> Usual:
+    if is_excerpt(store):
+        return Usual()
+    node, since = subject.finding.node, subject.since - QUIET_S
+    good = [
+        line
+        for place, began, ended in subject.good_runs
+        for line in read_tied_range(store, subject, place, began - ROUNDING_S, ended)
+        if line.ts >= began or not reports_trouble(line)  # a failure may have come just before
+    ]
+    quiet: list[LogLine] = []
+    before = max(subject.since, min(subject.since + SAME_BOOT_S, subject.finding.at or 0.0))
+    if not any(since <= at < before for at in troubled):  # else the fault may have been there already
+        quiet += read_lines(store, node, since, subject.since)
+    if node and not subject.is_operation:  # an operation may fail on the peers for the same reason
+        peers = (
+            line for line in read_lines(store, None, subject.since, subject.until) if line.node not in (node, None)
+        )
+        quiet += (line for line in peers if ties.find(line) is not Tie.WRITER)
+    return Usual({*map(_shape, good)}, {*map(_shape, quiet)}, {line.program for line in good})
+
+
+def _shape(line: LogLine) -> str:
+    return VARIABLE.sub("0", line.message)
