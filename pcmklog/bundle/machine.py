@@ -58,6 +58,7 @@ COMMANDS_OF_ROOT = (
     ("corosync-cfgtool", "-s"),
 )
 SCHEDULER_INPUTS = ("var/lib/pacemaker/pengine", r"pe-(?:input|warn|error)-\d+(?:\.bz2)?")
+LATEST_INPUTS = 20  # that `watch` reads
 PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
 # A root has programs; the folders that collectors lay out like one have none.
 OF_A_ROOT = ("etc", "var/log", "usr/bin")
@@ -88,9 +89,11 @@ def read_machine_files(root: Path, count: Count, unreadable: Unreadable) -> Iter
 
 
 def read_machine_config(root: Path) -> Iterator[Entry]:
-    """Yield the readable cluster configuration files below a machine's root folder."""
-    places = [(place, wanted) for place, wanted in PLACES if "/log" not in place]
-    return _entries(Path(os.path.realpath(root)), places, lambda _count: None, lambda _path, _error: None)
+    """Yield the readable configuration of the cluster below a machine's root, and the latest scheduler inputs."""
+    real, places = Path(os.path.realpath(root)), [(place, wanted) for place, wanted in PLACES if "/log" not in place]
+    yield from _entries(real, places, lambda _count: None, lambda _path, _error: None)
+    inputs = _entries(real, [SCHEDULER_INPUTS], lambda _count: None, lambda _path, _error: None)
+    yield from sorted(inputs, key=lambda entry: entry.mtime or 0.0)[-LATEST_INPUTS:]
 
 
 def _entries(real: Path, places: Iterable[tuple[str, str]], count: Count, unreadable: Unreadable) -> Iterator[Entry]:

@@ -5,8 +5,13 @@ from __future__ import annotations
 from typing import assert_never
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.concluded import Conclusion
+from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.lessons import find_reason_lesson
+from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.words import NOBODY, clock, duration, list_first, listing
@@ -60,25 +65,6 @@ LOST_CHANGES = {
     "folder": "a folder under /run",
     "unit": "the start of a unit",
 }
-EFFECTS = {
-    "removed": "the path {target} was removed",
-    "swept": "the command deleted files below {target}",
-    "moved": "the path {target} was moved to {detail}",
-    "written": "the file {target} was changed",
-    "filled": "space was taken up by {target}",
-    "mode": "the permissions of {target} were changed",
-    "not-executable": "the file {target} was left without its execute bit",
-    "owner": "the owner of {target} was set to {detail}",
-    "immutable": "the path {target} was made immutable",
-    "read-only": "the file system {target} was remounted read-only",
-    "unmounted": "the file system {target} was unmounted",
-    "masked": "the unit {target} was masked",
-    "uninstalled": "the package {target} was removed",
-    "account-removed": "the account {target} was removed",
-    "account-locked": "the account {target} was closed to logins",
-    "account-renumbered": "the account {target} was given the id {detail}",
-    "link-down": "the interface {target} was taken down",
-}
 PARTS = {
     "agent": "is the agent of {user}",
     "program": "is a program of {user}",
@@ -114,6 +100,7 @@ VOTE_SETTINGS = {
     "quorum_votes": "gives {node} more votes than others (quorum_votes)",
 }
 MOMENT_S = 1.0
+LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 
 
 def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR0912, PLR0915 - one case for each kind
@@ -121,6 +108,8 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
     at = _format_time(claim.at)
     on = f" on {claim.node}" if claim.node and claim.node != NOBODY else ""
     match claim:
+        case concluded.Concluded():
+            return fill_entry(claim.kind, "text", dict(claim.values))
         case concluded.NodeUnavailable():
             return _describe_absence(claim)
         case concluded.WaitsForAll():
@@ -377,9 +366,9 @@ def _describe_account(claim: concluded.AccountDiffers, on: str) -> str:
 
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
-    state, part = EFFECTS[claim.effect].format(**names), PARTS[claim.part].format(**names)
+    state, part = fill_entry(claim.effect, "text", names), PARTS[claim.part].format(**names)
     is_same = claim.need == claim.target or not claim.need.startswith("/")
-    return f"{state}{on} at {at}; {'it' if is_same else claim.need} {part}"
+    return f"{state}{on}{at and f' at {at}'}; {'it' if is_same else claim.need} {part}"
 
 
 def _describe_parameter(claim: concluded.ParameterChanged, at: str) -> str:
@@ -482,3 +471,18 @@ def _describe_wait(claim: concluded.RecoveryWaited) -> str:
     earlier = f", a device that had failed at {since} already" if since else ""
     error = f": {claim.quote}" if claim.quote else ""
     return f"no service was recovered{length}, because the fencing of {claim.target} failed{device}{earlier}{error}"
+
+
+def name_cause(claim: AnyClaim) -> str:
+    """Return a cause as a short clause to follow "because"; empty if the catalogue has none for its kind."""
+    if isinstance(claim, concluded.Concluded):
+        return fill_entry(claim.kind, "because", dict(claim.values))
+    if isinstance(claim, ProgramLogged):
+        text = find_reason_lesson(reason.name, "cause") if (reason := classify_reason(claim.quote)) else ""
+        return text and f"{text[0].lower()}{text[1:-1]}" + f" on {claim.node}" * (claim.node not in (None, NOBODY))
+    if isinstance(claim, concluded.NodeUnavailable):
+        return f"the cluster was not running on {claim.node}"
+    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
+    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
+    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""

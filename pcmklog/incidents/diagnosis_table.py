@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.store import Store
@@ -12,7 +13,7 @@ CREATE = """
 create table diagnosis (
   n integer,              -- the order of the report
   incident varchar, role varchar, basis varchar, ts double, node varchar, text varchar, reason varchar,
-  file varchar, line bigint
+  file varchar, line bigint, grade varchar
 )
 """
 
@@ -31,17 +32,17 @@ def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
         with report.bind_day():
             rows += ((report.incident.id, *row) for row in _list_rows(report))
     for number, row in enumerate(rows):
-        store.execute("insert into diagnosis values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", number, *row)
+        store.execute("insert into diagnosis values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", number, *row)
 
 
 def _list_rows(report: IncidentReport) -> Iterator[tuple[object, ...]]:
     if (diagnosis := report.diagnosis) is None:
         return
-    for claim in diagnosis.claims:
+    for claim, grade in zip(diagnosis.claims, grade_claims(diagnosis.claims), strict=True):
         line, reason = report.find_line(claim), diagnosis.reason if claim.role == "cause" else None
         place = (line.file, line.line) if line else (None, None)
-        yield claim.role, claim.basis, claim.at, claim.node, describe_claim(claim), reason, *place
+        yield claim.role, claim.basis, claim.at, claim.node, describe_claim(claim), reason, *place, grade
     for claim in diagnosis.ruled_out:
-        yield "ruled out", None, None, None, describe_claim(claim), None, None, None
+        yield "ruled out", None, None, None, describe_claim(claim), None, None, None, None
     if report.next_step:
-        yield "fix", None, None, None, report.next_step.text, None, None, None
+        yield "fix", None, None, None, report.next_step.text, None, None, None, None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
@@ -64,6 +65,7 @@ def _explain_cluster(
     if not (own := [incident for incident in incidents if incident.root in by_id]):
         return
     from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
+    from pcmklog.incidents.leads.collect import find_leads  # noqa: PLC0415
 
     read_line = _make_line_reader(store, by_id.values() if len(by_id) > FEW_FINDINGS and not only else ())
     states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
@@ -76,7 +78,9 @@ def _explain_cluster(
     unlogged = {node.name for node in store.table("node") if not node.has_logs}
     unlogged &= {node for row in services for node in row.nodes or ()}
     for incident in [only] if only else own:
-        diagnosis = diagnose_incident(store, incident, by_id) if incident.id in diagnosed else None
+        has_leads = (only or incident in own[:MIN_DIAGNOSED]) and not is_excerpt(store)
+        leads = partial(find_leads, store, incident, findings, own) if has_leads else None
+        diagnosis = diagnose_incident(store, incident, by_id, leads) if incident.id in diagnosed else None
         down = () if incident.outages else list_down_meanwhile(list_outages(store), incident.began, incident.ended)
         is_known = are_services_logged and unlogged.isdisjoint(incident.nodes) and not (unlogged and incident.is_open)
         report = arrange_claims(

@@ -100,8 +100,34 @@ def group_findings(
     groups = [group for group in _with_undated_states(merged) if not _is_remark(group)]
     groups.sort(key=lambda group: causes.make_sort_key(group[0]))
     down = assign_outages(outages, groups, [(_begin(group), _end(group)) for group in groups])
+    if joined := _join_halted(groups, down):
+        groups, down = joined, assign_outages(outages, joined, [(_begin(group), _end(group)) for group in joined])
     incidents = (_incident(*each, periods, disruptions) for each in zip(groups, down, strict=True))
     return order_incidents(incidents, findings)
+
+
+def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]] | None:
+    """Put a lack of quorum or of a node into a neighbour whose outage it only prolongs; None if there is none."""
+    joined = [[*group] for group in groups]
+    for place, group in enumerate(groups):
+        began, ended = _begin(group), _end(group)
+        if down[place] or began is None or ended is None or not all(map(_only_halts, group)):
+            continue
+        for other in (other for other in (place + 1, place - 1) if 0 <= other < len(groups) and joined[place]):
+            is_near = (_begin(groups[other]) or inf) - FAR <= ended and began <= (_end(groups[other]) or 0.0) + FAR
+            if is_near and any(row.began <= began and (row.ended or inf) >= ended for row in down[other]):
+                joined[place], joined[other] = [], sorted((*joined[place], *joined[other]), key=causes.make_sort_key)
+    return [*filter(None, joined)] if [] in joined else None
+
+
+def _only_halts(finding: Finding) -> bool:
+    graph = causes.load_graph()
+    is_only_shown = all(isinstance(proof, Line) for proof in finding.evidence)
+    return (
+        finding.severity == "info"
+        or finding.code in graph.halting
+        or (finding.code in graph.with_fencing and is_only_shown)
+    )
 
 
 def order_incidents(incidents: Iterable[Incident], findings: Iterable[Finding]) -> list[Incident]:

@@ -28,10 +28,11 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
+from pcmklog.incidents.grades import Grade, grade_claims, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.model import AdviceStep, Evidence, Finding, Line
+from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
@@ -76,6 +77,20 @@ class IncidentReport:
     next_step: AdviceStep | None = None
     now: tuple[AdviceStep, ...] = ()
     fix: tuple[AdviceStep, ...] = ()
+    tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
+
+    @property
+    def grade(self) -> Grade:
+        """What is known: the cause, a suspect, or only the failure.  A headline may be a cause itself."""
+        grades = grade_claims(self.cause)
+        is_asked_for = self.diagnosis is not None and self.diagnosis.is_asked_for
+        if "cause" in grades or is_asked_for or not is_symptom(self.headline.finding):
+            return "cause"
+        return "suspect" if "suspect" in grades else "failure"
+
+    def select_graded(self, grade: Grade) -> list[AnyClaim]:
+        """Return the claims of `cause` that have a grade."""
+        return [claim for claim, own in zip(self.cause, grade_claims(self.cause), strict=True) if own == grade]
 
     @property
     def actions(self) -> tuple[AdviceStep, ...]:
@@ -213,7 +228,7 @@ class _Parts:
         if not outages:
             blocked = (one for one in self.findings if one.variant in REPORTING_VARIANTS)
             yield NoOutage(
-                are_services_logged=are_services_logged and not any(find_lesson(one, "blind") for one in self.findings),
+                are_services_logged=are_services_logged and not any(map(_hides_downtime, self.findings)),
                 down_meanwhile=down_meanwhile,
                 unplaced=tuple(dict.fromkeys(name for one in blocked for name in one.resources)),
                 effect=find_lesson(self.headline, "impact") or find_lesson(self.root, "impact"),
@@ -305,6 +320,11 @@ class _Parts:
         findings += [self.headline] if find_lesson(self.headline, "repair") and not is_symptom else []
         lessons = (*by_chain, *(find_lesson(one, "prevent") for one in findings if one))
         return tuple(filter(None, dict.fromkeys(lessons)))[:MAX_PREVENTION]
+
+
+def _hides_downtime(finding: Finding) -> bool:
+    """Return whether a service may have been down without an outage in the logs, as after a stop that failed."""
+    return bool(find_lesson(finding, "blind")) or (finding.operation == "stop" and finding.severity in GRAVE)
 
 
 def _identify(finding: Finding) -> tuple[object, ...]:

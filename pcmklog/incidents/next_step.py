@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
@@ -115,6 +115,9 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
     actions += _list_boot_settings(store, report, [one.step for one in actions])
     actions = _make_whole(store, report, actions)
     now, fix = (dict.fromkeys(one.step for one in actions if one.restores is wanted) for wanted in (True, False))
+    asked = report.diagnosis.tests if report.diagnosis else ()
+    tests = ((claim, _render(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
+    report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
     return replace(report, next_step=actions[0].step if actions else None, now=tuple(now), fix=tuple(fix))
 
 

@@ -13,6 +13,7 @@ from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
 from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import Evidence
+from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.nodes.absences import describe_return
 from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
@@ -200,8 +201,10 @@ def introduce_claim(claim: AnyClaim, line: Evidence | None = None, lead: str = "
         text = ": ".join(filter(None, (text, _name_error(claim))))
     elif isinstance(claim, observed.ProgramLogged):
         return _introduce_line(claim, time, line, lead)
-    elif isinstance(claim, observed.CommandRun) or (
-        claim.role != "cause" and not isinstance(claim, observed.NoPlace | observed.RuleStates)
+    elif (
+        isinstance(claim, observed.CommandRun)
+        or getattr(claim, "tool", "") in TOOLS
+        or (claim.role != "cause" and not isinstance(claim, observed.NoPlace | observed.RuleStates))
     ):
         return _introduce_event(claim, time, line, lead)
     doubt = lead if claim.role == "candidate" and isinstance(claim, observed.RuleStates) else ""
@@ -257,6 +260,13 @@ def introduce_causes(
         else:
             yield introduce_claim(claim, line, "Another clue: " if has_clue else CLUE)
             has_clue = True
+
+
+def introduce_suspect(claim: AnyClaim, line: Evidence | None) -> Sentence:
+    """Return a claim for a list whose heading says that it is not proven."""
+    if isinstance(claim, concluded.KnownProblem):
+        return Sentence(f"A known problem: {describe_claim(claim)}. [{claim.match.problem.id}]")
+    return introduce_claim(claim, line)
 
 
 def _introduce_problem(claim: concluded.KnownProblem, candidates: Sequence[AnyClaim]) -> Sentence:

@@ -92,8 +92,9 @@ def _list_sentences(report: IncidentReport, *, with_effects: bool) -> Iterator[s
     nearby += (claim for claim in causes_ if _is_unlinked(claim))
     if report.trigger:
         yield " ".join(["Trigger:", *map(state_claim, report.trigger)])
-    if linked := [claim for claim in causes_ if not _is_unlinked(claim)]:
-        yield " ".join(["Cause:", *map(state_claim, linked)])
+    for grade in ("failure", "cause"):
+        if linked := [claim for claim in report.select_graded(grade) if claim in causes_ and not _is_unlinked(claim)]:
+            yield " ".join([f"{grade.capitalize()}:", *map(state_claim, linked)])
     if nearby:
         yield " ".join(["Around the same time:", *map(state_claim, nearby)])
     named = {finding.id for finding in (report.root, headline.finding, *headline.also_on)}

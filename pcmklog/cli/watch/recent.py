@@ -1,23 +1,26 @@
-"""The recent lines of a log that may matter: those that the catalogue knows, and errors of the cluster.
+"""The recent lines of a log that may matter: known ones, errors of the cluster, changes, and those before a fault.
 
-Everything else goes at once, but the latest line: it says up to when the log goes.  So there is room for hours or days
-in little memory, and an analysis of it is quick.
+Everything else goes once it is no longer among the latest.  So there is room for hours or days in little memory, and an
+analysis of it is quick.
 """
 
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Mapping
 from enum import IntEnum
 
 import numpy as np
 
+from pcmklog.ingest.files.markers import COMMANDS, NEW_EDITS, OLD_EDIT, TOOL_WORDS
 from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, LineReader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 
 HEAD = 1 << 16
+CONTEXT_LINES = 60  # before a fault, among which the failed program may have said why
+CHANGE = re.compile(b"|".join(map(re.escape, (*NEW_EDITS, OLD_EDIT, *COMMANDS, *TOOL_WORDS))))
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.
 ORDINARY = frozenset({
     "attrd.set", "controller.state", "system.load_high", "transition.calculated",
@@ -40,21 +43,23 @@ class RecentLines:
     def __init__(self, reader: LineReader, kinds: frozenset[str]) -> None:
         self._reader = reader
         self._kinds = kinds
-        self._parts: list[bytes] = []
-        self._latest = b""
+        self._kept: dict[int, bytes] = {}  # by their numbers in the log
+        self._latest: dict[int, bytes] = {}
+        self._count = 0
         self._rewritten: bool | None = None  # whether its records are no lines with a header; known with the first ones
         self.size = 0
 
     @property
     def text(self) -> bytes:
-        """The lines, the latest of all at the end."""
-        return b"".join((*self._parts, self._latest))
+        """The lines in their order."""
+        return b"".join(line + b"\n" for _, line in sorted((self._kept | self._latest).items()))
 
     def cut(self) -> None:
         """Forgets the older half."""
-        text = b"".join(self._parts)
-        self._parts = [text[text.find(b"\n", len(text) // 2) + 1 :]]
-        self.size = len(self._parts[0])
+        left = self.size // 2
+        for number in sorted(self._kept):
+            if self.size > left:
+                self.size -= len(self._kept.pop(number)) + 1
 
     def add(self, text: bytes) -> Urgency:
         """Takes new lines over, and says what they are worth."""
@@ -62,30 +67,30 @@ class RecentLines:
         if not text.strip():
             return Urgency.NOTHING
         block, hits, _ = self._reader.clean(text)
-        lines = text.split(b"\n")[:-1]
-        latest = next(at for at in range(len(lines) - 1, -1, -1) if lines[at].strip())
-        self._latest = lines[latest] + b"\n"
-        if not len(hits[0]):
-            return Urgency.NOTHING
+        lines, first = text.split(b"\n")[:-1], self._count
+        self._count += len(lines)
         ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))
-        columns = self._reader.read(block, hits, np.concatenate(([0], ends[:-1] + 1)), ends).columns
-        if not columns:
-            return Urgency.NOTHING
-        known = [int(str(line)) for line in columns["line"]]
-        if known[-1] == latest:
-            self._latest = b""
-        kept = b"".join(lines[at] + b"\n" for at in dict.fromkeys(known))
-        self._parts.append(kept)
-        self.size += len(kept)
-        return self._weight(zip(columns["kind"], columns["level"], columns["daemon"], strict=True))
+        starts = np.concatenate(([0], ends[:-1] + 1))
+        columns = self._reader.read(block, hits, starts, ends).columns if len(hits[0]) else {}
+        known = [int(str(line)) for line in columns.get("line", ())]
+        rows = zip(known, *(columns.get(key, ()) for key in ("kind", "level", "daemon")), strict=True)
+        faults = [place for place, *row in rows if self._matters(*row)]
+        changes = ends.searchsorted([found.start() for found in CHANGE.finditer(block)]).tolist()
+        before = {place for fault in faults for place in range(max(fault - CONTEXT_LINES, 0), fault)}
+        self._keep({first + place: lines[place] for place in (*known, *changes, *before) if place < len(lines)})
+        if faults:
+            self._keep({at: line for at, line in self._latest.items() if at >= first + min(faults) - CONTEXT_LINES})
+        last = enumerate(lines[-CONTEXT_LINES:], max(self._count - CONTEXT_LINES, first))
+        self._latest = dict([*self._latest.items(), *(pair for pair in last if pair[1].strip())][-CONTEXT_LINES:])
+        return Urgency.MATTERS if faults else Urgency.ROUTINE if known else Urgency.NOTHING
 
-    def _weight(self, rows: Iterable[tuple[object, object, object]]) -> Urgency:
-        matters = any(
-            (kind in self._kinds and kind not in ORDINARY)
-            or (level in SEVERE_LEVELS and daemons.get_family(str(daemon)) not in ("", "system"))
-            for kind, level, daemon in rows
-        )
-        return Urgency.MATTERS if matters else Urgency.ROUTINE
+    def _keep(self, lines: Mapping[int, bytes]) -> None:
+        self.size += sum(len(line) + 1 for number, line in lines.items() if number not in self._kept)
+        self._kept |= lines
+
+    def _matters(self, kind: object, level: object, daemon: object) -> bool:
+        is_severe = level in SEVERE_LEVELS and daemons.get_family(str(daemon)) not in ("", "system")
+        return is_severe or (kind in self._kinds and kind not in ORDINARY)
 
     def _shown(self, text: bytes) -> bytes:
         """The text without colours, each record on a line with a header."""

@@ -1,5 +1,5 @@
 create view causes as
-select incident, role, to_timestamp(ts) as time, node, text, reason, basis, file, line
+select incident, role, to_timestamp(ts) as time, node, text, reason, basis, file, line, grade
 from main.diagnosis order by n;
 
 comment on view causes is 'Why the gravest incidents happened, what was ruled out, and how to mend them';
@@ -12,3 +12,4 @@ comment on column causes.reason is 'The class of a cause: no space, permission, 
 comment on column causes.basis is 'Whether its link to the incident is logged, inferred, or only the same time';
 comment on column causes.file is 'Where the line is';
 comment on column causes.line is 'The number of the line in that file';
+comment on column causes.grade is 'Whether it is a cause, only the failure, or a suspect';

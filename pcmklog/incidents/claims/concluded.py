@@ -20,6 +20,13 @@ OrderGap = Literal["one-way", "optional", "missing"]
 DeviceValue = Literal["plug", "login", "address"]
 
 
+class Concluded(Claim):
+    """A cause that the catalogue words: the name of its entry, and the values of its placeholders."""
+
+    kind: str
+    values: tuple[tuple[str, str], ...]
+
+
 class NodeUnavailable(Claim):
     """A node was out of service before the incident, so it could not take over, or its vote was missing."""
 
@@ -550,7 +557,7 @@ Conclusion = (
     WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited | FencingLimited | AttributeLacking
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
     | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
-    | WentDownTogether
+    | WentDownTogether | Concluded
     | EffectStands | AgentNotRun | ConnectionCut | NotInstalled
     | OldValueUsed | WorkedUntilChange | EditNamed | AgentMisreported
     | UnitStartedLate | FailedInShutdown

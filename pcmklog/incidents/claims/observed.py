@@ -45,16 +45,18 @@ class ProgramLogged(Claim):
 
 
 class CommandRun(Claim):
-    """A command that somebody ran."""
+    """A command that somebody ran; `tool` is that of a `HostChange`."""
 
     user: str
     quote: str
+    tool: str = ""
 
 
 class HostRecorded(Claim):
     """A login, a change of packages, a measurement or another record of the machine, in the words of its reader."""
 
     text: str
+    tool: str = ""
 
 
 class NodeBooted(Claim):

@@ -20,10 +20,10 @@ WORD = re.compile(r"[\w.-]+")
 
 def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyClaim:
     """Return the claim that an activity took place."""
-    support = cite(basis, activity.proof, activity.ts, activity.node)
-    if activity.kind == "command":
-        return CommandRun(role=role, user=activity.user, quote=activity.subject, **support)
-    return HostRecorded(role=role, text=activity.text, **support)
+    support = cite(basis, activity.proof, None if activity.is_undated else activity.ts, activity.node)
+    if activity.kind == "command" and not activity.is_equivalent:
+        return CommandRun(role=role, user=activity.user, quote=activity.subject, tool=activity.tool, **support)
+    return HostRecorded(role=role, text=activity.text, tool=activity.tool, **support)
 
 
 def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:

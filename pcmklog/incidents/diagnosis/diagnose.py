@@ -6,7 +6,7 @@ the first is only the trigger.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim
@@ -14,14 +14,18 @@ from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable, ParameterChanged, RecoveryWaited, WorkedUntilChange
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.chain import Answer, follow_chain, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import judge_suspect, select_links
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
 from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
+    WhoRanUnit,
     WhyFailed,
     WhyFenced,
     WhyFound,
@@ -29,18 +33,21 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyPlanned,
     WhyRedundancyFailed,
 )
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
+from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, list_lead_suspects
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, is_operation
+from pcmklog.incidents.grades import is_root_cause, is_symptom
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.leads.collect import Leads
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.store import Store
@@ -48,11 +55,14 @@ from pcmklog.store import Store
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
 MAX_MACHINE_EVENTS = 2
+AUTOMATION = {"ansible": "the playbook", "puppet": "the manifest", "salt": "the state", "chef": "the recipe"}
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 
 
-def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Finding]) -> Diagnosis:
-    """Return the diagnosis of an incident; `by_id` has all findings."""
+def diagnose_incident(
+    store: Store, incident: Incident, by_id: Mapping[str, Finding], find_leads: Callable[[], Leads | None] | None = None
+) -> Diagnosis:
+    """Return the diagnosis of an incident; `by_id` has all findings.  Leads are for an open cause."""
     case = Case(store, incident, by_id)
     if find_request(case, WhyFound(by_id[incident.headline])):  # whatever else failed at that time did not lead to it
         case = Case(store, replace(incident, root=incident.headline), by_id)
@@ -74,10 +84,17 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
     failures = [question for question in failures if not question.is_explained]
     failure = next((one for one in failures if one.has_cause), next(iter(failures), None))
     subject = failure.subject if failure else None
+    direct = [answer for answer in first if isinstance(answer.question, WhyFound | WhoRanUnit) and not is_trigger]
+    is_asked_for = any(link.has_role("trigger") for answer in direct for link in answer.links)
+    leads = [] if is_asked_for else _ask_leads(case, find_leads, failure, claims)
+    claims += (claim for link in leads for claim in link.claims)
+    proven = [Answer(failure or WhyFound(root), tuple(link for link in leads if link.has_role("cause")))]
+    links = [*(link for chain in chains for answer in chain for link in answer.links), known, *leads]
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     claims += _list_circumstances(store, unexplained) if unexplained else ()
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
+    has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
     has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     return Diagnosis(
@@ -88,8 +105,39 @@ def diagnose_incident(store: Store, incident: Incident, by_id: Mapping[str, Find
         not_covered=tuple(describe_log_limits(store, subject, has_cause=not is_open)) if subject else (),
         root=root,
         is_trigger=is_trigger,
-        remedies=_add_known_remedies(_choose_remedies(chains), known.remedies),
+        is_asked_for=is_asked_for,
+        remedies=(
+            *_add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies),
+            *_advise_tools(links),
+        ),
+        tests=tuple(
+            (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
+        ),
     )
+
+
+def _ask_leads(
+    case: Case, find_leads: Callable[[], Leads | None] | None, failure: WhyFailed | None, claims: Sequence[AnyClaim]
+) -> list[Link]:
+    """Ask again of what the chains have found, unless they have ended in something that can be changed."""
+    if any(is_root_cause(claim) for claim in claims) or not is_symptom(case.by_id[case.incident.root]):
+        return []
+
+    def judge_leads() -> list[Link]:
+        known = OpenCase(
+            case, find_leads() if find_leads else None, Failure(case, failure) if failure else None, claims
+        )
+        return select_links([*map(judge_suspect, list_lead_suspects(known))])
+
+    links = try_step(case, judge_leads) or []
+    return [link for link in links if link.has_role("cause")][:1] or links
+
+
+def _advise_tools(links: Iterable[Link]) -> Iterator[Remedy]:
+    """Yield that the tool which made the cause has to be corrected too."""
+    proven = (claim for link in links if link.has_role("cause") for claim in link.claims)
+    for tool in sorted({getattr(claim, "tool", "") for claim in proven} & AUTOMATION.keys()):
+        yield make_remedy("correct-automation", tool, {"tool": TOOLS[tool], "source": AUTOMATION[tool]})
 
 
 def _find_first_fault(case: Case) -> Finding:

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Link, Question
-from pcmklog.incidents.diagnosis.remedies import Remedy
 from pcmklog.state.host.activity import Activity
 
 
@@ -31,8 +31,9 @@ class Ties(NamedTuple):
 class Suspect:
     """Something that was wrong or different at the time of the harm.
 
-    Of its `claims`, those without a role get the judge's.  `commands` made it so.  The `remedies` hold in any role,
-    the `fix` only for a cause, and the `test` otherwise.  One that `gives_way` is dropped beside a deeper cause.
+    Of its `claims`, those without a role get the judge's.  `commands` made it so, and `proofs` are quoted below a
+    cause.  The `remedies` hold in any role, the `fix` only for a cause, and the `test` otherwise.  One that
+    `gives_way` is dropped beside a deeper cause.
     """
 
     ties: Ties
@@ -40,6 +41,7 @@ class Suspect:
     remedies: Sequence[Remedy] = ()
     _: KW_ONLY
     commands: Sequence[Activity] = ()
+    proofs: Sequence[AnyClaim] = ()
     fix: Sequence[Remedy] = ()
     test: Sequence[Remedy] = ()
     questions: Sequence[Question] = ()
@@ -58,7 +60,10 @@ def judge_ties(ties: Ties) -> Role:
 def judge_suspect(suspect: Suspect) -> Link:
     """Return the claims of a suspect in their role, the state before the commands, with the steps for that role."""
     role = judge_ties(suspect.ties)
-    claims = (claim if claim.role else replace(claim, role=role) for claim in suspect.claims)
+    claims = (
+        claim if claim.role else replace(claim, role=role)
+        for claim in (*suspect.claims, *(suspect.proofs if role == "cause" else ()))
+    )
     commands = (cite_activity(typed, role if role == "cause" else "before", "inferred") for typed in suspect.commands)
     remedies = (*suspect.remedies, *(suspect.fix if role == "cause" else suspect.test))
     return Link((*claims, *commands), tuple(suspect.questions), remedies, suspect.gives_way)

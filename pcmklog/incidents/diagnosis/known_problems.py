@@ -8,9 +8,9 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, KnownProblem, goes_deeper
 from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
+from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
 from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import Case, Link
-from pcmklog.incidents.diagnosis.remedies import Remedy, name_subject
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
 from pcmklog.rules.engine import causes

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.remedies import Remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.grouping import Incident

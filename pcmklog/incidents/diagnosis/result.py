@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.claims.observed import NothingStandsOut
-from pcmklog.incidents.diagnosis.remedies import Remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.model import Finding
 
 
@@ -18,8 +18,9 @@ class Diagnosis:
     `claims` are in the order of their roles, and `reason` is the class of the cause.  `not_covered` are sentences on
     logs of the failed service that could not be used, or only on an assumption.
 
-    `root` is the finding with which the first chain begins; it `is_trigger` if the second one has the cause.  The
-    `remedies` undo the ends of the chains.
+    `root` is the finding with which the first chain begins; it `is_trigger` if the second one has the cause, and
+    `is_asked_for` if a logged command or request did just that.  The `remedies` undo the ends of the chains, and
+    `tests` would decide about a suspect.
     """
 
     claims: tuple[AnyClaim, ...] = ()
@@ -29,7 +30,9 @@ class Diagnosis:
     not_covered: tuple[str, ...] = ()
     root: Finding | None = None
     is_trigger: bool = False
+    is_asked_for: bool = False
     remedies: tuple[Remedy, ...] = ()
+    tests: tuple[tuple[AnyClaim, Remedy], ...] = ()
 
     def select(self, *roles: Role) -> list[AnyClaim]:
         """Return the claims that have one of these roles."""

@@ -37,6 +37,7 @@ class Tie(Enum):
     """What links a line to a subject."""
 
     WRITER = auto()  # its service, agent or daemon wrote the line
+    NAMESAKE = auto()  # it is in the log of an application that only shares a word with the name of its resource
     NAME = auto()  # the line names its resource, unit or process, or a value of its parameters
     PROCESS = auto()  # a new process wrote the line just before systemd saw its unit's process exit
     MACHINE = auto()  # the kernel or the hardware of the node that was lost wrote the line
@@ -62,6 +63,9 @@ class Ties:
         self._labels = {stem for name in labels for stem in find_stems(name)} - COMMON_STEMS
         self._software = self._stems if software else set()
         self._names = _compile_names({*self._resources, *subject.names, *subject.values})
+        self.knows_software = bool(software and list_other_names(software))
+        """Whether its agent runs a well-known program, which logs under its own names."""
+        self._own_names = {*software, *list_other_names(software), *self._software}
         self._writers: dict[tuple[str, str], bool] = {}
 
     def find(self, line: LogLine) -> Tie | None:
@@ -69,7 +73,7 @@ class Ties:
         if self._subject.finding.daemon and not self._subject.is_operation:
             return self._find_for_daemon(line)
         if self._is_writer(line) or (line.program.startswith("fence_") and not self._subject.is_operation):
-            return Tie.WRITER
+            return Tie.NAMESAKE if self._is_namesake(line) else Tie.WRITER
         if self._is_named(line) and not is_kind(line.program, "bystanders"):
             return Tie.NAME
         if self._is_lost and is_kind(line.program, "hardware"):
@@ -110,6 +114,14 @@ class Ties:
                 is_named = self._is_own_program(line.program) or self._names.search(line.program) is not None
                 self._writers[key] = is_named or (line.program == name_program(line.file) and self.owns_log(line.file))
         return self._writers[key]
+
+    def _is_namesake(self, line: LogLine) -> bool:
+        if not self._software or line.program != name_program(line.file) or self._is_at_parameter(line.file):
+            return False
+        program = line.program.lower()
+        return program not in self._resources and not any(
+            name in program or program in name for name in self._own_names
+        )
 
     def _is_own_program(self, program: str) -> bool:
         program = program.lower().removeprefix("/").rpartition("bin/")[2]

@@ -29,6 +29,7 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
+from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import find_routine
@@ -38,10 +39,11 @@ from pcmklog.state.resources.operations import ROUNDING_S
 from pcmklog.store import Store
 
 # Points.
-FOR_TIE = {Tie.WRITER: 3, Tie.NAME: 2, Tie.PROCESS: 2, Tie.MACHINE: 1}
+FOR_TIE = {Tie.WRITER: 3, Tie.NAMESAKE: 3, Tie.NAME: 2, Tie.PROCESS: 2, Tie.MACHINE: 1}
 DURING_THE_RUN, KNOWN_REASON, TROUBLE_WORD, ERROR_LEVEL, SPECIFIC, FIRST_OF_ITS_PROGRAM = 2, 3, 1, 1, 1, 1
 ONLY_A_WARNING, SUMMARY, ALREADY_TOLD = -2, -4, -2
 IN_A_GOOD_RUN, IN_QUIET_TIMES = -8, -4
+WRITERS = (Tie.WRITER, Tie.NAMESAKE)
 MIN_CAUSE, MIN_CLUE = 6, 5
 MAX_LINES = 3
 MAX_OWN_LINES = 400
@@ -80,11 +82,14 @@ def find_telling_lines(
     """
     ties, tied = _read_tied_lines(store, subject)
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line)]
-    own = [line for line, tie in tied if tie is Tie.WRITER and subject.is_operation and _is_of_run(line, subject)]
+    own = [line for line, tie in tied if tie in WRITERS and subject.is_operation and _is_of_run(line, subject)]
     if not candidates and not own:
         return []
     usual = _read_usual(store, subject, ties, troubled)
     ranked = [*_rank(candidates, subject, usual, told)]
+    namesakes = {line for line, tie in candidates if tie is Tie.NAMESAKE}
+    if ties.knows_software or any(telling.is_cause and telling.line not in namesakes for telling in ranked):
+        ranked = [telling._replace(is_cause=False) if telling.line in namesakes else telling for telling in ranked]
     routine = find_routine(store, [clue.line for clue in ranked if not clue.is_cause], subject.since, troubled)
     best = _choose_best(telling for telling in ranked if telling.line not in routine)
     if any(one.is_cause or one.line in own for one in best) or find_systemd_stop(store, subject):
@@ -195,14 +200,24 @@ def _choose_new(own: Iterable[LogLine], subject: Subject, usual: Usual) -> list[
 
 
 def _read_tied_lines(store: Store, subject: Subject) -> tuple[Ties, list[tuple[LogLine, Tie]]]:
-    """Return the ties to a subject, and the lines that have one; of the cluster's, only its daemon's errors."""
+    """Return the ties to a subject, and the lines that have one; of the cluster's, only errors and reasons."""
     lines = _read_range(store, subject)
     ties = find_ties(store, subject, lines)
     daemon = subject.finding.daemon
-    foreign = (one for one in lines if not is_of_cluster(one) or (one.program == daemon and one.level in ERROR_LEVELS))
+    foreign = (
+        line
+        for line in lines
+        if not is_of_cluster(line) or (line.program == daemon and line.level in ERROR_LEVELS) or _passes_on_reason(line)
+    )
     tied = [(line, tie) for line in foreign if (tie := ties.find(line)) and not is_noise(line.message)]
     messages = [line.message for line, _ in tied]
     return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
+
+
+def _passes_on_reason(line: LogLine) -> bool:
+    """Return whether the executor tells why systemd refused a request."""
+    is_refusal = line.message.startswith("DBus request for ") and daemons.get_role(line.program) == "executor"
+    return is_refusal and classify_reason(line.message) is not None
 
 
 def _read_range(store: Store, subject: Subject) -> list[LogLine]:

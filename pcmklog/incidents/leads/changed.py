@@ -103,7 +103,7 @@ def _rate_command(command: str) -> float | None:
 
 def _list_administration(store: Store, rater: _Rater) -> Iterator[Lead]:
     in_cib = {(change.node, FOLDER.sub("", change.command), change.ts // TYPING_S) for change in read_changes(store)}
-    for activity in read_administration(store):
+    for activity in (activity for activity in read_administration(store) if not activity.tool):
         points = _rate_command(activity.subject) if activity.kind == "command" else PACKAGE + activity.is_removal
         is_told = any((activity.node, activity.subject, activity.ts // TYPING_S + step) in in_cib for step in (0, 1))
         if points is not None and activity.ts <= rater.focus.until and not is_told:

@@ -6,11 +6,13 @@ from collections.abc import Iterable, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from pcmklog.database.once import once
+from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.boots import list_boot_differences
 from pcmklog.incidents.leads.candidates import Candidates
 from pcmklog.incidents.leads.changed import list_changed
 from pcmklog.incidents.leads.differs import list_differs, list_file_limits
-from pcmklog.incidents.leads.focus import Focus
+from pcmklog.incidents.leads.focus import Focus, focus_on_incident
 from pcmklog.incidents.leads.lead import Lead, Limit
 from pcmklog.incidents.leads.new import list_errors, list_new
 from pcmklog.incidents.leads.relations import Relations
@@ -60,6 +62,22 @@ class Leads:
     def limits(self) -> list[Limit]:
         """The limits that were reached."""
         return [*self._candidates.limits, *list_file_limits(self._store)]
+
+
+def find_leads(
+    store: Store, incident: Incident, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> Leads | None:
+    """Return the lists of an incident, once for its diagnosis and its timeline; None if it has no time."""
+    known, key = _get_known(store), (incident.id, incident.findings, len(findings), len(incidents))
+    if key not in known:
+        focus = focus_on_incident(store, incident, findings, incidents)
+        known[key] = Leads(store, focus) if focus else None
+    return known[key]
+
+
+@once
+def _get_known(_store: Store) -> dict[object, Leads | None]:
+    return {}
 
 
 def read_lead_lines(store: Store, leads: Iterable[Lead]) -> dict[int | Line, Evidence]:

@@ -15,6 +15,7 @@ from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes import HostChange
+from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.commands.logged import FOLDER
 from pcmklog.state.host.job_run import JobRun
 from pcmklog.words import clock, duration, join_first, list_first, listing, times
@@ -30,7 +31,6 @@ UNIT_ACTIONS = {
     "reloading": "systemd reloaded {}",
     "failed": "{} failed",
 }
-TOOLS = {"ansible": "Ansible", "puppet": "Puppet", "salt": "Salt", "chef": "Chef"}
 LIMITS = {
     "lines": "{:,} rare lines from long before the harm were not read, because the logs are large."
     " `--around TIME` reads those of a time.",

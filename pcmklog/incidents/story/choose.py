@@ -16,8 +16,8 @@ from typing import NamedTuple, get_args
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.collect import Leads, read_lead_lines
-from pcmklog.incidents.leads.focus import Span, focus_on_incident
+from pcmklog.incidents.leads.collect import Leads, find_leads, read_lead_lines
+from pcmklog.incidents.leads.focus import Span
 from pcmklog.incidents.leads.lead import Lead, NewLine
 from pcmklog.incidents.story.context import list_context
 from pcmklog.incidents.story.entry import LinkedKind, StoryEntry
@@ -68,8 +68,7 @@ def build_story(
     """
     links = list_links(store, report)
     period = find_period(links, report.incident, incidents)
-    focus = focus_on_incident(store, report.incident, findings or report.findings, incidents)
-    leads = Leads(store, focus) if focus else None
+    leads = find_leads(store, report.incident, findings or report.findings, incidents)
     context: list[StoryEntry] = []
     if leads and period:
         is_explained = any(claim.role == "cause" and claim.finding is None for claim in report.cause)

@@ -52,10 +52,11 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
 
 def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
     parts: dict[Kind, Sequence[AnyClaim]] = {"trigger": report.trigger, "cause": report.cause, "worse": report.worse}
+    failures = report.select_graded("failure")
     for kind, claims in parts.items():
         for claim in claims:
             is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause")
-            yield _cite(claim, kind, CHAIN) if is_link else _cite_unlinked(claim)
+            yield _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
     yield from map(_cite_unlinked, report.nearby)
     faults = (cite_finding(one) for one in (report.root, report.prolonging) if one)
     yield from (_cite(claim, "fault", CHAIN) for claim in (report.headline, *faults))

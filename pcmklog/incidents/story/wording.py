@@ -13,7 +13,7 @@ from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.downtime import MOMENT_S
-from pcmklog.incidents.failures.subjects import is_operation
+from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
@@ -126,9 +126,9 @@ def summarize_cause(report: IncidentReport) -> str:
 
 def find_main_cause(report: IncidentReport) -> AnyClaim | None:
     """Return the first claim on the cause, else the first fault, unless that is known to be only a symptom."""
-    causes = (claim for claim in report.cause if claim.role == "cause" and claim.basis != "same time")
-    is_symptom = _was_sought_in_vain(report) or report.root.code in load_graph().seldom or is_operation(report.root)
-    return next(causes, None if is_symptom else cite_finding(report.root))
+    causes = (claim for claim in report.select_graded("cause") if claim.role == "cause" and claim.basis != "same time")
+    is_open = _was_sought_in_vain(report) or report.root.code in load_graph().seldom or is_symptom(report.root)
+    return next(causes, None if is_open else cite_finding(report.root))
 
 
 def _was_sought_in_vain(report: IncidentReport) -> bool:

@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from textwrap import wrap
+from typing import cast
 
 from pcmklog.query.why.chains import Json
 from pcmklog.report.facts import format_location
+from pcmklog.report.postmortem.types import Incident, select_entries
 from pcmklog.report.wording import escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, full_stop
 
@@ -125,8 +127,8 @@ class _Writer:
     def write_incident(self, incident: Json) -> Iterator[str]:
         yield from self.wrap(f"Incident {incident['id']}: {incident['title']}")
         indent = " " * LABEL_WIDTH
-        for part in ("trigger", "cause"):
-            for number, entry in enumerate(incident[part]):
+        for part in ("trigger", "failure", "cause", "suspects"):
+            for number, entry in enumerate(select_entries(cast("Incident", incident), part)):
                 label = f"  {part.capitalize()}" * (not number)
                 yield from self.wrap(f"{entry['text']} {entry['quote']}".strip(), label.ljust(LABEL_WIDTH))
                 yield from (line for one in entry["lines"] for line in self.wrap(format_location(one), indent))

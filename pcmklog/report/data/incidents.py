@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import narrate_incident
@@ -47,13 +48,14 @@ def _describe_diagnosis(report: IncidentReport) -> Section | None:
         "statements": [
             {
                 "role": claim.role,
+                "grade": grade,
                 "basis": claim.basis,
                 "at": format_iso(claim.at),
                 "node": claim.node,
                 "text": describe_claim(claim),
                 "evidence": [build_evidence_row(line)] if (line := report.find_line(claim)) else [],
             }
-            for claim in diagnosis.claims
+            for claim, grade in zip(diagnosis.claims, grade_claims(diagnosis.claims), strict=True)
         ],
         "reason": diagnosis.reason,
         "searched": found.node if (found := diagnosis.nothing_found) and found.has_logs else None,

@@ -27,7 +27,7 @@ from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem import tables
-from pcmklog.report.postmortem.types import LABELS, name_basis
+from pcmklog.report.postmortem.types import LABELS, name_basis, select_entries
 from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
@@ -169,6 +169,7 @@ def make_jinja_environment() -> Environment:
         "BAR": BAR,
         "LABELS": LABELS,
         "name_basis": name_basis,
+        "select_entries": select_entries,
         "lay_out_picture": lay_out_picture,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,

@@ -25,6 +25,7 @@ from pcmklog.report.postmortem.types import (
     Note,
     Postmortem,
     name_basis,
+    select_entries,
 )
 
 LONGEST = 30_000
@@ -104,9 +105,9 @@ def _write_heading(incident: Incident, *, is_alone: bool) -> str:
 
 def _write_incident(incident: Incident) -> Iterator[str]:
     for part, label in LABELS.items():
-        if (entries := incident[part]) and not (part == "related" and incident["timeline"]):
+        if (entries := select_entries(incident, part)) and not (part == "related" and incident["timeline"]):
             yield f"### {label}{f' ({basis})' if (basis := name_basis(incident, part)) else ''}"
-            is_list = len(entries) > 1 and not any(entry["lines"] for entry in entries)
+            is_list = len(entries) > 1 and not any(entry["lines"] or entry.get("test") for entry in entries)
             yield from [_write_list(entry["text"] for entry in entries)] if is_list else _write_entries(entries)
     yield from _write_steps("### What to do now", incident["now"])
     yield from _write_steps("### How to fix the cause", incident["fix"])
@@ -159,6 +160,8 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
             yield format_code_block(
                 [facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))]
             )
+        if test := entry.get("test"):
+            yield format_prose(test)
 
 
 def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:

@@ -6,8 +6,10 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion
+from pcmklog.incidents.claims.concluded import Conclusion, NodeUnavailable, NotRuledOut
 from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.conclusions import name_cause
+from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,
@@ -17,6 +19,7 @@ from pcmklog.incidents.sentences import (
     describe_parts,
     introduce_causes,
     introduce_claim,
+    introduce_suspect,
 )
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
@@ -28,6 +31,7 @@ from pcmklog.words import day, format_iso, local
 MAX_OUTAGES = 6
 MAX_RELATED = 6
 MAX_STATES = 8
+MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
 EARLIER = "Before this fault, "
 
 
@@ -40,13 +44,16 @@ def write_incident(report: IncidentReport, number: int, local_time: str | None, 
 def _write_parts(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
     headline = report.headline
     event = _add_local_time(introduce_claim(headline).text, headline.at, local_time)
-    title = f"{describe_harm(report.outages, report.state)} {event}".lstrip()
+    harm, because = describe_harm(report.outages, report.state), _name_first_cause(report)
+    title = f"{harm[:-1]}{',' * (',' in harm)} because {because}." if harm and because else f"{harm} {event}".lstrip()
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
     has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
     proof = _make_entry(report, headline, Sentence(""), has_line=not has_lines)
     evidence: list[Entry] = [proof | {"at": None, "finding": None}] if proof["lines"] else []
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
+    cause = [entry | {"grade": grade} for entry, grade in zip(cause, grade_claims(report.cause), strict=True)]
+    failure = [_make_entry(report, headline, Sentence(event)) | {"finding": None}] if harm and because else []
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
@@ -60,7 +67,11 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "title": _make_entry(report, headline, Sentence(title)),
         "impact": _write_impact(report),
         "trigger": [_write_claim(report, claim, has_line=True) for claim in report.trigger],
+        "grade": report.grade,
+        "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure")],
         "cause": cause,
+        "not_established": _describe_lack(report),
+        "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
         "worse": [_write_claim(report, claim) for claim in report.worse],
@@ -78,6 +89,28 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
+
+
+def _name_first_cause(report: IncidentReport) -> str:
+    causes = (claim for claim in report.select_graded("cause") if claim.role == "cause")
+    return next(filter(None, map(name_cause, sorted(causes, key=lambda claim: isinstance(claim, NodeUnavailable)))), "")
+
+
+def _describe_lack(report: IncidentReport) -> str:
+    if report.grade == "cause" or report.diagnosis is None:
+        return ""
+    searched = report.diagnosis.nothing_found
+    return f"Not established: {describe_claim(searched)}." if searched else "Not established."
+
+
+def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
+    """Yield the best suspects; the usual reasons for one symptom count as one."""
+    suspects = sorted(report.select_graded("suspect"), key=lambda claim: SUSPECT_ROLES.index(claim.role or "clue"))
+    usual = sum(isinstance(claim, NotRuledOut) for claim in suspects[1:])
+    for claim in suspects[: max(MAX_SUSPECTS, usual + 1)]:
+        entry = _make_entry(report, claim, introduce_suspect(claim, report.find_line(claim)), has_line=True)
+        test = next((step.text for own, step in report.tests if own == claim), "")
+        yield entry | {"test": test, "lines": [] if _only_repeats(entry, proof) else entry["lines"]}
 
 
 def _only_repeats(entry: Entry, proof: Entry) -> bool:

@@ -8,7 +8,7 @@ from pcmklog.incidents.story.choose import Story
 from pcmklog.incidents.story.wording import describe_entry
 from pcmklog.report import facts
 from pcmklog.report.leads import write_lead_rows
-from pcmklog.report.postmortem.types import Entry, Incident, TimelineEntry
+from pcmklog.report.postmortem.types import Entry, Incident, Part, TimelineEntry
 from pcmklog.words import NOBODY, format_iso
 
 
@@ -45,8 +45,8 @@ def add_leads(incident: Incident, story: Story) -> None:
 
 def list_marked(incident: Incident) -> list[Entry]:
     """Return the statements that may be entries of the timeline, the most important first."""
-    parts = incident["trigger"], incident["cause"], incident["nearby"], incident["worse"], incident["related"]
-    return [incident["title"], *(statement for part in parts for statement in part)]
+    parts: tuple[Part, ...] = "trigger", "cause", "failure", "suspects", "nearby", "worse", "related"
+    return [incident["title"], *(statement for part in parts for statement in incident[part])]
 
 
 def _find_number(statement: Entry, timeline: Sequence[TimelineEntry]) -> int | None:

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict
 
-Part = Literal["impact", "trigger", "cause", "evidence", "nearby", "worse", "related", "ruled_out", "state"]
+Part = Literal[
+    "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state"
+]
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
+    "failure": "Failure",
     "cause": "Cause",
+    "suspects": "Suspects",
     "evidence": "Evidence",
     "nearby": "Around the same time",
     "worse": "What made it worse",
@@ -31,6 +35,8 @@ class Entry(TypedDict):
     finding: str | None
     basis: str | None  # of the claim: logged, inferred, same time, or not in the logs
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
+    grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
+    test: NotRequired[str]  # of a suspect: the step that would decide
 
 
 class LineEntry(Entry):
@@ -163,7 +169,11 @@ class Incident(TypedDict):
     title: Entry
     impact: list[Entry]
     trigger: list[Entry]
-    cause: list[Entry]
+    grade: str  # what is known: the cause, a suspect, or only the failure
+    failure: list[Entry]
+    cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
+    not_established: str  # what stands in the place of a cause
+    suspects: list[Entry]
     evidence: list[Entry]
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
     worse: list[Entry]
@@ -241,10 +251,21 @@ class Postmortem(TypedDict):
     requests: list[CollectionRequest]
 
 
+def select_entries(incident: Incident, part: Part) -> list[Entry]:
+    """Return what a view shows under a heading: under "Cause" only causes, or that none is established."""
+    if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
+        return incident.get(part, [])
+    if incident["not_established"]:
+        return [make_entry(incident["not_established"])]
+    return [entry for entry in incident["cause"] if entry["grade"] == "cause"]
+
+
 def name_basis(incident: Incident, part: Part) -> str:
     """Return how well a trigger or cause is known: `logged` only if the logs state each of its links."""
     bases = (
-        {entry["basis"] for entry in incident[part]} & {"logged", "inferred"} if part in ("trigger", "cause") else set()
+        {entry["basis"] for entry in select_entries(incident, part)} & {"logged", "inferred"}
+        if part in ("trigger", "cause")
+        else set()
     )
     return "inferred" if "inferred" in bases else "logged" if bases else ""
 

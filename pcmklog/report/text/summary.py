@@ -14,7 +14,16 @@ from pcmklog.database.rows import group_rows
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.types import LINES_HEADING, Entry, Incident, Note, Part, Postmortem, name_basis
+from pcmklog.report.postmortem.types import (
+    LINES_HEADING,
+    Entry,
+    Incident,
+    Note,
+    Part,
+    Postmortem,
+    name_basis,
+    select_entries,
+)
 from pcmklog.report.text.cells import measure_width, pad_to_width, wrap_words
 from pcmklog.report.text.commands import wrap_shell_command
 from pcmklog.words import COMMAND, full_stop, join_first
@@ -32,7 +41,9 @@ ALWAYS, FIRST, SECOND, THIRD, FOURTH, LAST = range(6)
 PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
     ("impact", "Impact", FIRST, FIRST, SECOND),
     ("trigger", "Trigger", FIRST, FIRST, THIRD),
+    ("failure", "Failure", FIRST, SECOND, THIRD),
     ("cause", "Cause", FIRST, FIRST, FIRST),
+    ("suspects", "Suspects", FIRST, FIRST, SECOND),
     ("evidence", "Evidence", FIRST, FOURTH, None),
     ("nearby", "Nearby", FIRST, SECOND, THIRD),
     ("worse", "Worse", FIRST, SECOND, FOURTH),
@@ -41,6 +52,7 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
 )
 """Parts of an incident with their labels, and their ranks in a lone incident, the first of several, and the rest."""
 
+QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
 INFERRED = " (inferred)"  # no line states that a cause led to the harm
 LEFT_OUT = "(The report has more.)"
 REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still needed."
@@ -228,15 +240,17 @@ class _Screen:
         for part, label, *ranks in PARTS:
             if (rank := ranks[0 if is_alone else 1 if is_first else 2]) is None:
                 continue
-            entries, before = incident[part], title
+            entries, before = select_entries(incident, part), title
             if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
                 entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
-            quoted = next(
-                (one for one in entries if part in ("cause", "nearby") and one["lines"] and not one["finding"]), None
-            )
+            if part == "suspects":
+                yield from self._write_suspects(entries, title, rank)
+                continue
+            quoted = next((one for one in entries if part in QUOTING and one["lines"] and not one["finding"]), None)
             # How many entries have the rank of their part: the first outages, and the cause up to its first line.
             main = {
                 "impact": 1 + is_alone,
+                "failure": entries.index(quoted) + 1 if quoted else len(entries),
                 "cause": len(entries) if is_first or not quoted else entries.index(quoted) + 1,
             }
             for at, entry in enumerate(entries):
@@ -246,9 +260,21 @@ class _Screen:
                 is_main = at < main.get(part, len(entries))
                 leader = title if is_main and part == "cause" and not is_first else None
                 yield (before := LineBlock(rank if is_main else later, lines, before, leader))
-                if is_first and part in ("cause", "nearby") and entry["finding"]:
+                if is_first and part in QUOTING and entry["finding"]:
                     yield from (LineBlock(THIRD, self._write_log_line(line), before) for line in entry["lines"])
         yield from self._write_steps(incident, title, is_first=is_first)
+
+    def _write_suspects(self, entries: Sequence[Entry], title: LineBlock, rank: int) -> Iterator[LineBlock]:
+        """Yield each suspect with its place, and what would decide; later ones give way to the steps."""
+        before = title
+        for at, entry in enumerate(entries):
+            numbered: Entry = {**entry, "text": f"{at + 1}. " * (len(entries) > 1) + entry["text"]}
+            lines = self._write_entry("" if at else "Suspects", numbered, "", has_place=bool(entry["lines"]))
+            yield (before := LineBlock(max(rank, SECOND) if at else rank, lines, before))
+            if test := entry.get("test"):
+                yield LineBlock(
+                    THIRD if at else SECOND, self._write_step(self._label(""), test, self.below_label), before
+                )
 
     def _write_steps(self, incident: Incident, title: LineBlock, *, is_first: bool) -> Iterator[LineBlock]:
         """Yield Now, Fix and Prevent; no incident is shown without its first step."""
@@ -386,15 +412,16 @@ def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:
     """Return an incident with a reference in place of its cause and fix, if an earlier one has the same."""
 
     def list_quotes(one: Incident) -> list[str]:
-        return [entry["quote"] for entry in one["cause"] if entry["quote"]]
+        return [entry["quote"] for entry in one["cause"] if entry["quote"] and not one.get("not_established")]
 
     quotes = list_quotes(incident)
     first = next(one for one in incidents if list_quotes(one) == quotes and {*incident["fix"]} <= {*one["fix"]})
-    if first is incident or not quotes:
+    if first is incident or not (quotes and select_entries(incident, "cause")):
         return incident
     text = f"The same as in incident {first['number']}."
-    entry: Entry = {**incident["cause"][0], "text": text, "quote": "", "lines": [], "finding": None}
-    return {**incident, "cause": [entry], "fix": [], "prevention": []}
+    entry: Entry = {**select_entries(incident, "cause")[0], "text": text, "quote": "", "lines": [], "finding": None}
+    failure = [told for told in incident.get("failure", []) if not told["quote"]]
+    return {**incident, "cause": [entry], "failure": failure, "suspects": [], "fix": [], "prevention": []}
 
 
 def _heading(text: str) -> list[Line]:

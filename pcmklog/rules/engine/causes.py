@@ -97,6 +97,9 @@ class Graph(NamedTuple):
     stuck: tuple[str, ...]
     with_fencing: tuple[str, ...]
     coincidences: tuple[str, ...]
+    symptoms: tuple[str, ...]
+    self_explaining: tuple[str, ...]
+    halting: tuple[str, ...]
 
 
 @cache

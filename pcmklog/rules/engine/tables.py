@@ -16,6 +16,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
+from pcmklog.rules.engine.user_causes import use_user_causes
 from pcmklog.rules.known.table import use_user_problems
 from pcmklog.state.nodes.stacks import WITHOUT_PACEMAKER
 
@@ -188,11 +189,12 @@ def list_declarations() -> dict[str, Declaration]:
 
 
 def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
-    """Use the tables and known problems of these folders in place of earlier ones; modules declare the `codes`."""
+    """Use the tables, known problems and causes of these folders in place of others; modules declare the `codes`."""
     _user_tables.clear()
     declared = {*codes, *list_declarations()}
     parsed = [*_parse_user_files(folders)]
     use_user_problems((path, data) for path, data in parsed if "problem" in data)
+    use_user_causes((path, data) for path, data in parsed if "cause" in data)
     own = ((path, data) for path, data in parsed if data.keys() & TABLE_KEYS and "problem" not in data)
     tables = [(path, parse_table(data, f"The rule table {path}", thorough=True)) for path, data in own]
     for path, table in tables:
@@ -208,7 +210,7 @@ def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
 
 
 def _parse_user_files(folders: Sequence[Path]) -> Iterator[tuple[Path, dict[str, Any]]]:
-    """Yield the TOML files: rule tables, known problems, and message files, which the catalogue reads."""
+    """Yield the TOML files: rule tables, known problems, causes, and message files, which the catalogue reads."""
     for path in (path for folder in folders for path in sorted(folder.glob("*.toml"))):
         try:
             data = tomllib.loads(path.read_text("utf-8"))

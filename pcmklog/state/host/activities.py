@@ -6,14 +6,17 @@ from collections.abc import Iterable, Iterator
 from itertools import chain
 from math import inf
 
+from pcmklog.database.once import once
 from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.changes.as_activities import list_tool_activities
+from pcmklog.state.host.commands.effects import Effect, list_effects
 from pcmklog.state.host.commands.logged import CONFIGURE, FOLDER, Command, changes_cluster, read_commands
 from pcmklog.state.host.logged_activities import read_logged_activities
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.host.packages import read_package_changes
 from pcmklog.store import Store
 
-__all__ = ["Activity", "read_activities", "read_administration"]
+__all__ = ["Activity", "read_activities", "read_administration", "read_effects", "read_undated_effects"]
 
 SAME_ACTIVITY_S = 3.0  # within which another file tells of the same one; crmsh takes seconds to start
 RUN_BY_AGENTS = ("crm_attribute", "crm_master", "crm_node")
@@ -24,6 +27,7 @@ def read_activities(store: Store, since: float, until: float) -> list[Activity]:
     commands = (command for command in read_commands(store) if since <= command.ts <= until)
     found = chain(
         map(_describe_command, filter(_is_of_a_person, commands)),
+        _list_dated(store),
         read_package_changes(store, since, until),
         read_logged_activities(store, since, until),
         read_machine_history(store),
@@ -34,7 +38,15 @@ def read_activities(store: Store, since: float, until: float) -> list[Activity]:
 def read_administration(store: Store) -> list[Activity]:
     """Return the commands and the changes of packages of all times, as `read_activities` does."""
     commands = map(_describe_command, filter(_is_of_a_person, read_commands(store)))
-    return [*_drop_copies(sorted(chain(commands, read_package_changes(store, -inf, inf)), key=lambda one: one.ts))]
+    return [
+        *_drop_copies(
+            sorted(chain(commands, _list_dated(store), read_package_changes(store, -inf, inf)), key=lambda one: one.ts)
+        )
+    ]
+
+
+def _list_dated(store: Store) -> Iterator[Activity]:
+    return (activity for activity in list_tool_activities(store) if not activity.is_undated)
 
 
 def _is_of_a_person(command: Command) -> bool:
@@ -75,6 +87,26 @@ def _is_another(one: Activity, earlier: Activity) -> bool:
     return one.text != earlier.text or (one.kind == "login" and one.ts - earlier.ts >= 1)
 
 
-def _rate_detail(activity: Activity) -> tuple[bool, int]:
+def _rate_detail(activity: Activity) -> tuple[bool, bool, int]:
     """A user's name says more than a number or none, and the longer text more than the shorter."""
-    return not activity.is_anonymous, len(activity.text)
+    return not activity.is_anonymous, not activity.tool, len(activity.text)
+
+
+@once
+def read_effects(store: Store) -> list[Effect]:
+    """Return the effects of all commands and changes of packages, in order of time."""
+    effects: list[Effect] = []
+    idle: set[tuple[str, str, str]] = set()  # a monitor runs the same command thousands of times
+    for activity in read_administration(store):
+        if (command := (activity.kind, activity.subject, activity.folder)) not in idle:
+            if own := list_effects(activity):
+                effects += own
+            else:
+                idle.add(command)
+    return effects
+
+
+@once
+def read_undated_effects(store: Store) -> list[Effect]:
+    """Return the effects of the commands in shell histories without times, in their order."""
+    return [effect for typed in list_tool_activities(store) if typed.is_undated for effect in list_effects(typed)]

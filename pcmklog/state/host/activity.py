@@ -25,3 +25,6 @@ class Activity(NamedTuple):
     is_anonymous: bool = False  # the log has only the number of that user, or nothing
     is_removal: bool = False  # of a package
     folder: str = ""  # in which a command was run
+    tool: str = ""  # that of a `HostChange`; the subject is then a line for a shell
+    is_equivalent: bool = False  # nobody ran that line, but the tool did the same
+    is_undated: bool = False  # `ts` is only assumed

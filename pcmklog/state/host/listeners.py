@@ -6,9 +6,8 @@ from collections.abc import Collection, Sequence
 from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.activities import Activity
+from pcmklog.state.host.activities import Activity, read_effects
 from pcmklog.state.host.bound_addresses import is_loopback
-from pcmklog.state.host.commands.effects import read_effects
 from pcmklog.state.host.peer_files import FileLine, compare_peer_files, read_etc_files
 from pcmklog.store import Store
 

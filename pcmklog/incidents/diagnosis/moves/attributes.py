@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AttributeLacking
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.model import Line
 from pcmklog.rules.resources._blocked import ATTRIBUTE_SET
 from pcmklog.state.nodes.away import find_last_run

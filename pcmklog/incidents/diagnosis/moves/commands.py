@@ -27,8 +27,7 @@ from pcmklog.incidents.failures.subjects import Subject, describe_subject, find_
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin, narrow_change
-from pcmklog.state.host.activities import Activity, read_activities
-from pcmklog.state.host.commands.effects import read_effects
+from pcmklog.state.host.activities import Activity, read_activities, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named

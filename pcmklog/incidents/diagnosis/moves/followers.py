@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import RestartedBehind
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.configuration import ANYWHERE, has_configuration, locate_configuration
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyFailed
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.resources.side_effects import is_implied

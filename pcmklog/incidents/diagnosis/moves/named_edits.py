@@ -9,11 +9,12 @@ from dataclasses import replace
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import EditNamed
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Link
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.failures.subjects import LOOK_BACK_S
-from pcmklog.state.host.commands.effects import Effect, is_on, read_effects
+from pcmklog.state.host.activities import read_effects
+from pcmklog.state.host.commands.effects import Effect, is_on
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.store import Store
 
@@ -28,7 +29,7 @@ def blame_named_edit(store: Store, error: LogLine, nodes: Collection[str]) -> Li
     claim = EditNamed(role="cause", target=edit.target, seconds=max(0.0, error.ts - edit.ts), **support)
     later = (one for one in read_effects(store) if one.ts > edit.ts and is_on(one, edit.node))
     remedy = make_remedy(
-        "undo-written", edit.target, {"path": edit.target, "node": edit.node or "", "place": edit.node or "the node"}
+        "written", edit.target, {"path": edit.target, "node": edit.node or "", "place": edit.node or "the node"}
     )
     remedies = () if any(one.target == edit.target for one in later) else (replace(remedy, restores=False),)
     return Link((cite_activity(edit.activity, "cause", "inferred"), claim), remedies=remedies)

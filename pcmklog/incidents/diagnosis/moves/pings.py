@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TargetsSilent
 from pcmklog.incidents.claims.observed import AttributeChanged, NoPlace
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import judge_suspect
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.network.connections import (
     DEFAULT_TIMEOUT_S,
     ICMP,

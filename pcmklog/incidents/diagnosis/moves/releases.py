@@ -15,9 +15,9 @@ from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files

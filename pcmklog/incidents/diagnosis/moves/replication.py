@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
-from pcmklog.incidents.diagnosis.remedies import Remedy
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding

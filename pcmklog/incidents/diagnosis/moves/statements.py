@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, name_subject
 from pcmklog.incidents.diagnosis.configuration import (
     ANYWHERE,
     has_configuration,
@@ -29,7 +30,6 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNotJoined,
     WhyPlanned,
 )
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, name_subject
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
 from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines

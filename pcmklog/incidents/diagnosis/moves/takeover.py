@@ -14,6 +14,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
@@ -34,7 +35,6 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNoTakeover,
     WhyNotJoined,
 )
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects.installation import advise_installation
 from pcmklog.incidents.failures.ranking import find_agent_complaint, find_telling_lines
 from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
@@ -43,6 +43,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
@@ -434,6 +435,11 @@ def _blame_nodes(case: Case, nodes: Sequence[Away], triggers: Sequence[Question]
             entry = {"no pacemaker": "start-pacemaker", "not started": "start-and-enable"}.get(
                 one.how, "start-stopped-node"
             )
+            boots = (row for row in case.store.table("boot") if row.node == one.node)
+            if one.how == "no pacemaker" and any(
+                one.since < row.ts <= (one.restarted or 0.0) <= row.ts + BOOT_S for row in boots
+            ):
+                entry = "start-and-enable-pacemaker"
             remedies += [make_remedy(entry, one.node, {"node": one.node})] if one.is_lasting else []
     if not any(one.is_lasting for one in nodes):
         remedies.append(make_remedy("count-votes" if is_quorum else "count-nodes", "nodes"))

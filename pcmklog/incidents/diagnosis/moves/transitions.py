@@ -7,26 +7,31 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import (
+    AttributeChanged,
     CleanedUp,
     ConfigurationChanged,
     MovedOffFencedNode,
     PacemakerStarted,
+    ProgramLogged,
     Recovering,
     ShutdownRequested,
 )
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned
+from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Query, Row, Store
@@ -46,6 +51,8 @@ order by ts, id
 CONFIGURATION = ("Configuration change", "Non-status change")
 CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation removal", "LRM Refresh")
 """Reasons for which the controller aborts a transition, in the words of its releases."""
+ATTRIBUTE, OWN_ATTRIBUTES = "Transient attribute change", ("fail-count", "last-failure", "master-")
+AGENT_S = 2.0  # between the warning of an agent and the attribute that it sets
 VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
 
 
@@ -74,7 +81,8 @@ def follow_transitions(case: Case, question: WhyPlanned) -> Link | None:
     if (plan := _find_plan(case.store, question)) is None:
         return None
     explanations = (_find_change, _find_shutdown, _find_failure, _find_cluster_command, _find_join)
-    return next((Link((claim,)) for explain in explanations for claim in explain(case.store, plan)), None)
+    links = (Link((claim,)) for explain in explanations for claim in explain(case.store, plan))
+    return next(links, None) or _find_fallen_attribute(case.store, plan)
 
 
 def _find_plan(store: Store, operation: WhyPlanned) -> Plan | None:
@@ -183,6 +191,35 @@ def _find_cluster_command(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     for row in plan.aborts:
         if row.reason in CONFIGURATION and _names_plan(row.text, plan):
             yield ConfigurationChanged(role="trigger", **cite("logged", row.id, row.ts))
+
+
+def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
+    """Return the attribute of a node that fell to 0 and made the scheduler act, with the warning of its agent."""
+    for event in store.events("attrd.set") if any(row.reason == ATTRIBUTE for row in plan.aborts) else ():
+        name, node, old = (event.fields.get(key, "") for key in ("name", "node", "old"))
+        is_drop = (
+            event.fields.get("new") == "0" and old.isdecimal() and old != "0" and not name.startswith(OWN_ATTRIBUTES)
+        )
+        is_named = any(f"{name}=0" in row.text for row in plan.aborts)
+        if (
+            is_drop
+            and is_named
+            and node in plan.nodes
+            and 0 <= plan.transition.ts - (at := event.ts or 0.0) <= REACTION_S
+        ):
+            support = cite("logged", event.id, at)
+            change = AttributeChanged(role="trigger", name=name, owner=node, old=old, new="0", **support)
+            lines = map(unwrap, read_lines(store, node, at - AGENT_S, at + AGENT_S))
+            said = next((line for line in lines if AGENT.fullmatch(line.program) and line.level == "warning"), None)
+            if said is None:
+                return Link((change,))
+            quote = said.message.partition(": ")[0]
+            warning = ProgramLogged(
+                role="trigger", program=said.program, quote=quote, **cite("inferred", said.proof, said.ts, node)
+            )
+            remedy = make_remedy("check-attribute", name, {"name": name, "node": node, "quote": quote})
+            return Link((change, warning), remedies=(replace(remedy, is_addition=True),))
+    return None
 
 
 def _find_join(store: Store, plan: Plan) -> Iterator[AnyClaim]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.rules.checks.fenceable import judge_fencing
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.config.corosync import CorosyncConfig

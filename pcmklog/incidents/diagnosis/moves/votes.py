@@ -16,10 +16,10 @@ from pcmklog.incidents.claims.concluded import (
     VotesFellShort,
     WaitsForAll,
 )
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.model import Event
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes

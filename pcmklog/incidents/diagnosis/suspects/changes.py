@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.history import Breakdown
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.suspects import edits, values
 from pcmklog.incidents.failures.subjects import describe_subject
 

@@ -1,19 +1,22 @@
-"""What may use the limit up, or keep the mount busy?  A unit that was started before, and ran on, is a clue.
+"""What may use the limit up, keep the mount busy, or hold the port?  A unit that was started before, and ran on.
 
-For a limit it has to be new; for a mount, its description has to name a path on it.
+For a limit it has to be new; for a mount, its description has to name a path on it; a port has to be its usual one.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Iterator
+from math import inf
 
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConsumerStarted, MountUserRan
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import list_absolute_paths
+from pcmklog.incidents.diagnosis.footprints import list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
 from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
 from pcmklog.state.host.boots.unit_jobs import find_phase
@@ -27,11 +30,13 @@ MAX_UNITS = 2  # where more were started, none stands out
 
 
 def list_consumers(failure: Failure) -> Iterator[Suspect]:
-    """Yield the units that may have used up a limit, or that name a busy mount in their description."""
+    """Yield the units that may have used up a limit, name a busy mount, or usually have the port of an error."""
     if failure.reason == LIMITS:
         yield from _list_new_units(failure)
     elif failure.reason == "busy" and (path := extract_arguments(failure.errors[0]).get("path")):
         yield from _list_mount_users(failure, path)
+    elif failure.reason == "address in use":
+        yield from _list_port_users(failure)
 
 
 def _list_new_units(failure: Failure) -> Iterator[Suspect]:
@@ -55,14 +60,39 @@ def _list_new_units(failure: Failure) -> Iterator[Suspect]:
 
 
 def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
-    boots = (row.ts for row in failure.store.table("boot") if row.node == failure.node and row.ts <= failure.at)
-    changes = read_unit_changes(failure.store, failure.node, max([failure.at - DAY_S, *boots]), failure.at)
+    changes = _read_since_boot(failure, failure.at - DAY_S)
     running = select_running(changes, failure.at, begins=("starting", "started"))  # a one-shot unit is never started
     naming = (one for one in running if any(is_within(own, path) for own in list_absolute_paths([one.description])))
     for unit in _select_foreign(failure, naming)[-MAX_UNITS:]:
         claim = MountUserRan(name=unit.name, path=path, **cite("inferred", unit.proof, unit.ts, unit.node))
         values = {"path": path, "node": unit.node, "unit": unit.name}
         yield Suspect(Ties(), [claim], [make_remedy("free-mount", unit.name, values)])
+
+
+def _list_port_users(failure: Failure) -> Iterator[Suspect]:
+    """A unit counts if the service has not started beside it."""
+    started = max(failure.list_starts(failure.node), default=-inf)
+    units = _select_foreign(failure, select_running(_read_since_boot(failure, started), failure.at))
+    usual = load_footprints()["ports"]
+    ports = failure.error.list_values("port")
+    holders = [
+        (unit, port)
+        for unit in units
+        for port in ports
+        if re.split("[@.]", unit.unit)[0] in usual.get(port, "").split()
+    ]
+    for unit, port in holders[:MAX_UNITS]:
+        values = {"unit": unit.unit, "node": unit.node, "port": port}
+        claim = Concluded(
+            kind="port-taken-by-unit", values=(*values.items(),), **cite("inferred", unit.proof, unit.ts, unit.node)
+        )
+        fix = [make_remedy("port-taken-by-unit", failure.finding, values)]
+        yield Suspect(Ties(fits=True, only=len(holders) == 1), [claim], fix=fix, gives_way=True)
+
+
+def _read_since_boot(failure: Failure, since: float) -> list[UnitChange]:
+    boots = (row.ts for row in failure.store.table("boot") if row.node == failure.node and row.ts <= failure.at)
+    return read_unit_changes(failure.store, failure.node, max([since, *boots]), failure.at)
 
 
 def _select_foreign(failure: Failure, units: Iterable[UnitChange]) -> list[UnitChange]:

@@ -11,10 +11,10 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
 from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.failures.line_ties import names_any, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things

@@ -9,17 +9,17 @@ from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WorkedUntilChange
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.history import Breakdown, is_in_any
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects.reach import OLD_FILE, PACKAGE_SUFFIX
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert, read_shown_substitution
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.activities import Activity
-from pcmklog.state.host.commands.effects import Effect, is_on, is_within, read_effects
+from pcmklog.state.host.activities import Activity, read_effects
+from pcmklog.state.host.commands.effects import Effect, is_on, is_within
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.store import Store

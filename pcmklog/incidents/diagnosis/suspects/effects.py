@@ -11,30 +11,32 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import dropwhile
+from itertools import dropwhile, groupby
 from math import inf
 from operator import attrgetter
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.diagnosis import footprints
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.suspects.installation import find_execution_error
 from pcmklog.incidents.diagnosis.suspects.reach import Hit, Strength, list_hits
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
 from pcmklog.incidents.failures.subjects import AFTER_S
-from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within, read_effects
+from pcmklog.state.host.activities import read_effects, read_undated_effects
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within
 from pcmklog.state.host.job_effects import JobEffect, list_job_effects, list_last_runs
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 
 OLDEST_S = 90 * DAY_S
+TICK_S = 1e-5
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
 PLAIN_PATH = re.compile(r"[\w./-]+")
 
@@ -46,11 +48,12 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
     has_jobs = failure.is_operation and (failure.has_spoken or worked)
     runs = list_last_runs(store, failure.node, since, failure.at) if has_jobs else ()
     jobs = {found.effect: found for run in runs for found in list_job_effects(store, run)}
-    if not failure.name or not (jobs or read_effects(store)):
+    if not failure.name or not (jobs or read_effects(store) or read_undated_effects(store)):
         return
     mounts = [mount for mount in _list_mounts(failure) if mount.resource != failure.name]
     effects = [effect for effect in read_effects(store) if _reaches_node(store, effect, failure.node, mounts)]
-    effects = sorted((*effects, *(effect for effect in jobs if is_on(effect, failure.node))), key=attrgetter("ts"))
+    effects += (effect for effect in (*jobs, *_date_history(failure)) if is_on(effect, failure.node))
+    effects.sort(key=attrgetter("ts"))
     unexecuted = find_execution_error(failure)
     errors = [*failure.errors, *([unexecuted.text] if unexecuted else ())]
     needs = [*failure.needs, *(Need("error", path) for path in footprints.list_absolute_paths(errors))]
@@ -59,7 +62,9 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
     hits = list_hits((effect for effect in effects if effect not in jobs), needs, errors)
     scheduled = list_hits((effect for effect in effects if effect in jobs), [*needs, *runtime], errors)
     hits += (hit for hit in scheduled if hit.strength > (Strength.TOUCHES if worked else Strength.BREAKS))
-    hits = sorted(_select_standing(failure, hits, effects), key=lambda hit: -hit.strength)
+    hits = sorted(
+        _select_standing(failure, hits, effects), key=lambda hit: (-hit.strength, hit.effect.activity.is_undated)
+    )
     has_reason = bool(failure.reason or unexecuted or (failure.unit and failure.errors))
     if hits and (ties := _find_ties(failure, hits, has_reason=has_reason)):
         effect, need = hits[0].effect, hits[0].need
@@ -71,7 +76,7 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
             part=need.part,
             need=need.name,
             source=need.source,
-            **cite("inferred", effect.activity.proof, effect.ts, effect.node),
+            **cite("inferred", effect.activity.proof, None if effect.activity.is_undated else effect.ts, effect.node),
         )
         fix: Iterable[Remedy] = ()
         test: Iterable[Remedy] = ()
@@ -81,6 +86,14 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
             fix = _advise_undo(failure, hits, has_reason=has_reason)
             test = [make_remedy("check-effect", failure.finding, {"target": effect.target, "user": failure.name})]
         yield Suspect(ties, [claim], commands=[effect.activity], fix=[*fix], test=[*test])
+
+
+def _date_history(failure: Failure) -> Iterator[Effect]:
+    """Yield the effects of a history without times, as if they had come just before the failure."""
+    effects = read_undated_effects(failure.store)
+    for place, (typed, own) in enumerate(groupby(effects, attrgetter("activity")), -len(effects)):
+        assumed = typed._replace(ts=failure.subject.began + place * TICK_S)
+        yield from (effect._replace(activity=assumed) for effect in own)
 
 
 def _list_mounts(failure: Failure) -> list[Mount]:
@@ -121,6 +134,18 @@ def _stands(store: Store, effect: Effect, effects: Sequence[Effect], node: str |
 def _find_ties(failure: Failure, hits: Sequence[Hit], *, has_reason: bool) -> Ties | None:
     """Return the ties of the best hit; None if it is too weak to stand beside what the failure has said."""
     best, effect = hits[0], hits[0].effect
+    if effect.activity.is_undated:  # it may have been an attempt at a repair
+        same = {
+            other.activity
+            for other in read_undated_effects(failure.store)
+            if (other.target, other.node) == (effect.target, effect.node)
+        }
+        is_open = len(same) == 1 and (failure.breakdown is None or failure.breakdown.is_lasting)
+        return (
+            Ties(needed=True, fits=best.strength is Strength.FITS and is_open)
+            if best.strength > Strength.TOUCHES
+            else None
+        )
     if failure.operation == "monitor":  # it has succeeded until shortly before
         is_in_time = effect.ts >= failure.subject.since
     else:  # what has never run may have any other fault
@@ -146,7 +171,12 @@ def _advise_undo(failure: Failure, hits: Sequence[Hit], *, has_reason: bool) -> 
     account = next((found[1] for found in map(DENIED_USER.search, failure.errors) if found), known)
     targets = sorted({other.target for other in alike})
     damage = Damage(effect, hits[0].need, failure.name, targets, account, _list_mounts(failure))
-    return [advise_undo(store, failure.finding, damage)]
+    remedy = advise_undo(store, failure.finding, damage)
+    if {hit.effect.kind for hit in hits if hit.effect.activity == effect.activity} >= {"mode", "owner"}:
+        remedy = replace(
+            remedy, step=get_step("undo-access").replace("<below>", " and all below" * effect.is_recursive)
+        )
+    return [remedy]
 
 
 def _advise_sparing(failure: Failure, hit: Hit, job: JobEffect | None) -> Remedy:

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentNotRun, NotInstalled
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.footprints import find_agent_file
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Event, Finding
 from pcmklog.state.placement.history import load_placement
@@ -78,7 +78,7 @@ def find_execution_error(failure: Failure) -> Event | None:
 def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
     error = event.fields.get("reason", "")
     claim = AgentNotRun(resource=failure.name, path=path, error=error, **cite("logged", event.id, event.ts, event.node))
-    undo = Undo("undo-not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
+    undo = Undo("not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
     nodes = (
         other.node
         for other in failure.store.events(event.kind)

@@ -13,10 +13,10 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import JobCoincided
 from pcmklog.incidents.claims.observed import UnreadJobBegan
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.timeouts import find_interval, find_timeout
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance

@@ -9,9 +9,9 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import DeathUnnoticed
 from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, Question, WhoRanUnit, WhoSet
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input

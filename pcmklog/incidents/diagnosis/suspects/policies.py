@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.model import Line
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.placement.history import find_input, load_placement

@@ -7,10 +7,10 @@ from itertools import pairwise
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import OperationWasSlow, SlowOrStuck
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeout, find_timeout
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines, reports_trouble

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from enum import IntEnum
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
-from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.diagnosis.catalogue import explains, get_entry
+from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import ON_NAMES, Effect, is_within
 from pcmklog.state.host.commands.sweeps import may_sweep
@@ -65,13 +65,13 @@ def _rate(effect: Effect, need: Need, needs: Sequence[Need], errors: Sequence[st
         if not NOT_EXECUTABLE.fullmatch(effect.detail):
             return None
         effect = effect._replace(kind="not-executable")
-    table = _get_entry(effect.kind)
-    if not table or _restores_owner(effect, needs):
+    table = get_entry(effect.kind)
+    if "text" not in table or _restores_owner(effect, needs):
         return None
     covers = _covers(effect, need, reaches_below=table.get("below", False))
     if not covers and not _lies_in(effect, need):
         return None
-    if any(_explains(table, error) and _is_about(error, effect, need) for error in errors):
+    if any(explains(table, error) and _is_about(error, effect, need) for error in errors):
         return Hit(Strength.FITS, effect, need)
     if covers and need.part in table.get("breaks", ()):
         return Hit(Strength.BREAKS, effect, need)
@@ -81,18 +81,12 @@ def _rate(effect: Effect, need: Need, needs: Sequence[Need], errors: Sequence[st
 
 def _rate_sweep(effect: Effect, need: Need, errors: Sequence[str]) -> Hit | None:
     """A cleaner counts only for a file that is missed, or by which a monitor finds the service."""
-    table = _get_entry(effect.kind)
+    table = get_entry(effect.kind)
     if not may_sweep(effect, need.name):
         return None
-    if any(_explains(table, error) and need.name in list_absolute_paths([error]) for error in errors):
+    if any(explains(table, error) and need.name in list_absolute_paths([error]) for error in errors):
         return Hit(Strength.FITS, effect, need)
     return Hit(Strength.BREAKS, effect, need) if need.part in table["breaks"] else None
-
-
-def _get_entry(kind: str) -> Mapping[str, Any]:
-    entries = load_footprints()["effect"]
-    entry = entries.get(kind, {})
-    return {**entries.get(entry.get("like"), {}), **entry}
 
 
 def _restores_owner(effect: Effect, needs: Iterable[Need]) -> bool:
@@ -118,13 +112,6 @@ def _lies_in(effect: Effect, need: Need) -> bool:
     """Return whether the target of an effect is inside of a needed folder; what fills a disk may lie beside it."""
     folder = posixpath.dirname(need.name) if effect.kind == "filled" and need.part != "own" else need.name
     return folder.count("/") > 1 and is_within(effect.target, folder)
-
-
-def _explains(table: Mapping[str, Any], error: str) -> bool:
-    reason = classify_reason(error)
-    if reason and reason.name in table.get("reasons", ()):
-        return True
-    return "words" in table and re.search(table["words"], error, re.IGNORECASE) is not None
 
 
 def _is_about(error: str, effect: Effect, need: Need) -> bool:

@@ -21,11 +21,11 @@ from pcmklog.incidents.claims.concluded import (
     RingAddressGone,
     UsualReason,
 )
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.differences import compare_startup
 from pcmklog.incidents.diagnosis.undo.boots import advise_repeat
 from pcmklog.model import GRAVE, Finding

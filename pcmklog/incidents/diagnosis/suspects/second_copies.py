@@ -11,11 +11,11 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import StartedAtBoot, StartedOutside, TookOverUnfenced
 from pcmklog.incidents.claims.observed import NodeBooted
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.lazy_regex import compile_lazily

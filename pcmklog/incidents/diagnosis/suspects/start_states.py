@@ -9,9 +9,9 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import FileDiffers
 from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.state.config.start_states import JOINED, StandbySetting, find_forced_standby, list_standby_settings
 from pcmklog.state.resources.blocked import Blockage, find_blockage, find_blockages
 from pcmklog.words import listing

@@ -7,9 +7,9 @@ from math import inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WentDownTogether
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.state.fencing.requests import read_fencings

@@ -10,9 +10,9 @@ from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WrongNodeFenced
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
 from pcmklog.state.config.values import SECRET

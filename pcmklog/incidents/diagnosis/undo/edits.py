@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.diagnosis.remedies import Remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
-from pcmklog.state.host.commands.effects import Effect, is_undone, read_effects
+from pcmklog.state.host.activities import read_effects
+from pcmklog.state.host.commands.effects import Effect, is_undone
 from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution
 from pcmklog.state.host.named_values import is_edit_shown
 from pcmklog.state.host.peer_files import read_etc_files
@@ -46,7 +47,7 @@ def invert_edit(text: Substitution, copies: Sequence[Sequence[str]], number: int
     Where the new text stands more than once, or the bundle lacks the file, nothing tells what the edit wrote.
     """
     if not (text.old and text.new):
-        return Undo("revert-lines" if text.new else "undo-written")
+        return Undo("revert-lines" if text.new else "written")
     found = [text.find_new(lines) for lines in copies if lines]
     is_known = bool(found) and len(found) == len(copies)
     words, values = "revert-line" if number else "revert-text", {"number": str(number)}

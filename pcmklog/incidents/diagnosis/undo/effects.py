@@ -9,14 +9,15 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE
 from pcmklog.incidents.diagnosis.footprints import Mount, Need
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
 from pcmklog.parsers.config.packages import list_versions
+from pcmklog.state.host.activities import read_effects
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
-from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within, read_effects
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.packages import read_versions
 from pcmklog.state.host.peer_files import read_etc_files
@@ -64,7 +65,7 @@ class Damage(NamedTuple):
 def advise_undo(store: Store, finding: Finding, damage: Damage) -> Remedy:
     """Return the step that takes an effect back, where it stands."""
     effect, path = damage.effect, damage.path
-    undo = INVERTERS[effect.kind](store, damage) if effect.kind in INVERTERS else Undo(f"undo-{effect.kind}")
+    undo = INVERTERS[effect.kind](store, damage) if effect.kind in INVERTERS else Undo(effect.kind)
     is_plural = len(damage.targets) > 1 and path == effect.target
     alike = (other for other in read_effects(store) if (other.activity, other.kind) == (effect.activity, effect.kind))
     others = [other.target for other in alike if other.target != effect.target and effect.kind in ONE_AT_A_TIME]
@@ -113,7 +114,7 @@ def _invert_removal(_store: Store, damage: Damage) -> Undo:
     if effect.kind == "removed" and (damage.need.part == "folder" or is_log_folder):
         return Undo("undo-removed-folder", "invert-removed-folder")
     if mount is None or mount.resource == damage.user:
-        return Undo("undo-removed")
+        return Undo("removed")
     folder, name = posixpath.split(damage.path)
     files = folder if is_within(folder, mount.directory) else mount.directory
     return Undo("undo-removed-shared", values={"first": mount.resource, "word": name, "files": files})
@@ -141,8 +142,8 @@ def invert_move(effect: Effect, effects: Sequence[Effect]) -> Undo:
     if any(is_within(path, other.target) for other in later):
         return Undo("undo-moved-on", values=values)
     if WILDCARD.search(effect.target + path) or re.search(r"^[^/]|[$`]", path):
-        return Undo("undo-moved", values=values)
-    return Undo("undo-moved", "invert-move", values) if is_certain else Undo("undo-moved-or-renamed", values=values)
+        return Undo("moved", values=values)
+    return Undo("moved", "invert-move", values) if is_certain else Undo("undo-moved-or-renamed", values=values)
 
 
 def invert_chown(damage: Damage) -> Undo:
@@ -153,23 +154,23 @@ def invert_chown(damage: Damage) -> Undo:
         return Undo("undo-group")
     is_data = need.part == "parameter" and not CONFIGURATION_FILE.fullmatch(need.source)
     if not (damage.account and is_data) or effect.call.has("--from", "-h", "--no-dereference", "-H", "-L"):
-        return Undo("undo-owner")
+        return Undo("owner")
     values = {"name": damage.account}
     if all(is_within(target, need.name) and " " not in target for target in damage.targets):
         values["files"] = " ".join(damage.targets)
     elif effect.is_recursive and is_within(need.name, effect.target):
-        return Undo("undo-owner", "invert-wider-chown" if group else "", values | {"path": need.name})
+        return Undo("owner", "invert-wider-chown" if group else "", values | {"path": need.name})
     entry = ("invert-chown" if group else "invert-chown-user") + "-trees" * effect.is_recursive
-    return Undo("undo-owner", entry, values)
+    return Undo("owner", entry, values)
 
 
 def _invert_flag(_store: Store, damage: Damage) -> Undo:
     """Which files of a tree had the execute bit or the attribute before is not known."""
     effect = damage.effect
     if effect.kind == "not-executable":
-        return Undo("undo-mode") if effect.is_recursive else Undo("undo-not-executable", "invert-not-executable")
+        return Undo("mode") if effect.is_recursive else Undo("not-executable", "invert-not-executable")
     is_exact = effect.call.operands[0] == "+i" and not (effect.is_recursive or WILDCARD.search(effect.target))
-    return Undo("undo-immutable", "invert-immutable" * is_exact)
+    return Undo("immutable", "invert-immutable" * is_exact)
 
 
 # ---------------------------------------------------------------------- mounts, units, packages and links
@@ -178,7 +179,7 @@ def _invert_flag(_store: Store, damage: Damage) -> Undo:
 def _invert_remount(_store: Store, damage: Damage) -> Undo:
     entry = parse_mount(damage.effect.call)
     is_exact = {*entry.options} <= {"remount", "bind", "ro"}
-    return Undo("undo-read-only", ("invert-read-only-bind" if entry.is_bind else "invert-read-only") * is_exact)
+    return Undo("read-only", ("invert-read-only-bind" if entry.is_bind else "invert-read-only") * is_exact)
 
 
 def _invert_umount(store: Store, damage: Damage) -> Undo:
@@ -188,15 +189,15 @@ def _invert_umount(store: Store, damage: Damage) -> Undo:
     lines = read_etc_files(store, effect.node, lambda path: path == FSTAB).get(FSTAB, ())
     entries = (parse_fstab_line(line.text) for line in lines)
     is_exact = any(entry.directory == effect.target and not entry.may_be_exclusive for entry in entries)
-    return Undo("undo-unmounted", "invert-umount" * is_exact)
+    return Undo("unmounted", "invert-umount" * is_exact)
 
 
 def _invert_uninstall(store: Store, damage: Damage) -> Undo:
     peers = (row.name for row in store.table("node") if not is_on(damage.effect, row.name))
     versions = {version for peer in peers for version in _read_installed(store, peer, damage.effect.target)}
     if len(versions) != 1:
-        return Undo("undo-uninstalled")
-    return Undo("undo-uninstalled", "invert-uninstall", {"version": versions.pop()})
+        return Undo("uninstalled")
+    return Undo("uninstalled", "invert-uninstall", {"version": versions.pop()})
 
 
 def _read_installed(store: Store, node: str, package: str) -> set[str]:
@@ -216,9 +217,9 @@ def invert_link_down(effect: Effect) -> Undo:
     """Return the undo with the tool that took a link down; `ip` alone brings back no address that another removed."""
     call = effect.call
     if call.program == "nmcli":
-        return Undo("undo-link-down", "invert-connection-down" * call.operands[0].startswith("c"))
+        return Undo("link-down", "invert-connection-down" * call.operands[0].startswith("c"))
     rest = {*call.operands[2 if call.program == "ip" else 0 :]} - {"dev", "down", "ifdown", effect.target}
-    return Undo("undo-link-down", "" if rest else LINK_INVERSES[call.program])
+    return Undo("link-down", "" if rest else LINK_INVERSES[call.program])
 
 
 INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
@@ -230,7 +231,7 @@ INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
     "immutable": _invert_flag,
     "read-only": _invert_remount,
     "unmounted": _invert_umount,
-    "masked": lambda _, damage: Undo("undo-masked", "invert-runtime-mask" if damage.effect.detail else "invert-mask"),
+    "masked": lambda _, damage: Undo("masked", "invert-runtime-mask" if damage.effect.detail else "invert-mask"),
     "uninstalled": _invert_uninstall,
     "link-down": lambda _, damage: invert_link_down(damage.effect),
 }

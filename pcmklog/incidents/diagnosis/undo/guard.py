@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference

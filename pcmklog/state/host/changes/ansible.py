@@ -11,6 +11,7 @@ Source: ansible-core 2.14.18 and 2.19.15, module_utils/basic.py (`_log_invocatio
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
@@ -25,6 +26,7 @@ from pcmklog.state.host.logs.search import Hit
 WORDS = (b"Invoked with ",)
 INVOKED = compile_lazily(r"(?s)\sansible-([\w.]{1,120})(?:\[\d+\])?:? Invoked with (.*)")
 ARGUMENT = compile_lazily(r"(?:^| )([a-z_][a-z0-9_]*)=(?=(None(?!\S))?)")
+PLACEHOLDER, MISSING = compile_lazily(r"\{([\w|]+)\}"), "\0"
 EMPTY = ("None", "[]", "{}", "NOT_LOGGING_PARAMETER", "NOT_LOGGING_PASSWORD")
 
 
@@ -61,10 +63,24 @@ def _parse_invocation(hit: Hit) -> HostChange | None:
         targets=tuple(
             dict.fromkeys(target.removesuffix(".service") if "/" not in target else target for target in targets)
         ),
+        equivalent="; ".join(_list_equivalents(name, {**module.defaults, **values})),
         detail=_describe(values, module),
         proof=hit.proof,
     )
     return add_command(change, command.strip(), values.get("chdir", "")) if command else change
+
+
+def _list_equivalents(module: str, values: Mapping[str, str]) -> Iterator[str]:
+    """Yield the commands that do what a module was asked to."""
+
+    def fill(found: re.Match[str]) -> str:
+        items = split_list(next((values[name] for name in found[1].split("|") if values.get(name)), ""))
+        return shlex.join(items) or MISSING
+
+    for entry in (entry for entry in _load_table()["equivalent"] if module in entry["modules"].split()):
+        is_met = all(re.fullmatch(wanted, values.get(name, "")) for name, wanted in entry.get("when", {}).items())
+        if is_met and MISSING not in (command := PLACEHOLDER.sub(fill, entry["command"])):
+            yield command
 
 
 def _split_arguments(text: str, known: Mapping[str, str]) -> Iterator[tuple[str, str]]:

@@ -22,6 +22,8 @@ class HostChange:
     action: str
     targets: tuple[str, ...] = ()
     command: str | None = None  # as a shell would take it
+    equivalent: str = ""  # without a command, one that does the same
+    folder: str = ""  # in which its command ran
     detail: str = ""  # what the other fields do not say
     user: str | None = None
     origin: str | None = None  # the address of a login, a class of Puppet, a recipe of Chef

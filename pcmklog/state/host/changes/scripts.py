@@ -44,7 +44,7 @@ def add_command(change: HostChange, command: str, folder: str = "") -> HostChang
     if (script := parse_script(command, folder)) is None:
         return None
     targets = tuple(dict.fromkeys((*script.targets, *change.targets)))
-    return replace(change, action=change.action or script.program, targets=targets, command=command)
+    return replace(change, action=change.action or script.program, targets=targets, command=command, folder=folder)
 
 
 @lru_cache(4096)  # tools run the same commands again and again

@@ -15,12 +15,11 @@ from itertools import dropwhile
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.state.host.activities import Activity, read_administration
+from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
 from pcmklog.state.host.commands.operands import SELECTORS, TESTS
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
-from pcmklog.store import Store, once
 
 ON_NAMES = ("masked", "unmasked", "uninstalled", "installed", "account-", "link-")
 """How the kinds of effects begin whose target is no path."""
@@ -67,20 +66,6 @@ class Effect(NamedTuple):
         return self.activity.ts
 
 
-@once
-def read_effects(store: Store) -> list[Effect]:
-    """Return the effects of all commands and changes of packages, in order of time."""
-    effects: list[Effect] = []
-    idle: set[tuple[str, str, str]] = set()  # a monitor runs the same command thousands of times
-    for activity in read_administration(store):
-        if (command := (activity.kind, activity.subject, activity.folder)) not in idle:
-            if own := list_effects(activity):
-                effects += own
-            else:
-                idle.add(command)
-    return effects
-
-
 def list_effects(activity: Activity) -> list[Effect]:
     """Return what an activity did, also through a shell or through ssh."""
     if activity.kind == "package":
@@ -89,7 +74,8 @@ def list_effects(activity: Activity) -> list[Effect]:
         ]
     if len(activity.subject) > MAX_COMMAND_CHARS:
         return []
-    return [*_read_script(activity.subject, _Place(activity, activity.node, decode_logged(activity.folder)))]
+    place = _Place(activity, activity.node, decode_logged(activity.folder), depth=bool(activity.tool))
+    return [*_read_script(activity.subject, place)]
 
 
 def list_script_effects(activity: Activity) -> list[Effect]:
@@ -102,7 +88,7 @@ def list_commands(activity: Activity) -> list[Effect]:
     """Return each program that a command line ran, as an effect `ran` whose detail is that command alone."""
     if activity.kind != "command" or len(activity.subject) > MAX_COMMAND_CHARS:
         return []
-    place = _Place(activity, activity.node, decode_logged(activity.folder), lists_commands=True)
+    place = _Place(activity, activity.node, decode_logged(activity.folder), bool(activity.tool), lists_commands=True)
     return [one for one in _read_script(activity.subject, place) if one.kind == "ran"]
 
 

@@ -13,9 +13,9 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog import packaged
-from pcmklog.state.host.activities import Activity, read_administration
+from pcmklog.state.host.activities import Activity, read_administration, read_effects
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
-from pcmklog.state.host.commands.effects import Effect, list_commands, read_effects
+from pcmklog.state.host.commands.effects import Effect, list_commands
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.own_values import identify_node

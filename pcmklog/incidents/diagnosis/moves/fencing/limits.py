@@ -14,9 +14,9 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FencingLimited, RecoveryWaited
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhoSet
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, make_remedy
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import UNSET, Cib, Value
 from pcmklog.state.fencing.agents import select_agent_errors

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FenceRace
 from pcmklog.incidents.claims.observed import FencingRequested
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store

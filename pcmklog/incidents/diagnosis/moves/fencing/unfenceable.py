@@ -9,9 +9,9 @@ from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NoDeviceCouldFence
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.rules.checks.fence_devices import Device
 from pcmklog.rules.checks.fenceable import Answer, judge_fencing
 from pcmklog.rules.checks.setup import Setup

@@ -9,8 +9,8 @@ from math import inf
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NotInstalled, RecoveryWaited
 from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
-from pcmklog.incidents.diagnosis.remedies import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.diagnosis.suspects.changes import find_change_of_device
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors

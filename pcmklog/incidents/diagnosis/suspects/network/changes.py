@@ -7,12 +7,12 @@ from itertools import chain
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressRemoved, LinkDropped
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S, SESSION_S
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.state.host.activities import Activity
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -83,6 +83,8 @@ def suspect_rivals(changes: Sequence[Activity], *remedies: Remedy) -> Suspect:
 
 def name_change(change: Activity) -> str:
     """Return a command, or the reload of a unit, as a step names it."""
+    if change.is_equivalent:
+        return change.text
     return change.subject if change.kind == "command" else f"the reload of {change.subject}"
 
 

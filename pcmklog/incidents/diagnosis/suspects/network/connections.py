@@ -14,10 +14,10 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import ConnectionCut
 from pcmklog.incidents.claims.observed import FilterDrops
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects.network import changes as network
 from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout, find_interval
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments

@@ -8,10 +8,10 @@ from itertools import islice
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import LinkWasDown
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.suspects.network.changes import list_network_changes
 from pcmklog.incidents.diagnosis.undo.effects import invert_link_down
 from pcmklog.incidents.diagnosis.undo.guard import make_undo

@@ -9,16 +9,16 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TokenLowered
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.network.changes import list_network_changes
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files
 from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.host.commands.effects import read_effects
+from pcmklog.state.host.activities import read_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.membership.link_losses import STALLS, find_link_loss
 from pcmklog.state.nodes.absences import read_absences

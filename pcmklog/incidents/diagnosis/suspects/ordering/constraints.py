@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import OrderGap, StoppedUnderUser
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.configuration import has_configuration
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.owners.providers import name_in_constraint
 from pcmklog.model import Line
 from pcmklog.state.host.commands.effects import is_within

@@ -9,10 +9,10 @@ from math import inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FailedInShutdown, UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.remedies import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.ruled_out import has_system_log
 from pcmklog.incidents.diagnosis.suspects.ordering import attempts, needs
 from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt, Lack, Need

@@ -7,10 +7,10 @@ from math import ceil, inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import StartHeldUp
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.unit_jobs import LONGEST_BOOT_S, UnitJob, select_jobs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes

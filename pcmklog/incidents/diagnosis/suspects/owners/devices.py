@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressWasMoving, DeviceValue, ValueRejected
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
 from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.reasons import Thing, classify_reason, list_named_things

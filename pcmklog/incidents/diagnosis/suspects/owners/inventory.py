@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import PortHeld, ValueNotOnNode
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.state.host.inventory import Inventory, Listener, find_inventory

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import LoginRefused
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
-from pcmklog.incidents.diagnosis.remedies import make_remedy
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.reasons import classify_reason

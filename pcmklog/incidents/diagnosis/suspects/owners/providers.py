@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FileLeftBehind, OwnerNotReady, OwnerState
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
-from pcmklog.incidents.diagnosis.remedies import Remedy, make_remedy
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.reasons import Thing
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after, list_provided

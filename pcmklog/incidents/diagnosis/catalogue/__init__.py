@@ -1,0 +1,104 @@
+"""The catalogue: what a cause is called, what undoes it, and how to prevent it.  Its entries are the TOML files here.
+
+`text` words a cause, and `because` does so for a headline.  It explains an error of one of its `reasons` (see
+failures/reasons.toml), an error with the pattern `error`, or a finding with one of the codes `harms`.  `step` and
+`test` are steps of advice (see rules/advice/render.py), and `prevent` is a sentence without commands.  Who names the
+entry gives the values of its placeholders.  With `restores = false`, what is down can come back without the step.
+With `is_check`, the step only tells suspects apart.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cache
+from importlib.resources import files
+from typing import Any
+
+from pcmklog import packaged
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.model import Finding
+from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.engine.user_causes import USER_CAUSES
+
+LIKE = ("reasons", "error", "breaks", "below")
+FENCE_DEVICE = "fence device"
+"""What a remedy is about if it lets a failed fencing succeed."""
+
+
+@dataclass(frozen=True)
+class Remedy:
+    """A step of advice as a template, with the `values` of its placeholders.
+
+    A later remedy `about` the same resource or node replaces an earlier one.  `failure` is the finding whose cause it
+    removes.  One that `restores` has to be done before what is down can come back.
+    """
+
+    about: str
+    step: str
+    values: Mapping[str, str] = field(default_factory=dict)
+    prevention: str = ""
+    failure: Finding | None = None
+    restores: bool = True
+    is_proven: bool = True  # else it only tells candidates apart
+    is_specific: bool = True  # else the advice of the failure's rule may say more
+    is_addition: bool = False  # it does not take the place of the advice of the rule
+    follows: str = ""  # what another remedy is about that has to be done first
+
+
+def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | None = None) -> Remedy:
+    """Return an entry of the table as the remedy for a node, a resource, or the failure of a finding."""
+    table, failure = USER_CAUSES.get(entry) or load_catalogue()[entry], about if isinstance(about, Finding) else None
+    return Remedy(
+        about=about if isinstance(about, str) else name_subject(about),
+        step=table.get("step", ""),
+        values={name: text.replace("`", "'") for name, text in (values or {}).items()},  # backticks mark our commands
+        prevention=table.get("prevent", ""),
+        failure=failure,
+        restores=table.get("restores", True),
+        is_proven=not table.get("is_check", False),
+    )
+
+
+def name_subject(finding: Finding) -> str:
+    """Return the resource, or else the node, that a finding is about."""
+    return finding.resources[0] if finding.resources else finding.node or ""
+
+
+def get_step(entry: str) -> str:
+    """Return the template of a step."""
+    return str(load_catalogue()[entry]["step"])
+
+
+def fill_entry(entry: str, key: str, values: Mapping[str, str]) -> str:
+    """Return a text of an entry with its values; empty if it has none."""
+    return PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), get_entry(entry).get(key, ""))
+
+
+def explains(entry: Mapping[str, Any], error: str) -> bool:
+    """Return whether an error is of a kind that the cause of an entry leads to."""
+    if (reason := classify_reason(error)) and reason.name in entry.get("reasons", ()):
+        return True
+    return bool(entry.get("error")) and re.search(entry["error"], error, re.IGNORECASE) is not None
+
+
+def get_entry(name: str) -> Mapping[str, Any]:
+    """Return an entry, which is empty if there is none."""
+    return USER_CAUSES.get(name) or load_catalogue().get(name, {})
+
+
+def list_patterned() -> dict[str, Mapping[str, Any]]:
+    """Return the entries that recognise their suspects themselves, the user's first."""
+    own = {name: entry for name, entry in load_catalogue().items() if entry.keys() & {"pattern", "check"}}
+    return USER_CAUSES | {name: entry for name, entry in own.items() if name not in USER_CAUSES}
+
+
+@cache
+def load_catalogue() -> dict[str, Any]:
+    """Return the entries of all tables by their names."""
+    names = sorted(file.name for file in files(__name__).iterdir() if file.name.endswith(".toml"))
+    entries = {key: entry for name in names for key, entry in packaged.table(__name__, name).items()}
+    for name, entry in entries.items():
+        entries[name] = {key: value for key, value in entries.get(entry.get("like"), {}).items() if key in LIKE} | entry
+    return entries

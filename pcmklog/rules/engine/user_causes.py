@@ -1,0 +1,51 @@
+"""Read the causes that a user adds to the catalogue of the diagnosis: tables `[cause.NAME]` in the folders of rules."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.engine.strict_toml import read_section
+
+USER_CAUSES: dict[str, Mapping[str, Any]] = {}
+"""The entries by their names, which begin with `PREFIX` so that they replace no step of ours."""
+PREFIX = "user "
+TEXTS = ("text", "because", "step", "test", "prevent", "check", "sample")
+GIVEN = ("node", "resource")  # placeholders that every cause has
+
+
+def use_user_causes(files: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
+    """Use the causes of these parsed files in place of those that were given before."""
+    USER_CAUSES.clear()
+    for path, data in files:
+        if not isinstance(data["cause"], dict):
+            raise PcmklogError(f"The causes in {path}: write each as a table [cause.NAME].")
+        for name, table in data["cause"].items():
+            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}")
+
+
+def parse_cause(data: object, where: str) -> dict[str, Any]:
+    """Return an entry; raise PcmklogError for a missing, unknown or mistyped key, placeholder or command."""
+    with read_section(data, where, thorough=True) as table:
+        table.require("text", "step")
+        entry: dict[str, Any] = {key: table.get(key, "") for key in TEXTS}
+        entry |= {key: table.regex(key) for key in ("pattern", "error")}
+        entry |= {key: table.strings(key) for key in ("reasons", "harms")}
+        if bool(entry["pattern"]) == bool(entry["check"]):
+            raise table.error("it needs either `pattern` or `check`")
+        if not (entry["error"] or entry["reasons"] or entry["harms"]):
+            raise table.error("it needs `error`, `reasons` or `harms`, to say what it leads to")
+        known = {*GIVEN, *re.compile(entry["pattern"]).groupindex}
+        if unknown := {name for key in ("text", "because") for name in PLACEHOLDER.findall(entry[key])} - known:
+            raise table.error(f"<{min(unknown)}> is no group of its pattern")
+        references = REFERENCE.findall(f"{entry['step']}\n{entry['test']}")
+        if unknown := {parse_reference(reference).name for reference in references} - load_commands().keys():
+            raise table.error(f"@{min(unknown)} is not in the table of commands")
+        if entry["sample"] and not re.search(entry["pattern"], entry["sample"]):
+            raise table.error("its `pattern` does not match its `sample`")
+    return {key: value for key, value in entry.items() if value}
