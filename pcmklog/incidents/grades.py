@@ -65,7 +65,7 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
                 has_cause and not has_root and (isinstance(claim, observed.ProgramLogged) or gives_reason(claim))
             )
             return "cause" if is_reason or is_root_cause(claim) else "failure"
-        if isinstance(claim, concluded.CutOff):
+        if isinstance(claim, concluded.CutOff) or (has_root and isinstance(claim, observed.ProgramLogged)):
             return "failure"
         return "suspect" if claim.role in ("candidate", "clue") else None
 

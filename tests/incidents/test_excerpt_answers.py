@@ -94,12 +94,12 @@ def test_a_problem_that_is_not_proven_is_no_fact_in_the_timeline_and_its_line_is
     denied = "cib: error: qb_sys_mmap_file_open: couldn't open file /dev/shm/qb-cib_rw-1-2-3: Permission denied (13)"
     others = [f"May 16 17:06:08 n1 sshd[7]: Connection {n} closed" for n in range(70)]
     lines = [
+        "May 16 17:06:05 n1 sudo: ops : USER=root ; COMMAND=/bin/systemctl restart chronyd",
         f"May 16 17:06:07 [3726] n1 {denied}",
         *others,
-        "May 16 17:06:09 n1 sudo: ops : USER=root ; COMMAND=/bin/df",
     ]
     (incident,) = tell("\n".join(lines))["postmortem"]["incidents"]
-    assert [line["line"] for entry in (*incident["cause"], *incident["evidence"]) for line in entry["lines"]] == [1]
+    assert [line["line"] for entry in (*incident["cause"], *incident["evidence"]) for line in entry["lines"]] == [2]
     assert [entry["text"][:11] for entry in incident["timeline"] if entry["kind"] == "clue"] == ["Not proven,"]
 
 

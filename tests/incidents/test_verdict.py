@@ -40,7 +40,7 @@ def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it()
     )
     assert found.sentences[:2] == (
         "2026-11-22: node1 was fenced at 12:00:08.",
-        "Cause: corosync on node1 crashed at 12:00:00.",
+        "Failure: corosync on node1 crashed at 12:00:00.",
     )
     assert found.root_causes == ("f1",)
 

@@ -62,7 +62,9 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
         case leads.LastLine():
             return f"its last line before it was lost: {_quote(subject.line)}"
         case leads.LinesDiffer():
-            return f"{subject.name}: not on all nodes" + f" (and {subject.more:,} more)" * bool(subject.more)
+            return f"{subject.name} differs between the nodes" + f" (in {subject.more:,} more lines)" * bool(
+                subject.more
+            )
         case leads.ContentDiffers():
             return _describe_copies(subject)
         case leads.ValuesDiffer():

@@ -53,7 +53,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     evidence: list[Entry] = [proof | {"at": None, "finding": None}] if proof["lines"] else []
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, grade_claims(report.cause), strict=True)]
-    failure = [_make_entry(report, headline, Sentence(event)) | {"finding": None}] if harm and because else []
+    failure = [_make_entry(report, headline, Sentence(event))] if harm and because else []
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))

@@ -243,6 +243,11 @@ class _Screen:
             entries, before = select_entries(incident, part), title
             if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
                 entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
+            if part == "failure":  # the title has the reference to its own finding
+                entries = [
+                    one | {"finding": None} if one["finding"] == incident["title"]["finding"] else one
+                    for one in entries
+                ]
             if part == "suspects":
                 yield from self._write_suspects(entries, title, rank)
                 continue

@@ -16,7 +16,7 @@ from typing import Any
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import Found, HostRecorded, ProgramLogged
+from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.footprints import list_absolute_paths
@@ -38,12 +38,14 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.state.resources.tables import list_runs
 
 MAX_SUSPECTS = 3
 FOLLOWED_S = 10.0  # from a lead to the first symptom
 TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 LEAST_SCORE = 4.0  # of a lead in general words
 UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* ([\w@.-]+)")
+UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ")  # the list "changed" has those that count
 TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
 
 
@@ -66,17 +68,26 @@ class OpenCase:
         """Return whether a lead lies between the last good start and the failure, on its node, and is not told yet."""
         if lead.is_routine or (lead.at or -inf) > (self.at or inf) + SLACK_S:
             return False
-        is_of_cluster = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
-        if not is_of_cluster and lead.node is not None and self.nodes.isdisjoint((lead.node, *lead.other_nodes)):
+        is_of_cib = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
+        if not is_of_cib and lead.node is not None and self.nodes.isdisjoint((lead.node, *lead.other_nodes)):
             return False
-        starts = self.failure.list_starts(None if is_of_cluster else self.failure.node) if self.failure else ()
-        triggers = (claim.at or 0.0 for claim in self._claims if claim.role == "trigger" and is_of_cluster)
-        is_told = any(
-            lead.proof in claim.evidence for claim in self._claims if claim.role in ("trigger", "cause", "candidate")
-        )
-        is_told |= any(abs(at - (lead.at or inf)) <= TYPING_S for at in triggers)
+        starts = self.failure.list_starts(None if is_of_cib else self.failure.node) if self.failure else ()
         elsewhere = [at for node in lead.other_nodes for at in self.failure.list_starts(node)] if self.failure else []
-        return not is_told and (lead.at or inf) > max((*starts, *elsewhere), default=-inf)
+        if isinstance(lead.subject, Change):  # what it has added or changed may have run since
+            elsewhere += (run.since or -inf for run in list_runs(self.case.store) if run.resource in lead.subject.ids)
+        return not self._is_told(lead, is_of_cib=is_of_cib) and (lead.at or inf) > max(
+            (*starts, *elsewhere), default=-inf
+        )
+
+    def _is_told(self, lead: Lead, *, is_of_cib: bool) -> bool:
+        """Return whether a claim has a line of a lead, its file or package, or the command behind its change."""
+        names = {getattr(lead.subject, key, None) for key in ("path", "name")} - {None}
+        return any(
+            not {lead.proof, *lead.lines}.isdisjoint(claim.evidence)
+            or not names.isdisjoint(getattr(claim, key, "") for key in ("path", "package"))
+            or (is_of_cib and claim.role == "trigger" and abs((claim.at or 0.0) - (lead.at or inf)) <= TYPING_S)
+            for claim in self._claims
+        )
 
     def has_followed(self, lead: Lead) -> bool:
         """Return whether the failure came within seconds of a lead, or at the next monitor."""
@@ -129,6 +140,9 @@ def _cite_lead(lead: Lead, role: Role | None = None) -> AnyClaim:
     )
     if isinstance(subject := lead.subject, kinds.NewLine):
         return ProgramLogged(role=role, program=subject.line.program, quote=subject.line.message, **support)
+    if isinstance(subject, Change):
+        user = subject.user or "somebody"
+        return ConfigurationChanged(role=role, user=user, tool=subject.tool, edits=subject.edits, **support)
     return HostRecorded(role=role, text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
 
 
@@ -214,8 +228,13 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         ties = Ties(named=True)
     elif reason and reason.brought_about_by and reason.brought_about_by.search(_get_text(lead)) and lead.at:
         ties = Ties(fits=True)
-    elif relations.keys() & {"failed", "needed", "topic"}:
-        ties = Ties(needed=True)
+    elif relations.keys() & {"failed", "needed", "topic"}:  # what has given a reason and never worked needs more
+        is_old = (
+            case.failure
+            and reason
+            and (lead.at or inf) < (case.failure.breakdown.worked if case.failure.breakdown else inf)
+        )
+        ties = Ties(needed=not is_old)
     else:
         ties = Ties(followed=not reason and lead.times == 1 and case.has_followed(lead))
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
@@ -226,7 +245,8 @@ def _is_symptom(lead: Lead) -> bool:
     is_own = any(relation.kind in ("failed", "needed") for relation in lead.relations)
     match subject := lead.subject:
         case kinds.NewLine():
-            return is_own or is_of_cluster(subject.line) or not (subject.is_trouble or lead.times == 1)
+            is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line)
+            return is_own or is_step or not (subject.is_trouble or lead.times == 1)
         case kinds.UnitsChanged():
             return subject.action != "left stopped" and (is_own or subject.action == "stopping")
         case _:

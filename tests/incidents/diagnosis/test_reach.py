@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
-from pcmklog.incidents.diagnosis.suspects.reach import list_suspects
+from pcmklog.incidents.diagnosis.suspects.reach import list_hits
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
@@ -47,4 +47,4 @@ DENIED = "cannot open /srv/shop/data/a.db: Permission denied"
 def test_strength_of_an_effect(command, error, expected):
     effects = list_effects(Activity(0.0, "a", "command", "", command, Line(1, 1)))
     needs = [*NEEDS, *(Need("error", path) for path in list_absolute_paths([error]))]
-    assert next((one.strength.name for one in list_suspects(effects, needs, [error])), None) == expected
+    assert next((one.strength.name for one in list_hits(effects, needs, [error])), None) == expected
