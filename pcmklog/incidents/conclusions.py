@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.known.words import describe_match
@@ -478,11 +478,19 @@ def name_cause(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.Concluded):
         return fill_entry(claim.kind, "because", dict(claim.values))
     if isinstance(claim, ProgramLogged):
-        text = find_reason_lesson(reason.name, "cause") if (reason := classify_reason(claim.quote)) else ""
-        return text and f"{text[0].lower()}{text[1:-1]}" + f" on {claim.node}" * (claim.node not in (None, NOBODY))
+        return _name_reason(claim)
     if isinstance(claim, concluded.NodeUnavailable):
         return f"the cluster was not running on {claim.node}"
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
     entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
     needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
     return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+
+
+def _name_reason(claim: ProgramLogged) -> str:
+    """Return the class of an error in words, with the path that it is about."""
+    reason = found.name if (found := classify_reason(claim.quote)) else None
+    text, path = find_reason_lesson(reason, "cause"), extract_arguments(claim.quote).get("path")
+    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
+    clause = of_path or f"{text[:1].lower()}{text[1:-1]}"
+    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

@@ -26,6 +26,7 @@ from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
     WhoRanUnit,
+    WhoSet,
     WhyFailed,
     WhyFenced,
     WhyFound,
@@ -89,7 +90,6 @@ def diagnose_incident(
     leads = [] if is_asked_for else _ask_leads(case, find_leads, failure, claims)
     claims += (claim for link in leads for claim in link.claims)
     proven = [Answer(failure or WhyFound(root), tuple(link for link in leads if link.has_role("cause")))]
-    links = [*(link for chain in chains for answer in chain for link in answer.links), known, *leads]
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     claims += _list_circumstances(store, unexplained) if unexplained else ()
@@ -108,7 +108,7 @@ def diagnose_incident(
         is_asked_for=is_asked_for,
         remedies=(
             *_add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies),
-            *_advise_tools(links),
+            *_advise_tools([*first, *second, *proven]),
         ),
         tests=tuple(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
@@ -133,9 +133,14 @@ def _ask_leads(
     return [link for link in links if link.has_role("cause")][:1] or links
 
 
-def _advise_tools(links: Iterable[Link]) -> Iterator[Remedy]:
+def _advise_tools(answers: Sequence[Answer]) -> Iterator[Remedy]:
     """Yield that the tool which made the cause has to be corrected too."""
-    proven = (claim for link in links if link.has_role("cause") for claim in link.claims)
+    is_known = _has_role(answers, "cause")
+    links = ((answer.question, link) for answer in answers for link in answer.links)
+    own = (
+        link for asked, link in links if link.has_role("cause") or (is_known and isinstance(asked, WhoSet | WhoRanUnit))
+    )
+    proven = (claim for link in own for claim in link.claims)
     for tool in sorted({getattr(claim, "tool", "") for claim in proven} & AUTOMATION.keys()):
         yield make_remedy("correct-automation", tool, {"tool": TOOLS[tool], "source": AUTOMATION[tool]})
 

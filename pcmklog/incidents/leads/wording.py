@@ -127,7 +127,9 @@ def _describe_host_change(change: HostChange) -> str:
         return f"in the history of {user}: {change.command}"
     who = TOOLS.get(change.tool, user if change.tool == "audit" else change.tool)
     what = (
-        f"ran: {change.command}" if change.command else f"{change.action}: {change.detail or ' '.join(change.targets)}"
+        f"ran: {change.command}"
+        if change.command
+        else f"applied {change.action}: {change.detail or ' '.join(change.targets)}"
     )
     return f"{who} {what}" + (f" ({change.origin})" if change.origin else "")
 

@@ -106,6 +106,8 @@ def _describe_lack(report: IncidentReport) -> str:
 def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
     """Yield the best suspects; the usual reasons for one symptom count as one."""
     suspects = sorted(report.select_graded("suspect"), key=lambda claim: SUSPECT_ROLES.index(claim.role or "clue"))
+    made = {claim.evidence for claim in suspects if claim.role != "before"}  # a command has the line of its effect
+    suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in made]
     usual = sum(isinstance(claim, NotRuledOut) for claim in suspects[1:])
     for claim in suspects[: max(MAX_SUSPECTS, usual + 1)]:
         entry = _make_entry(report, claim, introduce_suspect(claim, report.find_line(claim)), has_line=True)

@@ -36,6 +36,7 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
         entry: dict[str, Any] = {key: table.get(key, "") for key in TEXTS}
         entry |= {key: table.regex(key) for key in ("pattern", "error")}
         entry |= {key: table.strings(key) for key in ("reasons", "harms")}
+        entry["of_failed"] = table.flag("of_failed")
         if bool(entry["pattern"]) == bool(entry["check"]):
             raise table.error("it needs either `pattern` or `check`")
         if not (entry["error"] or entry["reasons"] or entry["harms"]):

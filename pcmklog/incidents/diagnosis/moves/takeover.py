@@ -306,9 +306,15 @@ def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
         for death in (one for one in find_unmanaged_deaths(store) if one.failed.id in finding.evidence):
             for event in store.known({proof for proof in finding.evidence[:1] if isinstance(proof, int)}).values():
                 support = cite("inferred", event.id, event.ts, event.node)
-                yield Link((ProgramLogged(role="cause", program="systemd", quote=event.text, **support),))
+                yield Link(
+                    (
+                        ProgramLogged(
+                            role="trigger" if death.holds else "cause", program="systemd", quote=event.text, **support
+                        ),
+                    )
+                )
             for reason, line in death.holds[:1]:
-                claim = NoPlace(role="worse", reason=reason, effect="no recovery", **cite("inferred", line))
+                claim = NoPlace(role="cause", reason=reason, effect="no recovery", **cite("inferred", line))
                 yield Link((claim,), (WhoSet(reason.ids, finding.at, None),))
 
 

@@ -54,6 +54,7 @@ class OpenCase:
 
     def __init__(self, case: Case, leads: Leads | None, failure: Failure | None, claims: Sequence[AnyClaim]) -> None:
         self.case, self.leads, self.failure, self._claims = case, leads, failure, claims
+        self.has_suspect = any(claim.role == "candidate" for claim in claims)
         self.finding = failure.finding if failure else case.by_id[case.incident.root]
         self.errors = [*filter(None, failure.errors if failure else (self.finding.quote,))]
         self.at = failure.at if failure and failure.name else leads.focus.onset if leads else self.finding.at
@@ -89,6 +90,17 @@ class OpenCase:
             for claim in self._claims
         )
 
+    def has_worked_without(self, lead: Lead) -> bool:
+        """Return whether a dated lead is of one node, and what failed has worked on another, or that node before it."""
+        if lead.at is None or lead.other_nodes or self.failure is None:
+            return False
+        startups = (
+            row for row in self.case.store.table("sequence") if (row.node, row.outcome) == (lead.node, "complete")
+        )
+        return (
+            bool(self.failure.good_peer) if self.failure.name else any((row.ended or inf) < lead.at for row in startups)
+        )
+
     def has_followed(self, lead: Lead) -> bool:
         """Return whether the failure came within seconds of a lead, or at the next monitor."""
         began = self.failure.last_good_monitor if self.failure else None
@@ -112,13 +124,18 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
     ]
     told = {proof for suspect in known for claim in suspect.claims for proof in claim.evidence}
     others = ((lead, _suspect_lead(case, lead)) for lead in open_leads if lead.proof not in told)
-    ranked = sorted(((lead, suspect) for lead, suspect in others if suspect), key=_rank)
-    return [*known, *(suspect for _, suspect in ranked)][:MAX_SUSPECTS]
+    ranked = sorted(((lead, suspect) for lead, suspect in others if suspect), key=lambda pair: _rank(case, *pair))
+    bursts = {
+        (lead.node, lead.sort, round(lead.at or place)): suspect
+        for place, (lead, suspect) in reversed([*enumerate(ranked)])
+    }
+    return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
 
 
-def _rank(pair: tuple[Lead, Suspect]) -> tuple[int, bool, float]:
-    lead, ties = pair[0], pair[1].ties
-    return -sum(ties), ties.followed and not lead.relations, -lead.score
+def _rank(case: OpenCase, lead: Lead, suspect: Suspect) -> tuple[int, float]:
+    """Sort by the ties, of which the time counts beside another one too, and then by the score."""
+    has_both = bool(lead.relations) and case.has_followed(lead)
+    return -sum(suspect.ties) - has_both + (not lead.relations), -lead.score
 
 
 def _get_text(lead: Lead) -> str:
@@ -178,11 +195,13 @@ def _list_traps(case: OpenCase, entries: Mapping[str, Mapping[str, Any]]) -> Ite
 def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[str, Any]) -> Suspect | None:
     """Return the best lead that has the pattern of an entry, in its own line or in one below it."""
     for lead in leads if "pattern" in entry else ():
+        if entry.get("of_failed") and all(relation.kind != "failed" for relation in lead.relations):
+            continue
         below = (line.text for lines in case.case.store.evidences(lead.lines, most=1) for line in lines)
         if found := next(
             filter(None, (re.search(entry["pattern"], text) for text in chain([_get_text(lead)], below))), None
         ):
-            has_peer = bool(case.failure and case.failure.good_peer) and not lead.other_nodes
+            has_peer = not entry.get("of_failed") and case.has_worked_without(lead)
             is_named = any(relation.kind == "error" for relation in lead.relations)
             ties = Ties(fits=True, named=is_named, followed=case.has_followed(lead), peer=has_peer)
             source = _cite_lead(lead)
@@ -205,7 +224,7 @@ def _suspect_entry(
 
 
 def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
-    """Return a lead that no entry knows, if it has a tie; beside the failure's own reason, the time alone is none."""
+    """Return a lead that no entry knows, if it has a tie; beside a reason or a suspect, the time alone is none."""
     subject, relations = lead.subject, {relation.kind: relation.name for relation in lead.relations}
     if _is_symptom(lead) or lead.score < LEAST_SCORE:
         return None
@@ -228,7 +247,9 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         ties = Ties(named=True)
     elif reason and reason.brought_about_by and reason.brought_about_by.search(_get_text(lead)) and lead.at:
         ties = Ties(fits=True)
-    elif relations.keys() & {"failed", "needed", "topic"}:  # what has given a reason and never worked needs more
+    elif relations.keys() & {"failed", "topic"} or (
+        "needed" in relations and case.failure and case.failure.name
+    ):  # what has given a reason and never worked needs more
         is_old = (
             case.failure
             and reason
@@ -236,7 +257,7 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         )
         ties = Ties(needed=not is_old)
     else:
-        ties = Ties(followed=not reason and lead.times == 1 and case.has_followed(lead))
+        ties = Ties(followed=not (reason or case.has_suspect) and lead.times == 1 and case.has_followed(lead))
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
 
 

@@ -11,7 +11,7 @@ devices.py     A parameter or an address that stands in the errors of a fence ag
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import islice
+from itertools import chain, islice
 
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect
@@ -35,4 +35,5 @@ def list_owners(failure: Failure) -> Iterator[Suspect]:
             None, [devices.find_moving_address(case, attempts) or devices.find_rejected_value(case, attempts)]
         )
     if failure.is_operation:
-        yield from islice(filter(None, (find(case, failure.error) for find in FINDERS)), 1)
+        found = filter(None, (find(case, failure.error) for find in FINDERS))
+        yield from islice(chain(found, devices.list_silent_refusals(failure)), 1)

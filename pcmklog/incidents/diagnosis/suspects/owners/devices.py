@@ -8,8 +8,9 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AddressWasMoving, DeviceValue, ValueRejected
+from pcmklog.incidents.claims.concluded import AddressWasMoving, Concluded, DeviceValue, ValueRejected
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
+from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
@@ -35,6 +36,7 @@ PARAMETERS: dict[DeviceValue, tuple[str, ...]] = {
     "address": ("ip", "ipaddr"),
 }
 """The names of the parameters, and their older ones (fence-agents: lib/fencing.py.py)."""
+NO_LOGIN, EITHER = "Unable to connect/login to fencing device", "device-refuses-or-unreachable"
 UNKNOWN = re.compile(r"(?i)not found|no such|unknown|invalid|(?:not|n.t) (?:exist|find|available)|\bno (?:plug|port)")
 
 
@@ -162,3 +164,11 @@ def find_rejected_value(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
     values = {"fence device": found.device, "fence agent": first.agent, "name": found.name, "old": found.value}
     ties = Ties(named=True, only=found.kind != "address")
     return Suspect(ties, [claim], [make_remedy(f"device-{found.kind}", found.device, values)])
+
+
+def list_silent_refusals(failure: Failure) -> Iterator[Suspect]:
+    """Yield the two reasons for which a fence agent fails without saying which."""
+    if failure.resource and failure.resource.is_fence_device and failure.errors[0].endswith(NO_LOGIN) and failure.lines:
+        values = {"resource": failure.name, "node": failure.node or ""}
+        claim = Concluded(kind=EITHER, values=(*values.items(),), **cite("inferred", None, failure.at, failure.node))
+        yield Suspect(Ties(fits=True), [claim], test=[make_remedy(EITHER, failure.finding, values)], gives_way=True)
