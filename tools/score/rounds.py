@@ -3,8 +3,10 @@
 A case of round N is a folder rN_NN_name. Its first-sight.json has a reader's judgement, which is never revised:
   "commit"          of pcmklog
   "true_cause"      the first screen gave it
+  "cause_or_suspect"  it gave it at least as a suspect; from round 9 on, like the next
+  "only_causes"     nothing else stood under "Cause"
   "fix_worked"      the printed steps worked on the live cluster
-  "deciding_line"   the timeline had it; each of these three is null where it does not apply
+  "deciding_line"   the timeline had it; each of these is null where it does not apply
   "wrong_cause"     one was asserted; counted among the faults
   "false_sentence"  its quotation, or null; counted among all cases
   "all_clear"       one was given; counted among the faults
@@ -33,6 +35,8 @@ def mark_case(truth: Json, first_sight: Json) -> Marks:
     is_healthy, wrong_cause, false_alarm = truth["healthy"], first_sight["wrong_cause"], first_sight["false_alarm"]
     return {
         "true cause": first_sight["true_cause"],
+        "cause or suspect": first_sight.get("cause_or_suspect"),
+        "only causes under Cause": first_sight.get("only_causes"),
         "fix worked": first_sight["fix_worked"],
         "deciding line in the timeline": first_sight["deciding_line"],
         "wrong cause": wrong_cause if wrong_cause or not is_healthy else None,
@@ -65,4 +69,4 @@ def format_table(rounds: Mapping[int, Sequence[Marks]]) -> str:
 
 def _format_share(marks: Sequence[bool | None]) -> str:
     applying = [mark for mark in marks if mark is not None]
-    return f"{sum(applying)} of {len(applying)}"
+    return f"{sum(applying)} of {len(applying)}" if applying else "-"

@@ -7,7 +7,7 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pcmklog.incidents.diagnosis.footprints import load_footprints
+from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value

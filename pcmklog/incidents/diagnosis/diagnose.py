@@ -88,8 +88,9 @@ def diagnose_incident(
     direct = [answer for answer in first if isinstance(answer.question, WhyFound | WhoRanUnit) and not is_trigger]
     is_asked_for = any(link.has_role("trigger") for answer in direct for link in answer.links)
     leads = [] if is_asked_for else _ask_leads(case, find_leads, failure, claims)
-    claims += (claim for link in leads for claim in link.claims)
     proven = [Answer(failure or WhyFound(root), tuple(link for link in leads if link.has_role("cause")))]
+    claims = _drop_guesses(claims, first) if proven[0].links else claims
+    claims += (claim for link in leads for claim in link.claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     claims += _list_circumstances(store, unexplained) if unexplained else ()
@@ -133,6 +134,14 @@ def _ask_leads(
     return [link for link in links if link.has_role("cause")][:1] or links
 
 
+def _drop_guesses(claims: Sequence[AnyClaim], answers: Sequence[Answer]) -> list[AnyClaim]:
+    """Return the claims but for the candidates of these answers, and what only came before the failure."""
+    failures = (answer for answer in answers if isinstance(answer.question, WhyFailed))
+    guesses = (link for answer in failures for link in answer.links if not link.has_role("cause"))
+    dropped = {id(claim) for link in guesses for claim in link.claims if claim.role in ("candidate", "before")}
+    return [claim for claim in claims if id(claim) not in dropped]
+
+
 def _advise_tools(answers: Sequence[Answer]) -> Iterator[Remedy]:
     """Yield that the tool which made the cause has to be corrected too."""
     is_known = _has_role(answers, "cause")
@@ -142,7 +151,8 @@ def _advise_tools(answers: Sequence[Answer]) -> Iterator[Remedy]:
     )
     proven = (claim for link in own for claim in link.claims)
     for tool in sorted({getattr(claim, "tool", "") for claim in proven} & AUTOMATION.keys()):
-        yield make_remedy("correct-automation", tool, {"tool": TOOLS[tool], "source": AUTOMATION[tool]})
+        values = {"tool": TOOLS[tool], "source": AUTOMATION[tool]}
+        yield replace(make_remedy("correct-automation", tool, values), is_addition=True)
 
 
 def _find_first_fault(case: Case) -> Finding:

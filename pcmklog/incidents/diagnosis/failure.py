@@ -5,9 +5,12 @@ from __future__ import annotations
 from functools import cached_property
 from math import inf
 
-from pcmklog.incidents.diagnosis import footprints
-from pcmklog.incidents.diagnosis.footprints import Need
-from pcmklog.incidents.diagnosis.history import (
+from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
+from pcmklog.incidents.diagnosis.timeouts import find_interval
+from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.errors import Error, describe_error
+from pcmklog.incidents.failures.footprints import Need
+from pcmklog.incidents.failures.history import (
     FAILED_STARTS,
     Breakdown,
     find_good_peer,
@@ -16,9 +19,6 @@ from pcmklog.incidents.diagnosis.history import (
     trace_daemon,
     trace_resource,
 )
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
-from pcmklog.incidents.diagnosis.timeouts import find_interval
-from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Event

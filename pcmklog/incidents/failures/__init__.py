@@ -1,1 +1,8 @@
-"""What failed, and what it said: the lines that are tied to it, their classes, and the things that they name."""
+"""What failed, what it said, what it needs, and when it last worked.  The leads and the diagnosis both build on it.
+
+subjects.py    the failure that a finding is about, with its span of time
+ranking.py     the lines of any program that are tied to it (`line_ties.py`), and their classes (`reasons.py`)
+errors.py      the paths, ports and accounts that those lines name
+footprints.py  what a resource or a daemon needs on a node
+history.py     its last good start, its first failure, and the peers on which it worked
+"""

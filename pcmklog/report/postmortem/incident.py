@@ -7,7 +7,7 @@ from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, NodeUnavailable, NotRuledOut
-from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, HostRecorded, ServiceDown, ServiceEndState
 from pcmklog.incidents.conclusions import name_cause
 from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
@@ -103,13 +103,17 @@ def _describe_lack(report: IncidentReport) -> str:
     return f"Not established: {describe_claim(searched)}." if searched else "Not established."
 
 
+def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
+    return SUSPECT_ROLES.index(claim.role or "clue"), isinstance(claim, NotRuledOut | HostRecorded)
+
+
 def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
     """Yield the best suspects; the usual reasons for one symptom count as one."""
-    suspects = sorted(report.select_graded("suspect"), key=lambda claim: SUSPECT_ROLES.index(claim.role or "clue"))
+    suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
     made = {claim.evidence for claim in suspects if claim.role != "before"}  # a command has the line of its effect
     suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in made]
-    usual = sum(isinstance(claim, NotRuledOut) for claim in suspects[1:])
-    for claim in suspects[: max(MAX_SUSPECTS, usual + 1)]:
+    usual = sum(isinstance(claim, NotRuledOut) for claim in suspects)
+    for claim in suspects[: max(MAX_SUSPECTS, usual)]:
         entry = _make_entry(report, claim, introduce_suspect(claim, report.find_line(claim)), has_line=True)
         test = next((step.text for own, step in report.tests if own == claim), "")
         yield entry | {"test": test, "lines": [] if _only_repeats(entry, proof) else entry["lines"]}

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
 from pcmklog.incidents.diagnosis.suspects.reach import list_hits
+from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects

@@ -5,10 +5,10 @@ import subprocess
 
 import pytest
 
-from pcmklog.incidents.diagnosis.footprints import Need
 from pcmklog.incidents.diagnosis.undo.edits import invert_edit
 from pcmklog.incidents.diagnosis.undo.effects import INVERTERS, Damage, invert_move
 from pcmklog.incidents.diagnosis.undo.guard import make_undo
+from pcmklog.incidents.failures.footprints import Need
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.host.commands.effects import list_script_effects

@@ -18,7 +18,6 @@ from pcmklog.incidents.diagnosis.configuration import (
     locate_setting,
     select_search_word,
 )
-from pcmklog.incidents.diagnosis.history import find_good_peer
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
 from pcmklog.incidents.diagnosis.questions import (
     Case,
@@ -32,6 +31,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
+from pcmklog.incidents.failures.history import find_good_peer
 from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines
 from pcmklog.incidents.failures.reasons import Reason, classify_reason, extract_arguments, list_named_things
 from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation

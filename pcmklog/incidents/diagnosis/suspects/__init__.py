@@ -1,6 +1,7 @@
 """The sources of suspects.  Each says what was wrong or different and what ties that to the failure, but gives no role.
 
-sources.py  Which source is asked about what.
+sources.py  which source is asked about what
+leads.py    any entry of the four lists, asked last, where the cause is still open
 
 What was changed:
 effects.py        what a command left behind in the footprint of what failed (`reach.py`)

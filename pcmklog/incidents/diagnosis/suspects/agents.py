@@ -11,9 +11,9 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentMisreported
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import find_agent_file
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case
+from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.rules.advice.arguments import PROVIDERS
 from pcmklog.state.resources.failures import GENERIC_STATUSES

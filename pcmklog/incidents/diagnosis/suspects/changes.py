@@ -10,10 +10,10 @@ from dataclasses import replace
 
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.history import Breakdown
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.suspects import edits, values
+from pcmklog.incidents.failures.history import Breakdown
 from pcmklog.incidents.failures.subjects import describe_subject
 
 MAX_CANDIDATES = 3

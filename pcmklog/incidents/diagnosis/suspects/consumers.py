@@ -14,10 +14,10 @@ from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConsumerStarted, MountUserRan
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import list_absolute_paths, load_footprints
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
+from pcmklog.incidents.failures.footprints import list_absolute_paths, load_footprints
 from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes

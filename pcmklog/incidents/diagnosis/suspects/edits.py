@@ -11,11 +11,11 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WorkedUntilChange
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
-from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths, load_footprints
-from pcmklog.incidents.diagnosis.history import Breakdown, is_in_any
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.suspects.reach import OLD_FILE, PACKAGE_SUFFIX
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert, read_shown_substitution
+from pcmklog.incidents.failures.footprints import Need, list_absolute_paths, load_footprints
+from pcmklog.incidents.failures.history import Breakdown, is_in_any
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activities import Activity, read_effects

@@ -17,10 +17,8 @@ from operator import attrgetter
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import EffectStands
-from pcmklog.incidents.diagnosis import footprints
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.questions import SLACK_S
@@ -28,6 +26,8 @@ from pcmklog.incidents.diagnosis.suspects.installation import find_execution_err
 from pcmklog.incidents.diagnosis.suspects.reach import Hit, Strength, list_hits
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
+from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.state.host.activities import read_effects, read_undated_effects
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within

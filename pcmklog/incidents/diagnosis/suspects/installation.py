@@ -10,9 +10,9 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentNotRun, NotInstalled
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import find_agent_file
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.model import Event, Finding
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.blocked import Blockage

@@ -19,9 +19,9 @@ from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.footprints import list_absolute_paths
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
+from pcmklog.incidents.failures.footprints import list_absolute_paths
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import AFTER_S
@@ -247,17 +247,13 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         ties = Ties(named=True)
     elif reason and reason.brought_about_by and reason.brought_about_by.search(_get_text(lead)) and lead.at:
         ties = Ties(fits=True)
-    elif relations.keys() & {"failed", "topic"} or (
-        "needed" in relations and case.failure and case.failure.name
-    ):  # what has given a reason and never worked needs more
-        is_old = (
-            case.failure
-            and reason
-            and (lead.at or inf) < (case.failure.breakdown.worked if case.failure.breakdown else inf)
-        )
-        ties = Ties(needed=not is_old)
+    elif relations.keys() & {"failed", "topic"} or ("needed" in relations and case.failure and case.failure.name):
+        worked = case.failure.breakdown.worked if case.failure and case.failure.breakdown else inf
+        ties = Ties(needed=not (reason and (lead.at or inf) < worked))  # beside a reason, only since it worked
     else:
-        ties = Ties(followed=not (reason or case.has_suspect) and lead.times == 1 and case.has_followed(lead))
+        is_bystander = isinstance(subject, kinds.NewLine) and lead.node != case.finding.node
+        is_wanted = not (reason or case.has_suspect or is_bystander)
+        ties = Ties(followed=is_wanted and lead.times == 1 and case.has_followed(lead))
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
 
 

@@ -9,7 +9,7 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.catalogue import explains, get_entry
-from pcmklog.incidents.diagnosis.footprints import Need, list_absolute_paths
+from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import ON_NAMES, Effect, is_within
 from pcmklog.state.host.commands.sweeps import may_sweep

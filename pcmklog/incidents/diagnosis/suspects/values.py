@@ -12,9 +12,9 @@ from pcmklog.incidents.claims.concluded import OldValueUsed, ParameterChanged
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.configuration import locate_configuration
-from pcmklog.incidents.diagnosis.history import Breakdown, is_in_any
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case
+from pcmklog.incidents.failures.history import Breakdown, is_in_any
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.config.values import HIDDEN, ValueChange

@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE
-from pcmklog.incidents.diagnosis.footprints import Mount, Need
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.model import Finding
 from pcmklog.parsers.config.packages import list_versions
 from pcmklog.state.host.activities import read_effects

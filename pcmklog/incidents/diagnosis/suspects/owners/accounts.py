@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AccountDiffers
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.history import find_good_peer
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
 from pcmklog.incidents.failures.errors import Error
+from pcmklog.incidents.failures.history import find_good_peer
 from pcmklog.incidents.failures.reasons import DENIED, Thing, classify_reason
 from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.lazy_regex import compile_lazily

@@ -171,4 +171,4 @@ def list_silent_refusals(failure: Failure) -> Iterator[Suspect]:
     if failure.resource and failure.resource.is_fence_device and failure.errors[0].endswith(NO_LOGIN) and failure.lines:
         values = {"resource": failure.name, "node": failure.node or ""}
         claim = Concluded(kind=EITHER, values=(*values.items(),), **cite("inferred", None, failure.at, failure.node))
-        yield Suspect(Ties(fits=True), [claim], test=[make_remedy(EITHER, failure.finding, values)], gives_way=True)
+        yield Suspect(Ties(fits=True), [claim], [make_remedy(EITHER, failure.name, values)], gives_way=True)

@@ -148,4 +148,4 @@ def list_absolute_paths(texts: Iterable[str]) -> list[str]:
 @cache
 def load_footprints() -> Mapping[str, Any]:
     """Return the table `footprints.toml`."""
-    return packaged.table("pcmklog.incidents.diagnosis", "footprints.toml")
+    return packaged.table("pcmklog.incidents.failures", "footprints.toml")

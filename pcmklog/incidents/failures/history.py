@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.footprints import load_footprints
+from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason
