@@ -48,7 +48,7 @@ NO_PLACE_EFFECTS = {
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
-NO_OUTAGE = "These logs record no downtime of a service."
+NO_OUTAGE = "These logs record no downtime of a service in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."
 
 

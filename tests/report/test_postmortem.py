@@ -15,7 +15,7 @@ from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts
 from pcmklog.report.html.layout import lay_out_picture
-from pcmklog.report.postmortem.types import LABELS
+from pcmklog.report.postmortem.types import LABELS, select_entries
 from pcmklog.report.text import summary as text
 from pcmklog.state.placement.reasons import Reason
 from tests.support.paths import ROOT
@@ -50,7 +50,8 @@ def texts(entries):
 def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     postmortem = sample_report(DEMO)["postmortem"]
     (incident,) = postmortem["incidents"]
-    assert incident["title"]["text"] == "shop is down. shop-web could not be started on web2 at 19:23:05."
+    assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem is missing on web2."
+    assert incident["failure"][0]["text"] == "shop-web could not be started on web2 at 19:23:05."
     assert "unavailable" in incident["impact"][0]["text"]
     assert incident["trigger"][0]["quote"] == "crm node standby web1"
     (cause,) = incident["cause"]
@@ -69,7 +70,7 @@ def test_every_view_has_each_sentence_once(bundle, fmt):
     incident = incident | {"timeline": []}  # which repeats the findings in order of time
     said = first_screen(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, fmt)
     sentences = [incident["title"]["text"].rstrip("."), *incident["prevention"]]
-    sentences += (entry["text"] for part in LABELS for entry in incident[part] if entry["text"])
+    sentences += (entry["text"] for part in LABELS for entry in select_entries(incident, part) if entry["text"])
     assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
     assert not re.search(r"option \d|confidence", said)
 
@@ -199,7 +200,7 @@ def test_without_an_outage_the_impact_claims_none():
     """The explanation of a rule says what such a fault usually does, not what this one did."""
     report = rich()
     impact = [texts(incident["impact"]) for incident in build_postmortem(report)["incidents"]]
-    assert impact[1] == ["These logs record no downtime of a service."]
+    assert impact[1] == ["These logs record no downtime of a service in this incident."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
         "These logs do not show whether a service was down."

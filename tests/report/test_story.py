@@ -41,6 +41,7 @@ def bundle(tmp_path_factory):
         *(line(at, "CRON[77]: (root) CMD (/opt/sweep)") for at in (FAULT - 600, FAULT - 30)),
         line(FAULT - 20, f"{SUDO}dbtool --password={HIDDEN} --host 10.9.8.7 flush"),
         line(FAULT - 5, f"raidd[9]: error: battery {MARKUP} {'x' * 235} password={HIDDEN}"),
+        line(FAULT - 4, f"{SUDO}battery-reset {MARKUP} {'x' * 235} password={HIDDEN}"),
         *start(FAULT, "error", BOUND),
         line(FAULT + 1200, failed),
     ]
@@ -68,7 +69,7 @@ def find_incident(report):
 def test_what_is_only_of_that_time_is_set_apart_and_the_usual_is_left_out(report):
     timeline = find_incident(report)["timeline"]
     assert [(one["number"], one["kind"], one["linked"]) for one in timeline] == [
-        (1, "job", False), (2, "command", False), (3, "line", False), (4, "cause", True), (5, "fault", True),
+        (1, "command", False), (2, "command", False), (3, "cause", True), (4, "fault", True),
     ]  # fmt: skip
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
     for fmt in ("html", "postmortem"):
@@ -201,7 +202,7 @@ def test_the_command_prints_the_timeline_of_the_report_for_a_finding_or_an_incid
     printed = run("timeline", bundle, incident["id"], "--story", "--format", "json")
     assert json.loads(printed.stdout)["timeline"] == incident["timeline"]
     text = run("timeline", bundle, incident["timeline"][-1]["findings"][0], "--story", "--width", "80").stdout
-    assert re.search(r"^ 2  10:19:40  n2  \(command\) +ops ran: dbtool", text, re.MULTILINE)
+    assert re.search(r"^ 1  10:19:40  n2  \(command\) +ops ran: dbtool", text, re.MULTILINE)
     assert max(map(len, text.splitlines())) <= 80
     assert not re.search(f"{HIDDEN}|\x1b", text)
 

@@ -1,7 +1,7 @@
 """The declared type of the report is that of real reports."""
 
 from types import UnionType
-from typing import Any, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Any, NotRequired, get_args, get_origin, get_type_hints, is_typeddict
 
 import pytest
 
@@ -11,15 +11,20 @@ from tests.support.paths import ROOT
 
 
 def mismatches(value, kind, place):
-    """The places at which a value is not of its type; a typed dictionary has exactly its keys."""
+    """The places at which a value is not of its type; a typed dictionary has its required keys, and no others."""
     if kind is Any:
         return []
     if isinstance(kind, UnionType):
         return min((mismatches(value, each, place) for each in get_args(kind)), key=len)
     if is_typeddict(kind) and isinstance(value, dict):
         hints = get_type_hints(kind)
+        optional = {
+            key for key, hint in get_type_hints(kind, include_extras=True).items() if get_origin(hint) is NotRequired
+        }
         inner = (mismatches(value[key], hints[key], f"{place}.{key}") for key in hints.keys() & value.keys())
-        return [f"{place}.{key}" for key in hints.keys() ^ value.keys()] + [one for some in inner for one in some]
+        return [f"{place}.{key}" for key in (hints.keys() ^ value.keys()) - optional] + [
+            one for some in inner for one in some
+        ]
     if is_typeddict(kind) or not isinstance(value, get_origin(kind) or kind):
         return [f"{place}: {value!r}"]
     items = (value.values() if isinstance(value, dict) else value) if get_args(kind) else ()

@@ -66,12 +66,14 @@ def test_the_summary_has_the_cause_of_the_post_mortem(tmp_path):
         assert "Cause: On n2 at 10:33:22, widgetd: listener 3: Address already in use for 0.0.0.0:8443." in text
 
 
-def test_a_watch_has_one_line_for_the_cause(run):
+def test_a_watch_has_one_line_for_the_failure_and_calls_it_no_cause(run):
     lost = "corosync[60]:   [TOTEM ] A processor failed, forming new configuration."
     fenced = "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting n2 by n1 for pacemaker-controld.117@n1: OK"
     busy = "Filesystem(shop)[70]: ERROR: umount: /srv/shop: target is busy"
     stop = [each.replace("start op", "stop op") for each in start(2000, "error", busy)]
     log = "".join([*stop, line(2008, lost, "n1"), line(2010, fenced, "n1")])
-    (cause,) = re.findall(r"(?m)^ +Cause: .*", run("watch", "-", input=log).stdout)
-    assert "could not be stopped" in cause
-    assert "target is busy" in cause
+    shown = run("watch", "-", input=log).stdout
+    (failure,) = re.findall(r"(?m)^ +Failure: .*", shown)
+    assert "could not be stopped" in failure
+    assert "target is busy" in failure
+    assert not re.search(r"Cause: (?!Not established)", shown), shown

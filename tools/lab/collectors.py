@@ -15,7 +15,7 @@ from tools.lab.node import Node
 
 Collector = Literal["tar", "crm_report", "crmsh", "pcs", "sos"]
 
-LARGEST_SAMPLE_BYTES = 200_000
+LARGEST_SAMPLE_BYTES = 400_000
 TAR_FOLDERS = ("var/log", "etc/corosync", "var/lib/pacemaker/cib", "var/lib/pacemaker/pengine")
 TAR_LEAVES_OUT = ("journal", "authkey", "?tmp", "wtmp.db", "lastlog", "faillog", "private", "eipp.log.xz")
 REPORT_COMMANDS = {

@@ -311,8 +311,8 @@ def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterato
         data = tomllib.loads(file.read_text("utf-8"))
     except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
-    if user and data.keys() & {"code", "problem"} and "message" not in data:
-        return  # a rule table or a known problem, which `pcmklog.rules.engine.tables` reads
+    if user and data.keys() & {"code", "problem", "cause"} and "message" not in data:
+        return  # a rule table, a known problem or a cause, which `pcmklog.rules.engine.tables` reads
     entries, emitter = data.get("message", []), data.get("emitter", [])
     tables = isinstance(entries, list) and all(isinstance(entry, dict) for entry in entries)
     if not tables or set(data) - {"message", "emitter"}:

@@ -9,7 +9,6 @@ from typing import Any
 
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
-from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.strict_toml import read_section
 
 USER_CAUSES: dict[str, Mapping[str, Any]] = {}
@@ -44,9 +43,11 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
         known = {*GIVEN, *re.compile(entry["pattern"]).groupindex}
         if unknown := {name for key in ("text", "because") for name in PLACEHOLDER.findall(entry[key])} - known:
             raise table.error(f"<{min(unknown)}> is no group of its pattern")
-        references = REFERENCE.findall(f"{entry['step']}\n{entry['test']}")
-        if unknown := {parse_reference(reference).name for reference in references} - load_commands().keys():
-            raise table.error(f"@{min(unknown)} is not in the table of commands")
+        try:
+            for reference in REFERENCE.findall(f"{entry['step']}\n{entry['test']}"):
+                parse_reference(reference)
+        except PcmklogError as error:
+            raise PcmklogError(f"{where}: {error}") from error
         if entry["sample"] and not re.search(entry["pattern"], entry["sample"]):
             raise table.error("its `pattern` does not match its `sample`")
     return {key: value for key, value in entry.items() if value}

@@ -232,7 +232,7 @@ Nov 22 10:00:05 node1 app[912]: ERROR request 7 failed
     assert recent.add(ordinary) == Urgency.ROUTINE
     assert recent.add(b"Nov 22 10:00:06 node1 app[912]: request 8 served\n") == Urgency.NOTHING
     assert recent.add(fence(0).encode()) == Urgency.MATTERS
-    assert b"request 7" not in recent.text
+    assert b"request 7" in recent.text  # what came just before may be the cause
     assert b"was terminated (reboot) by node1" in recent.text
 
 

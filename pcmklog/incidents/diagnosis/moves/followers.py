@@ -10,6 +10,7 @@ from pcmklog.incidents.claims.concluded import RestartedBehind
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.configuration import ANYWHERE, has_configuration, locate_configuration
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyFailed
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.resources.side_effects import is_implied
@@ -28,7 +29,7 @@ def find_restarted_followers(case: Case, question: WhyFailed) -> Link | None:
         return None
     name = strip_instance(finding.resources[0])
     failed = {strip_instance(resource) for one in case.findings if one.operation for resource in one.resources}
-    hit = {row.resource for row in case.incident.outages} - failed
+    hit = {row.resource for row in case.incident.outages if not is_lasting(row)} - failed
     cib = case.load_cib(at) if hit else None
     if cib is None or name not in cib.resources:
         return None

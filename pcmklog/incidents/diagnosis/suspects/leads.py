@@ -224,7 +224,7 @@ def _suspect_entry(
 
 
 def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
-    """Return a lead that no entry knows, if it has a tie; beside a reason or a suspect, the time alone is none."""
+    """Return a lead that no entry knows, if it has a tie.  The time alone is none, but shows it if nothing else is."""
     subject, relations = lead.subject, {relation.kind: relation.name for relation in lead.relations}
     if _is_symptom(lead) or lead.score < LEAST_SCORE:
         return None
@@ -251,10 +251,17 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         worked = case.failure.breakdown.worked if case.failure and case.failure.breakdown else inf
         ties = Ties(needed=not (reason and (lead.at or inf) < worked))  # beside a reason, only since it worked
     else:
-        is_bystander = isinstance(subject, kinds.NewLine) and lead.node != case.finding.node
-        is_wanted = not (reason or case.has_suspect or is_bystander)
-        ties = Ties(followed=is_wanted and lead.times == 1 and case.has_followed(lead))
+        is_apart = (
+            lead.node != case.finding.node if isinstance(subject, kinds.NewLine) else _is_of_other_layer(case, lead)
+        )
+        is_near = not (reason or case.has_suspect or is_apart) and lead.times == 1 and case.has_followed(lead)
+        return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if is_near else None
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
+
+
+def _is_of_other_layer(case: OpenCase, lead: Lead) -> bool:
+    """Return whether a lead is a change of the CIB, and what failed is a process or a node."""
+    return isinstance(lead.subject, Change) and not case.finding.resources
 
 
 def _is_symptom(lead: Lead) -> bool:

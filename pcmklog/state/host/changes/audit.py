@@ -50,7 +50,7 @@ class _Event:
 
     hit: Hit
     kind: str
-    fields: Fields
+    values: Fields
     parts: dict[str, list[Fields]] = field(default_factory=dict)
 
     def get_text(self, kind: str, name: str) -> str:
@@ -73,8 +73,8 @@ def read_audit(store: Store) -> Iterator[HostChange]:
         if change.node not in names:
             known = read_account_ids(store, change.node, "user") | {"root": 0}
             names[change.node] = {str(number): name for name, number in known.items()}
-        login = event.fields["auid"]
-        yield replace(change, user=event.fields.get("AUID", "").strip('"') or names[change.node].get(login, login))
+        login = event.values["auid"]
+        yield replace(change, user=event.values.get("AUID", "").strip('"') or names[change.node].get(login, login))
 
 
 def _is_of_a_login(stamps: set[str], record: str) -> bool:
@@ -95,62 +95,62 @@ def _group_events(hits: Iterable[Hit]) -> list[_Event]:
         if not (header := HEADER.search(hit.text)):
             continue
         kind = _load_table()["types"].get(header[1], header[1] or header[3])
-        fields = dict(reversed(FIELD.findall(hit.text, header.end())))
-        key, session = (hit.proof.source, hit.node, header[2]), (hit.node, fields.get("ses"))
+        values = dict(reversed(FIELD.findall(hit.text, header.end())))
+        key, session = (hit.proof.source, hit.node, header[2]), (hit.node, values.get("ses"))
         if kind in PARTS:
             if key in calls:
-                calls[key].parts.setdefault(kind, []).append(fields)
-        elif fields.get("terminal") == "cron":
+                calls[key].parts.setdefault(kind, []).append(values)
+        elif values.get("terminal") == "cron":
             of_cron.add(session)
         elif kind == "USER_LOGIN":  # the numbers begin again after a boot
             of_cron.discard(session)
-        elif fields.get("auid", "unset") in AUDIT_UNSET or session in of_cron:
+        elif values.get("auid", "unset") in AUDIT_UNSET or session in of_cron:
             calls.pop(key, None)
         else:
-            events.append(_Event(hit, kind, fields))
+            events.append(_Event(hit, kind, values))
             if kind == "SYSCALL":
                 calls[key] = events[-1]
     return events
 
 
 def _parse_event(event: _Event) -> HostChange | None:
-    hit, fields = event.hit, event.fields
-    if fields.get("success") == "no" or fields.get("res") == "failed":
+    hit, values = event.hit, event.values
+    if values.get("success") == "no" or values.get("res") == "failed":
         return None
     change = HostChange(ts=hit.ts, node=hit.node, tool="audit", action="", proof=hit.proof)
     if event.kind == "USER_CMD":
-        return add_command(change, decode_audit_value(fields.get("cmd", "")), decode_audit_value(fields.get("cwd", "")))
+        return add_command(change, decode_audit_value(values.get("cmd", "")), decode_audit_value(values.get("cwd", "")))
     if "EXECVE" in event.parts:
         words = _list_arguments(event)
-        is_sudo = fields.get("comm") == '"sudo"'  # what it runs has an event of its own
+        is_sudo = values.get("comm") == '"sudo"'  # what it runs has an event of its own
         return None if is_sudo else add_command(change, shlex.join(words), event.get_text("CWD", "cwd"))
     if event.kind == "SYSCALL":
         return _describe_write(change, event)
     if event.kind not in _load_table()["types"].values() or not (operation := OPERATION.search(hit.text)):
         return None
-    account = decode_audit_value(fields.get("acct") or fields.get("ID", "")) or fields.get("id", "")
-    program = posixpath.basename(decode_audit_value(fields.get("exe", "")))
+    account = decode_audit_value(values.get("acct") or values.get("ID", "")) or values.get("id", "")
+    program = posixpath.basename(decode_audit_value(values.get("exe", "")))
     return replace(change, action=program, targets=(account,) if account else (), detail=f"{operation[1]} {account}")
 
 
 def _list_arguments(event: _Event) -> list[str]:
     """Return the words of a command, of which a long one has several parts; a script without its interpreter."""
     pieces: dict[int, list[str]] = {}
-    for fields in event.parts["EXECVE"]:
-        for name, value in reversed([*fields.items()]):
+    for values in event.parts["EXECVE"]:
+        for name, value in reversed([*values.items()]):
             if argument := ARGUMENT.fullmatch(name):
                 pieces.setdefault(int(argument[1]), []).append(value)
     words = [decode_audit_value("".join(pieces[number]).replace('""', "")) for number in sorted(pieces)]
-    program = decode_audit_value(event.fields.get("comm", ""))
+    program = decode_audit_value(event.values.get("comm", ""))
     places = (place for place, word in enumerate(words[:3]) if posixpath.basename(word)[:NAME_CHARS] == program)
     return words[next(places, 0) :]
 
 
 def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
     """Return the change if a system call wrote to a file.  Its `command` is the title of the process, 128 bytes."""
-    fields = event.fields
-    call = _list_calls(fields.get("arch", "")).get(fields.get("syscall", ""))
-    if call is None or _opens_for_reading(call, fields):
+    values = event.values
+    call = _list_calls(values.get("arch", "")).get(values.get("syscall", ""))
+    if call is None or _opens_for_reading(call, values):
         return None
     named = (
         decode_audit_value(path.get("name", "(null)"))
@@ -162,7 +162,7 @@ def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
     title = event.get_text("PROCTITLE", "proctitle").rstrip("\0")
     change = replace(
         change,
-        action=decode_audit_value(fields.get("comm", "")),
+        action=decode_audit_value(values.get("comm", "")),
         targets=tuple(paths),
         command=shlex.join(title.split("\0")) if title else None,
         detail=" ".join((call, *paths)),
@@ -170,9 +170,9 @@ def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
     return change if paths else None
 
 
-def _opens_for_reading(call: str, fields: Fields) -> bool:
+def _opens_for_reading(call: str, values: Fields) -> bool:
     try:
-        return not int(fields[_load_table()["flags"][call]], 16) & WRITING_FLAGS
+        return not int(values[_load_table()["flags"][call]], 16) & WRITING_FLAGS
     except (KeyError, ValueError):
         return False
 
