@@ -12,7 +12,7 @@ TRUTH = Truth(
     " nginx's settings, and the node rebooted, rejoined and left standby.",
     false_texts=["was fenced", "crashed", "could not be started"],
 )
-SETTINGS = [
+SETTINGS: list[dict[str, object]] = [
     {"copy": {"dest": "/etc/nginx/conf.d/upload.conf", "content": "client_max_body_size 50m;\n", "mode": "0644"}},
     {"command": "nginx -t"},
 ]

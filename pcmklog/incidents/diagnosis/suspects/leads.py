@@ -38,6 +38,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.tables import list_runs
 
 MAX_SUSPECTS = 3
@@ -269,8 +270,9 @@ def _is_symptom(lead: Lead) -> bool:
     is_own = any(relation.kind in ("failed", "needed") for relation in lead.relations)
     match subject := lead.subject:
         case kinds.NewLine():
-            is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line)
-            return is_own or is_step or not (subject.is_trouble or lead.times == 1)
+            unit = subject.line.message.partition(":")[0] if subject.line.program == "systemd" else ""
+            is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line) or identify_unit(unit)
+            return is_own or bool(is_step) or not (subject.is_trouble or lead.times == 1)
         case kinds.UnitsChanged():
             return subject.action != "left stopped" and (is_own or subject.action == "stopping")
         case _:
