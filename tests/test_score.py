@@ -97,8 +97,8 @@ def test_a_round_is_a_row_that_counts_the_cases_to_which_a_column_applies(tmp_pa
     write_case(tmp_path / "x01_not_blind")
     assert main(["rounds", str(tmp_path)]) == 0
     assert capsys.readouterr().out.splitlines()[2:] == [
-        "| r2 | 1 of 2 | 1 of 1 | 0 of 1 | 1 of 2 | 1 of 3 | 0 of 2 | 0 of 1 |",
-        "| r10 | 0 of 1 | 0 of 0 | 0 of 0 | 0 of 1 | 0 of 1 | 1 of 1 | 1 of 1 |",
+        "| r2 | 1 of 2 | - | - | 1 of 1 | 0 of 1 | 1 of 2 | 1 of 3 | 0 of 2 | 0 of 1 |",
+        "| r10 | 0 of 1 | - | - | - | - | 0 of 1 | 0 of 1 | 1 of 1 | 1 of 1 |",
     ]
 
 

@@ -124,7 +124,7 @@ def find_leaks(output):
 def test_no_output_has_one_of_the_secrets(run, planted, words):
     done = run(words[0], planted, *words[1:])
     shown = with_embedded_lines(done.stdout)
-    assert HIDDEN in shown, done.stderr
+    assert HIDDEN in " ".join(shown.split()), done.stderr
     assert not find_leaks(shown)
 
 

@@ -252,17 +252,15 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         worked = case.failure.breakdown.worked if case.failure and case.failure.breakdown else inf
         ties = Ties(needed=not (reason and (lead.at or inf) < worked))  # beside a reason, only since it worked
     else:
-        is_apart = (
-            lead.node != case.finding.node if isinstance(subject, kinds.NewLine) else _is_of_other_layer(case, lead)
-        )
-        is_near = not (reason or case.has_suspect or is_apart) and lead.times == 1 and case.has_followed(lead)
+        is_wanted = not (reason or case.has_suspect or _needs_tie(case, lead))
+        is_near = is_wanted and lead.times == 1 and case.has_followed(lead)
         return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if is_near else None
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
 
 
-def _is_of_other_layer(case: OpenCase, lead: Lead) -> bool:
-    """Return whether a lead is a change of the CIB, and what failed is a process or a node."""
-    return isinstance(lead.subject, Change) and not case.finding.resources
+def _needs_tie(case: OpenCase, lead: Lead) -> bool:
+    """Return whether a lead is a mere line, or a change of the CIB where a process or a node failed."""
+    return isinstance(lead.subject, kinds.NewLine) or (isinstance(lead.subject, Change) and not case.finding.resources)
 
 
 def _is_symptom(lead: Lead) -> bool:
