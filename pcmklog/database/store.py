@@ -282,11 +282,8 @@ class Store:
     def _events(self) -> SqlEventReader:
         if self._reader is None:
             # A weak reference: without a cycle the database and its files go as soon as nobody uses the store.
-            self._reader = open_events(partial(Store._fetch, weakref.proxy(self)))
+            self._reader = open_events(partial(Store._run, weakref.proxy(self)))
         return self._reader
-
-    def _fetch(self, sql: str, values: Sequence[object]) -> list[tuple[Any, ...]]:
-        return self._run(sql, values).fetchall()
 
     def events(self, *kinds: str, node: str | None = None) -> Iterator[Event]:
         """Yield the events of these kinds in order of time: all if none is named, a whole subject for `child.*`."""
@@ -294,7 +291,7 @@ class Store:
 
     def events_where(self, condition: str, *values: object) -> Iterator[Event]:
         """Yield the events for which an SQL condition over the table `event` holds, in order of time."""
-        return select_events(self._fetch, condition, *values)
+        return select_events(self._run, condition, *values)
 
     def event(self, event_id: int) -> Event:
         """Return the event with this id; raise KeyError if there is none."""

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from functools import cache
+from functools import cache, lru_cache
 from ipaddress import ip_address
 from operator import itemgetter
 from typing import Literal, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily, may_match
+from pcmklog.lazy_regex import WordIndex, compile_lazily
 
 PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -56,9 +56,10 @@ class Reason(NamedTuple):
     is_shared: bool = False  # a limit that clients on other hosts can use up
 
 
+@lru_cache(4096)
 def classify_reason(message: str) -> Reason | None:
     """Return the class of the reason that a message gives; None if it has none, or if that is in doubt."""
-    possible = (reason for reason in _load_reasons() if may_match(reason.pattern.pattern, message))
+    possible = (_load_reasons()[place] for place in _index_reasons().list_possible(message))
     fitting = (reason for reason in possible if reason.pattern.search(message))
     return next((reason for reason in fitting if not (reason.unless and reason.unless.search(message))), None)
 
@@ -130,6 +131,11 @@ def _is_address(text: str) -> bool:
     except ValueError:
         return False
     return True
+
+
+@cache
+def _index_reasons() -> WordIndex:
+    return WordIndex(reason.pattern.pattern for reason in _load_reasons())
 
 
 @cache

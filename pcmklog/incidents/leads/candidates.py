@@ -5,10 +5,12 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
+from itertools import starmap
 from typing import NamedTuple
 
 from pcmklog.incidents.failures.line_ties import is_of_cluster, unwrap
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS, reports_trouble
+from pcmklog.incidents.leads.daemon_lines import list_daemon_lines
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Limit
 from pcmklog.incidents.leads.rarity import WHEN_ALL_WAS_WELL, Histories, Rarity, list_troubled_days
@@ -20,39 +22,13 @@ from pcmklog.parsers import daemons
 from pcmklog.state.host.logs.lines import LogLine, read_line_at, read_lines
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.shapes import ShapeHistory, summarize_shapes
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Store
 
 MAX_NODES = 4  # of a larger cluster, whose lines are all read around a moment
 MAX_LINES = 1000  # of a file around a moment; of the lines before them, only the first of each shape is read
 RUN_PROGRAMS = ("executor", "fencer", "mcp")  # the roles of the daemons whose details tell why another program failed
 MAX_CONTINUED = 4  # lines of a record
 SMALL_LOG_BYTES = 1 << 20  # a log of no more is not counted against the limit
-# The shapes of the lines of Corosync and Pacemaker are their words; of Pacemaker's, the details do not count.
-EVENTS = Query(
-    requires="event",
-    sql=r"""
-with keyed as (
-  select id, node, ts, daemon, pid, level, source, line, text, template,
-    hash(regexp_replace(text, '\d+', '', 'g')) as words
-  from event
-  where ts <= $2 and level not in ('debug', 'trace') and role <> '' and (level <> 'info' or role = 'messaging')
-    and daemon in (select name from daemon where family in ('pacemaker', 'corosync'))
-), history as (
-  select node, daemon, template, level, words, count(*) as lines, count(*) filter (ts < $1) as earlier,
-    count(distinct floor(ts / 86400))
-      filter (not list_contains($3::integer[], floor(ts / 86400)::integer)) as quiet_days,
-    min(ts) as first_ts, max(ts) as last_ts, min(id) as first_id
-  from keyed group by all
-)
-select k.*, h.lines, h.earlier, h.quiet_days, h.first_ts, h.last_ts, k.id = h.first_id as is_first
-from keyed k join history h
-  on k.node is not distinct from h.node
-  and (k.daemon, k.template, k.level, k.words) = (h.daemon, h.template, h.level, h.words)
-where k.id = h.first_id or k.ts between $1 and $4
-qualify row_number() over (partition by k.node, k.daemon, k.template, k.level, k.words, k.ts >= $1 order by k.id) <= 20
-order by k.id
-""",
-)
 shape_of = lru_cache(1 << 14)(identify_shape)
 
 
@@ -85,7 +61,8 @@ class Candidates:
         """Return the candidates; a line that an agent printed is unwrapped."""
         near = [*self._list_near()]
         known = {(found.line.node, found.line.program, shape_of(found.line.message)) for found in near}
-        return [*near, *self._list_older(known), *self._list_events()]
+        of_daemons = starmap(Candidate, list_daemon_lines(self._store, self._focus))
+        return [*near, *self._list_older(known), *of_daemons]
 
     def rate_line(self, proof: Line, ts: float, node: str | None) -> Rarity:
         """Return the rarity of the line at a place."""
@@ -154,23 +131,6 @@ class Candidates:
         is_related = bool(self._relations.find(history.program))
         nearness = self._focus.rate_nearness(history.first_ts, history.node)
         return rarity.value * (nearness + is_related + (history.level in ERROR_LEVELS) / 2) + history.first_ts * 1e-12
-
-    def _list_events(self) -> Iterator[Candidate]:
-        focus = self._focus
-        rows = self._store.rows(EVENTS, focus.since, focus.until, list_troubled_days(focus), focus.last_symptom)
-        histories = Histories(self._store, focus, (_make_history(row) for row in rows if row.is_first))
-        for row in rows:
-            rarity = histories.rate(row.node, row.daemon, (row.template, row.level, row.words))
-            message = row.text.partition(" | ")[0]
-            line = LogLine(row.ts, row.node, "", Line(row.source, row.line), row.daemon, row.pid, row.level, message)
-            if rarity.value and row.ts <= focus.last_symptom and (row.ts < focus.since or unwrap(line) is line):
-                yield Candidate(unwrap(line), rarity)
-
-
-def _make_history(row: Row) -> ShapeHistory:
-    place, counts = Line(row.source, row.line), (row.lines, row.earlier, row.quiet_days, row.lines)
-    shape = row.template, row.level, row.words
-    return ShapeHistory(row.node, row.daemon, shape, row.level, *counts, row.first_ts, row.last_ts, place, place)
 
 
 def _join_records(

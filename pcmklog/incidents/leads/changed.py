@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
@@ -12,7 +11,7 @@ from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.candidates import Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
-from pcmklog.incidents.leads.lead import FileWritten, Lead, UnitsChanged, load_lead_table, rank_leads
+from pcmklog.incidents.leads.lead import FileWritten, Lead, UnitsChanged, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import Rarity
 from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.model import Line
@@ -93,7 +92,7 @@ class _Rater:
 @lru_cache(4096)
 def _rate_command(command: str) -> float | None:
     """Return the points for what a command does; None if it only reads."""
-    if parse_script(command) is None or re.search(load_lead_table()["runs_module"], command):
+    if parse_script(command) is None or load_lead_pattern("runs_module").search(command):
         return None
     has_effects = list_effects(Activity(0.0, None, "command", "", command, Line(0, 0)))
     return (

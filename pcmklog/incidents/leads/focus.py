@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from math import log2
+from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
@@ -54,7 +55,7 @@ class Focus:
     troubled: tuple[Span, ...] = ()
     earlier: tuple[Moment, ...] = ()
 
-    @property
+    @cached_property
     def onset(self) -> float:
         """The time of the first symptom."""
         return self.moments[0].at
@@ -64,7 +65,7 @@ class Focus:
         """The time ranges around the moments, in order."""
         return merge_spans((moment.began - BEFORE_S, moment.at + AFTER_S) for moment in self.moments)
 
-    @property
+    @cached_property
     def since(self) -> float:
         """The end of the quiet time."""
         return self.windows[0][0]
@@ -76,8 +77,12 @@ class Focus:
 
     def was_well(self, ts: float) -> bool:
         """Return whether a time lies before the first failure, and in no other incident."""
-        is_troubled = any(began - NEAR_S <= ts <= ended + NEAR_S for began, ended in self.troubled)
-        return ts < self.moments[0].began and not is_troubled
+        place = bisect_right(self._unquiet, (ts, inf))
+        return ts < self.moments[0].began and not (place and ts <= self._unquiet[place - 1][1])
+
+    @cached_property
+    def _unquiet(self) -> list[Span]:
+        return merge_spans((began - NEAR_S, ended + NEAR_S) for began, ended in self.troubled)
 
     def rate_nearness(self, ts: float, node: str | None = None) -> float:
         """Return 1 for what happened in a failure, less for what came before it, and little for what came after."""

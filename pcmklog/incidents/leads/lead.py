@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import cache
@@ -178,3 +179,10 @@ def _order(lead: Lead) -> tuple[float, float, str]:
 def load_lead_table() -> dict[str, Any]:
     """Return `leads.toml`."""
     return packaged.table(__package__, "leads.toml")
+
+
+@cache
+def load_lead_pattern(key: str) -> re.Pattern[str]:
+    """Return the regular expressions of a key of `leads.toml` as one."""
+    patterns = load_lead_table()[key]
+    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns))

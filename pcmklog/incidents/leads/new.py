@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import lru_cache
 from math import inf
 
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster, load_vocabulary
@@ -12,7 +12,7 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
-from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_table, rank_leads
+from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import ON_PEERS
 from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -30,13 +30,15 @@ SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
 MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
 MIN_REGULAR, MISSED_INTERVALS, STOPPED_WITHIN_S = 10, 5, 3600.0
+CACHED_LINES = 1 << 14  # incidents that follow each other share most of their candidates
 LAST_LINES, LAST_WITHIN_S = 3, 900.0
 
 
 def list_new(store: Store, focus: Focus, relations: Relations, candidates: Candidates) -> list[Lead]:
     """Return the list, the best first."""
-    rated = (_rate(store, focus, relations, found) for found in candidates.list_all() if _may_be_new(found))
-    leads = _join_bursts(_keep_best_of_shapes(lead for lead in rated if lead.score >= LEAST))
+    possible = (found for found in candidates.list_all() if found.rarity.value and _may_be_new(found.line))
+    rated = (_rate(store, focus, relations, found) for found in possible)
+    leads = _join_bursts(_keep_best_of_shapes(filter(None, rated)))
     return rank_leads(
         [*leads, *_list_stopped(store, focus, relations, candidates), *_list_last_lines(store, focus)], LEAST
     )
@@ -48,38 +50,36 @@ def list_errors(leads: Sequence[Lead]) -> list[str]:
     return [new.line.message for new in lines if new.is_trouble][:MAX_ERRORS]
 
 
-def _may_be_new(candidate: Candidate) -> bool:
-    """Return whether a line is no routine, and not of those that the list "changed" tells."""
-    line = candidate.line
-    if not candidate.rarity.value or not line.message or is_noise(line.message) or HISTORY.search(line.file):
+@lru_cache(CACHED_LINES)
+def _may_be_new(line: LogLine) -> bool:
+    """Return whether a line says something, and is not of those that the findings or the list "changed" tell."""
+    if not line.message or is_noise(line.message) or HISTORY.search(line.file):
         return False
-    table = load_lead_table()
-    if re.fullmatch(table["logs_changes"], line.program) or re.search(table["runs_module"], line.message):
+    if load_lead_pattern("logs_changes").fullmatch(line.program):
+        return False
+    if load_lead_pattern("runs_module").search(line.message):
         return False
     if is_of_cluster(line):
-        return not re.search("|".join(table["bookkeeping"]), line.message)
+        return not load_lead_pattern("bookkeeping").search(line.message)
     return not is_kind(line.program, "bystanders") or reports_trouble(line) or line.program.startswith("systemd")
 
 
-def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate) -> Lead:
+def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate) -> Lead | None:
+    """Return the lead of a line; None if it scores too little."""
     line, rarity, continued = candidate
-    whole = line._replace(message=" ".join(part.message for part in (line, *continued)))
+    whole = line._replace(message=" ".join(part.message for part in (line, *continued))) if continued else line
     is_trouble = reports_trouble(whole) or (line.level == "warning" and is_of_cluster(line))
     found = _find_relations(relations, whole)
     occasion = find_occasion(store, line.node, line.ts)
-    is_failing = any(
-        moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments
-    )
     nearness = focus.rate_nearness(line.ts, line.node)
     points = BASE + NEAR * nearness + NEW_AT_STARTUP * (occasion == "later startup")
     points += COINCIDENCE * rarity.certainty * nearness**4 * (not is_of_cluster(line))  # the cluster only reacts
     points += rate_relations(found) * (NAMED_BY_CLUSTER if is_of_cluster(line) else 1)
     if is_trouble:
-        points += TROUBLE + REASON * (classify_reason(whole.message) is not None or line.level in ERROR_LEVELS)
-        points += ONLY_A_SUMMARY * bool(load_vocabulary("summary").search(line.message))
+        points += _rate_trouble(line.message, whole.message, line.level)
     else:
         points *= WITHOUT_TROUBLE * (OF_SYSTEMD if line.program.startswith("systemd") and not found else 1)
-    if occasion not in (None, "later startup") and not (is_failing and is_trouble):
+    if occasion not in (None, "later startup") and not (is_trouble and _is_in_failure(focus, line)):
         points *= AT_START_OR_STOP
     is_widespread = rarity.peers and focus.was_well((rarity.first or line.ts) + BOOT_S)
     if not found and (is_widespread or is_kind(line.program, "bystanders")) and not line.program.startswith("systemd"):
@@ -87,9 +87,21 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
     if rarity.value >= ON_PEERS and any(line.message in symptom for symptom in relations.symptoms):
         points = max(points, SYMPTOM)
+    if points < LEAST:
+        return None
     lead = Lead(NewLine(line, is_trouble), points, line.ts, line.node, line.proof, relations=found, sort=line.program)
     lead = lead._replace(times=rarity.times, first=rarity.first, other_nodes=rarity.peers, is_routine=rarity.is_routine)
     return lead._replace(lines=tuple(part.proof for part in continued))
+
+
+@lru_cache(CACHED_LINES)
+def _rate_trouble(first_line: str, record: str, level: str) -> float:
+    has_reason = level in ERROR_LEVELS or classify_reason(record) is not None
+    return TROUBLE + REASON * has_reason + ONLY_A_SUMMARY * bool(load_vocabulary("summary").search(first_line))
+
+
+def _is_in_failure(focus: Focus, line: LogLine) -> bool:
+    return any(moment.node == line.node and moment.began - 1 <= line.ts <= moment.at + 1 for moment in focus.moments)
 
 
 def _find_relations(relations: Relations, line: LogLine) -> tuple[Relation, ...]:

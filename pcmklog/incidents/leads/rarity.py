@@ -50,6 +50,7 @@ class Histories:
         self._by_shape: dict[tuple[str, Hashable], list[ShapeHistory]] = defaultdict(list)
         self._log_begins: dict[tuple[str | None, str], float] = {}
         begins = {row.id: row.first_ts for row in store.table("source") if row.first_ts is not None}
+        self._rated: dict[tuple[str, Hashable], tuple[float, dict[str | None, ShapeHistory]]] = {}
         self.all = [*histories]
         for history in self.all:
             self._by_shape[history.program, history.shape].append(history)
@@ -60,26 +61,29 @@ class Histories:
 
     def rate(self, node: str | None, program: str, shape: Hashable) -> Rarity:
         """Return the rarity of a shape on a node.  Somebody chose the lines of an excerpt, so none is usual there."""
-        alike = [found for found in self._by_shape.get((program, shape), ()) if found.first_ts <= self._focus.until]
-        own = next((history for history in alike if history.node == node), None)
-        peers = tuple(sorted({history.node for history in alike if history.node} - {node}))
-        value = 1.0 if is_excerpt(self._store) else self._rate_alike(alike) * (ON_PEERS if peers else 1)
-        rarity = Rarity(value, peers=peers, certainty=self._certainty)
-        return rarity._replace(times=max(own.lines, 1), first=own.first_ts, interval=own.interval) if own else rarity
+        if (key := (program, shape)) not in self._rated:
+            alike = [found for found in self._by_shape.get(key, ()) if found.first_ts <= self._focus.until]
+            self._rated[key] = self._rate_alike(alike), {history.node: history for history in alike}
+        value, by_node = self._rated[key]
+        peers = tuple(sorted(other for other in by_node if other and other != node))
+        value = 1.0 if is_excerpt(self._store) else value * (ON_PEERS if peers else 1)
+        if own := by_node.get(node):
+            return Rarity(value, max(own.lines, 1), own.first_ts, own.interval, peers, self._certainty)
+        return Rarity(value, peers=peers, certainty=self._certainty)
 
     def _rate_alike(self, alike: Sequence[ShapeHistory]) -> float:
-        earlier = [history for history in alike if history.earlier and self._focus.was_well(history.first_ts)]
-        days = max((history.quiet_days for history in alike), default=0)
         if any(history.quiet_days >= MIN_DAYS and not self._begins_late(history) for history in alike):
             return 0.0
         if any(map(self._is_steady, alike)):
             return STEADY
-        before = (history for history in alike if self._focus.was_well(history.first_ts))
+        before = [history for history in alike if self._focus.was_well(history.first_ts)]
         is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_S for history in alike)
         occasions = {find_occasion(self._store, history.node, history.first_ts) for history in before}
         if is_repeated and occasions - {None, "later startup"}:
             return WHEN_ALL_WAS_WELL
-        return SEEN_ON_OTHER_DAYS if days > 1 else SEEN_BEFORE if earlier else 1.0
+        if any(history.quiet_days > 1 for history in alike):
+            return SEEN_ON_OTHER_DAYS
+        return SEEN_BEFORE if any(history.earlier for history in before) else 1.0
 
     def _is_steady(self, history: ShapeHistory) -> bool:
         """Return whether a shape has come again and again since its log began."""

@@ -64,6 +64,8 @@ class Relations:
         found = {self._names[word] for word in list_words(text) & self._names.keys()}
         if self._folders and "/" in text:
             found |= {self._folders[path] for path in self._folders.keys() & PATH.findall(text[:MAX_TEXT].lower())}
+        if len(found) < 2:
+            return tuple(found)
         best = {relation.kind: relation for relation in sorted(found, key=lambda one: (len(one.name), one.name))}
         return tuple(best[kind] for kind in POINTS if kind in best)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
@@ -66,10 +66,12 @@ class Result(NamedTuple):
     told_by: str = ""  # an earlier check that reports all of its traps
 
 
-def run_checks(setup: Setup) -> list[Result]:
+def run_checks(setup: Setup, only: Collection[str] | None = None) -> list[Result]:
     """Return the results in the order of the table; those that need the logs only if the setup has findings."""
     results, findings = [], setup.findings
     for name, entry in packaged.table("pcmklog.rules.checks", "checks.toml").items():
+        if only is not None and name not in only:
+            continue
         if ("codes" in entry or entry.get("reads_logs")) and not setup.reads_logs:
             continue
         try:

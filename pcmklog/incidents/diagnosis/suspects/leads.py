@@ -184,10 +184,8 @@ def _list_later_findings(case: Case) -> Iterator[Suspect]:
 def _list_traps(case: OpenCase, entries: Mapping[str, Mapping[str, Any]]) -> Iterator[Suspect]:
     """Yield the traps of that time; one that names resources or nodes is needed only if it names what failed."""
     wanted = {entry["check"]: name for name, entry in entries.items() if "check" in entry}
-    results = run_checks(Setup(case.case.store, at=case.at)) if wanted else ()
-    for name, trap in (
-        (wanted[result.name], trap) for result in results if result.name in wanted for trap in result.traps[:1]
-    ):
+    results = run_checks(Setup(case.case.store, at=case.at), only=wanted) if wanted else ()
+    for name, trap in ((wanted[result.name], trap) for result in results for trap in result.traps[:1]):
         is_needed = not {*trap.ids}.isdisjoint((*case.finding.resources, case.finding.node))
         support = cite("inferred", next(iter(trap.proofs), None))
         yield _suspect_entry(case, name, Ties(fits=True, needed=is_needed), dict(trap.values), support)

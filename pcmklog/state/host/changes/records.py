@@ -76,7 +76,7 @@ def _cut_records(text: bytes, words: Sequence[bytes], is_wanted: Callable[[str],
     """Return the records with one of the words by the index of their first line, with their line breaks."""
     starts, ends = find_line_bounds(text)
     records = {}
-    for index in np.unique(ends.searchsorted([at for word in words for at in find_offsets(text, word)])).tolist():
+    for index in sorted({*ends.searchsorted([at for word in words for at in find_offsets(text, word)]).tolist()}):
         record = text[starts.item(index) : ends.item(index)].decode(errors="replace").rstrip("\r")
         if " - " in record[:MAX_HEADER]:
             record = _respell_header(record)
