@@ -16,6 +16,7 @@ from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import ReuseLevel
 from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
+from pcmklog.incidents.failures.reasons import list_reason_names
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.findings.saved import load_saved_findings
@@ -36,6 +37,7 @@ from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings
+from pcmklog.rules.engine.user_causes import USER_CAUSES, check_cause_names
 from pcmklog.rules.known.lines import is_worth_answering
 from pcmklog.state import derive as state
 from pcmklog.state import sequences
@@ -190,7 +192,13 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
 
 def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
     """Load the built-in rules and those in the user's folders."""
-    return rules([*map(Path, folders)])
+    found = rules([*map(Path, folders)])
+    if USER_CAUSES:
+        from pcmklog.rules.checks.run import list_static_checks  # noqa: PLC0415 - it loads all checks
+
+        codes = [rule.code for rule in found]
+        check_cause_names({"harms": codes, "reasons": list_reason_names(), "check": list_static_checks()})
+    return found
 
 
 def _find_incidents(done: Examined, saved_findings: list[Finding] | None, options: Options, step: Step) -> Examined:

@@ -2,6 +2,7 @@
 
 `statements` are those that stores run, and `unpacked_bytes` the stored text that is unpacked again after reading.
 `modules` are only those of pcmklog: the number of a library's changes with its release and with Python's.
+`rows` are those that `Store.rows` returns: the work in Python grows with them.
 """
 
 from __future__ import annotations
@@ -14,16 +15,23 @@ from unittest import mock
 from pcmklog.__main__ import command
 from pcmklog.cli.app import FAULTS, FINE
 from pcmklog.database import rawtext, tuning
+from pcmklog.store import Store
 
 
 def main() -> None:
     """Run the command of the arguments with counters, and print them."""
-    counts = {"statements": 0, "modules": 0, "unpacked_bytes": 0}
+    counts = {"statements": 0, "modules": 0, "unpacked_bytes": 0, "rows": 0}
+    select = Store.rows
     execute, decompress = tuning.MemoryLimit.execute, rawtext.decompress_original
 
     def count_statement(*arguments: Any) -> Any:
         counts["statements"] += 1
         return execute(*arguments)
+
+    def count_rows(*arguments: Any) -> Any:
+        found = select(*arguments)
+        counts["rows"] += len(found)
+        return found
 
     def count_bytes(frame: bytes) -> bytes:
         text = decompress(frame)
@@ -31,6 +39,7 @@ def main() -> None:
         return text
 
     with (
+        mock.patch.object(Store, "rows", count_rows),
         mock.patch.object(tuning.MemoryLimit, "execute", count_statement),
         mock.patch.object(rawtext, "decompress_original", count_bytes),  # before other modules import it
     ):

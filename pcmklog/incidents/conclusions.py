@@ -5,13 +5,9 @@ from __future__ import annotations
 from typing import assert_never
 
 from pcmklog import packaged
-from pcmklog.incidents.claims import AnyClaim, concluded
+from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.concluded import Conclusion
-from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
-from pcmklog.incidents.lessons import find_reason_lesson
-from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.incidents.diagnosis.catalogue import fill_entry
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.words import NOBODY, clock, duration, list_first, listing
@@ -100,7 +96,6 @@ VOTE_SETTINGS = {
     "quorum_votes": "gives {node} more votes than others (quorum_votes)",
 }
 MOMENT_S = 1.0
-LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 
 
 def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR0912, PLR0915 - one case for each kind
@@ -471,26 +466,3 @@ def _describe_wait(claim: concluded.RecoveryWaited) -> str:
     earlier = f", a device that had failed at {since} already" if since else ""
     error = f": {claim.quote}" if claim.quote else ""
     return f"no service was recovered{length}, because the fencing of {claim.target} failed{device}{earlier}{error}"
-
-
-def name_cause(claim: AnyClaim) -> str:
-    """Return a cause as a short clause to follow "because"; empty if the catalogue has none for its kind."""
-    if isinstance(claim, concluded.Concluded):
-        return fill_entry(claim.kind, "because", dict(claim.values))
-    if isinstance(claim, ProgramLogged):
-        return _name_reason(claim)
-    if isinstance(claim, concluded.NodeUnavailable):
-        return f"the cluster was not running on {claim.node}"
-    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
-    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
-    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
-    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
-
-
-def _name_reason(claim: ProgramLogged) -> str:
-    """Return the class of an error in words, with the path that it is about."""
-    reason = found.name if (found := classify_reason(claim.quote)) else None
-    text, path = find_reason_lesson(reason, "cause"), extract_arguments(claim.quote).get("path")
-    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
-    clause = of_path or f"{text[:1].lower()}{text[1:-1]}"
-    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

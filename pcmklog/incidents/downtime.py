@@ -12,8 +12,9 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service
-from pcmklog.store import Row
+from pcmklog.store import Row, Store
 
 OUTAGES = "select * from outage where form not in ('fencing', 'connection') order by began, resource, role"
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
@@ -66,6 +67,21 @@ def assign_outages(
             near = _select(by_group[row.parent], row.began - AFTER_S, coalesce(row.stopped, row.latest) + AFTER_S)
             own.update((other, None) for other in near if other.cause == "stopped" and _overlap(row, other))
     return [tuple(sorted(own, key=lambda row: (row.began, row.resource, row.role))) for own in found]
+
+
+def select_shut_down(store: Store, outages: Sequence[Row]) -> list[Row]:
+    """Return the outages that began with the shutdown of a node, unless a node without logs may have ended them."""
+    if not (stopped := [row for row in outages if row.cause == "stopped" and not (row.is_partial or row.is_removed)]):
+        return []
+    lacks_logs = not all(node.has_logs for node in store.table("node"))
+    unknown = {name for name, place in find_places(store).items() if place.may_run} if lacks_logs else ()
+    sequences = (row for row in store.table("sequence") if row.kind == "shutdown" and row.began and row.ended)
+    shutdowns = group_rows(sequences, "node")
+    return [
+        row
+        for row in stopped
+        if row.resource not in unknown and any(down.began <= row.began <= down.ended for down in shutdowns[row.source])
+    ]
 
 
 def _index_faults(groups: Sequence[Sequence[Finding]]) -> TimeIndex:

@@ -14,9 +14,9 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.downtime import OUTAGES, assign_outages, is_lasting
+from pcmklog.incidents.downtime import OUTAGES, assign_outages, is_lasting, select_shut_down
 from pcmklog.incidents.impact import get_impact
-from pcmklog.model import SEVERITIES, Finding, Line
+from pcmklog.model import GRAVE, SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
 from pcmklog.state.disruptions import Disruptions, find_disruptions
@@ -69,7 +69,8 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """Group findings into incidents, with the outages and the absent nodes that the store knows."""
     disruptions = find_disruptions(store)
     periods = causes.find_periods(findings, disruptions)
-    found = group_findings(findings, store.rows(Query(OUTAGES, requires="outage")), disruptions)
+    outages = store.rows(Query(OUTAGES, requires="outage"))
+    found = group_findings(findings, outages, disruptions, select_shut_down(store, outages))
     return order_incidents([_add_absences(store, incident, periods) for incident in found], findings)
 
 
@@ -91,9 +92,12 @@ def _add_absences(store: Store, incident: Incident, periods: Periods) -> Inciden
 
 
 def group_findings(
-    findings: Sequence[Finding], outages: Sequence[Row] = (), disruptions: Disruptions | None = None
+    findings: Sequence[Finding],
+    outages: Sequence[Row] = (),
+    disruptions: Disruptions | None = None,
+    shut_down: Sequence[Row] = (),
 ) -> list[Incident]:
-    """Group linked findings into incidents, in the order of `order_incidents`."""
+    """Group linked findings into incidents, in the order of `order_incidents`; see `select_shut_down`."""
     disruptions = disruptions or Disruptions()
     periods = causes.find_periods(findings, disruptions)
     merged = _merged(_trees(findings, periods), periods, disruptions)
@@ -102,12 +106,16 @@ def group_findings(
     down = assign_outages(outages, groups, [(_begin(group), _end(group)) for group in groups])
     if joined := _join_halted(groups, down):
         groups, down = joined, assign_outages(outages, joined, [(_begin(group), _end(group)) for group in joined])
+    down = [*_add_halted(groups, down, shut_down)]
     incidents = (_incident(*each, periods, disruptions) for each in zip(groups, down, strict=True))
     return order_incidents(incidents, findings)
 
 
 def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]] | None:
-    """Put a lack of quorum or of a node into a neighbour whose outage it only prolongs; None if there is none."""
+    """Put a lack of quorum or of a node into a neighbour whose outage it prolongs, or that has the same lack.
+
+    Returns None if there is none.
+    """
     joined = [[*group] for group in groups]
     for place, group in enumerate(groups):
         began, ended = _begin(group), _end(group)
@@ -115,19 +123,44 @@ def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]])
             continue
         for other in (other for other in (place + 1, place - 1) if 0 <= other < len(groups) and joined[place]):
             is_near = (_begin(groups[other]) or inf) - FAR <= ended and began <= (_end(groups[other]) or 0.0) + FAR
-            if is_near and any(row.began <= began and (row.ended or inf) >= ended for row in down[other]):
+            is_prolonged = any(row.began <= began and (row.ended or inf) >= ended for row in down[other])
+            if is_near and joined[other] and (is_prolonged or _only_shows_halt(group, groups[other])):
                 joined[place], joined[other] = [], sorted((*joined[place], *joined[other]), key=causes.make_sort_key)
     return [*filter(None, joined)] if [] in joined else None
 
 
 def _only_halts(finding: Finding) -> bool:
-    graph = causes.load_graph()
+    return finding.severity == "info" or finding.code in causes.load_graph().halting or _is_shown_absence(finding)
+
+
+def _is_shown_absence(finding: Finding) -> bool:
     is_only_shown = all(isinstance(proof, Line) for proof in finding.evidence)
-    return (
-        finding.severity == "info"
-        or finding.code in graph.halting
-        or (finding.code in graph.with_fencing and is_only_shown)
-    )
+    return is_only_shown and finding.code in causes.load_graph().with_fencing
+
+
+def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool:
+    """Return whether findings only say that status output lacked a node, while the `other` had no quorum."""
+    at = _begin(group) or 0.0
+    is_halted = any(since <= at <= until + NEAR for since, until in _list_halts(other))
+    return is_halted and all(map(_is_shown_absence, group))
+
+
+def _list_halts(group: Iterable[Finding]) -> list[tuple[float, float]]:
+    halts = (finding for finding in group if finding.code in causes.load_graph().halting and finding.severity in GRAVE)
+    return [(halt.at, halt.until) for halt in halts if halt.at is not None and halt.until is not None]
+
+
+def _add_halted(
+    groups: Sequence[Sequence[Finding]], down: Sequence[tuple[Row, ...]], shut_down: Sequence[Row]
+) -> Iterator[tuple[Row, ...]]:
+    """Yield the outages of each group, with those of an earlier shutdown that its lack of quorum kept from ending."""
+    taken = {row for rows in down for row in rows}
+    for group, own in zip(groups, down, strict=True):
+        halts = [] if own else _list_halts(group)[:1]
+        kept = (row for since, until in halts for row in shut_down if row.began <= since <= until <= (row.ended or inf))
+        halted = tuple(row for row in kept if row not in taken)
+        taken.update(halted)
+        yield own or halted
 
 
 def order_incidents(incidents: Iterable[Incident], findings: Iterable[Finding]) -> list[Incident]:

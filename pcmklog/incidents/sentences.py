@@ -237,7 +237,8 @@ def introduce_causes(
     """
     entries = [*entries]
     goes_deeper = any(concluded.goes_deeper(claim) and claim.role == "cause" for claim, _ in entries)
-    opening, previous, has_clue = "" if goes_deeper else find_reason_lesson(reason, "cause"), None, False
+    clause = "" if goes_deeper else find_reason_lesson(reason, "cause")
+    opening, previous, has_clue = clause and f"{clause[0].upper()}{clause[1:]}.", None, False
     candidates = [claim for claim, _ in entries if claim.role == "candidate"]
     for claim, line in entries:
         if isinstance(claim, observed.Found):
@@ -383,8 +384,9 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
 # ---------------------------------------------------------------------- outages
 
 
-def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState]) -> str:
+def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
+    end = f" because {because}." if because else "."
     rows = [claim.outage for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
     ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
@@ -394,11 +396,11 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     who, is_plural = list_first(names, MAX_NODES), len(names) > 1
     if still:
         is_promotion = all(row.role == "promoted" for row in still)
-        return f"{who} {'are' if is_plural else 'is'} {'without a promoted instance' if is_promotion else 'down'}."
+        return f"{who} {'are' if is_plural else 'is'} {'without a promoted instance' if is_promotion else 'down'}{end}"
     if any(None in (row.seconds, row.earliest) or not row.is_end_seen or row.role == "promoted" for row in rows):
         return ""
     if len(rows) > len(names):
-        return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}."
+        return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
     longest = max(rows, key=lambda row: row.seconds)
     if longest.seconds < MOMENT_S:
         return ""
@@ -406,7 +408,8 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         length = _format_bounds(longest)
     else:
         length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
-    return f"{who} {'were down, the longest for' if is_plural else 'was down for'} {length}."
+    down = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
+    return f"{who} {down}{end}"
 
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:

@@ -27,9 +27,10 @@ class Found(Claim):
 
 
 class RuleStates(Claim):
-    """What the table of a rule says about one of its findings."""
+    """What the table of a rule says about one of its findings; `because` is a cause as a headline has it."""
 
     text: str
+    because: str = ""
 
 
 # ---------------------------------------------------------------------- what programs logged, and people did

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
@@ -20,8 +21,11 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim
     events = store.known(numbers) if entries else {}
     values = {"node": finding.node or "the node", **finding.extra}
     for entry in entries:
-        text = PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), entry.text)
+        text, because = (
+            PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), part) for part in (entry.text, entry.because)
+        )
+        state = partial(RuleStates, role=role, text=text, because=because)
         if not entry.kinds and finding.evidence:
-            yield RuleStates(role=role, text=text, **cite("inferred", finding.evidence[0], finding.at, finding.node))
+            yield state(**cite("inferred", finding.evidence[0], finding.at, finding.node))
         elif event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
-            yield RuleStates(role=role, text=text, **cite("inferred", event.id, event.ts, event.node))
+            yield state(**cite("inferred", event.id, event.ts, event.node))

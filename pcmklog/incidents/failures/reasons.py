@@ -64,6 +64,11 @@ def classify_reason(message: str) -> Reason | None:
     return next((reason for reason in fitting if not (reason.unless and reason.unless.search(message))), None)
 
 
+def list_reason_names() -> set[str]:
+    """Return the names of all classes."""
+    return {reason.name for reason in _load_reasons()}
+
+
 def list_named_things(message: str) -> tuple[Thing, ...]:
     """Return all that a message names, in its order; a value comes once, and a path in quotation marks whole.
 

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, NodeUnavailable, NotRuledOut
+from pcmklog.incidents.claims.concluded import Conclusion, NotRuledOut
 from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, HostRecorded, ServiceDown, ServiceEndState
-from pcmklog.incidents.conclusions import name_cause
 from pcmklog.incidents.grades import grade_claims
+from pcmklog.incidents.headline import describe_harm_and_cause
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,
@@ -44,8 +44,8 @@ def write_incident(report: IncidentReport, number: int, local_time: str | None, 
 def _write_parts(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
     headline = report.headline
     event = _add_local_time(introduce_claim(headline).text, headline.at, local_time)
-    harm, because = describe_harm(report.outages, report.state), _name_first_cause(report)
-    title = f"{harm[:-1]}{',' * (',' in harm)} because {because}." if harm and because else f"{harm} {event}".lstrip()
+    explained = describe_harm_and_cause(report)
+    title = explained or f"{describe_harm(report.outages, report.state)} {event}".lstrip()
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
     has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
@@ -53,7 +53,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     evidence: list[Entry] = [proof | {"at": None, "finding": None}] if proof["lines"] else []
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, grade_claims(report.cause), strict=True)]
-    failure = [_make_entry(report, headline, Sentence(event))] if harm and because else []
+    failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
@@ -89,11 +89,6 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
-
-
-def _name_first_cause(report: IncidentReport) -> str:
-    causes = (claim for claim in report.select_graded("cause") if claim.role == "cause")
-    return next(filter(None, map(name_cause, sorted(causes, key=lambda claim: isinstance(claim, NodeUnavailable)))), "")
 
 
 def _describe_lack(report: IncidentReport) -> str:

@@ -72,7 +72,7 @@ def run_checks(setup: Setup, only: Collection[str] | None = None) -> list[Result
     for name, entry in packaged.table("pcmklog.rules.checks", "checks.toml").items():
         if only is not None and name not in only:
             continue
-        if ("codes" in entry or entry.get("reads_logs")) and not setup.reads_logs:
+        if _reads_logs(entry) and not setup.reads_logs:
             continue
         try:
             traps = _ask_rules(setup.store, entry, findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
@@ -84,6 +84,16 @@ def run_checks(setup: Setup, only: Collection[str] | None = None) -> list[Result
             remarks = [one for one in traps or () if one.is_remark]
             results.append(Result(name, entry, status, failed, "", remarks, _find_earlier_report(failed, results)))
     return results
+
+
+def list_static_checks() -> list[str]:
+    """Return the names of the checks that need only the configuration."""
+    table = packaged.table("pcmklog.rules.checks", "checks.toml")
+    return [name for name, entry in table.items() if not _reads_logs(entry)]
+
+
+def _reads_logs(entry: Mapping[str, Any]) -> bool:
+    return "codes" in entry or bool(entry.get("reads_logs"))
 
 
 def _find_earlier_report(traps: Sequence[Trap], earlier: Sequence[Result]) -> str:

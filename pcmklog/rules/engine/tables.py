@@ -94,6 +94,7 @@ class StatementEntry(NamedTuple):
     role: str
     kinds: tuple[str, ...]
     text: str
+    because: str = ""
 
 
 class Lesson(NamedTuple):
@@ -269,7 +270,8 @@ def _read_impact(table: Section) -> Impact:
 def _read_statement(entry: Section) -> StatementEntry:
     entry.require("role", "text")
     role = entry.choice("role", ("cause", "worse"))
-    return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), entry.get("text", ""))
+    texts = entry.get("text", ""), entry.get("because", "")
+    return StatementEntry(entry.get("variant", ""), role, entry.strings("kinds"), *texts)
 
 
 def _read_lesson(entry: Section) -> Lesson:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +26,17 @@ def use_user_causes(files: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
         if not isinstance(data["cause"], dict):
             raise PcmklogError(f"The causes in {path}: write each as a table [cause.NAME].")
         for name, table in data["cause"].items():
-            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}")
+            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}") | {"file": path}
+
+
+def check_cause_names(known: Mapping[str, Collection[str]]) -> None:
+    """Raise PcmklogError if a user's cause has a name that is not `known` under its key: it would never be found."""
+    for name, entry in USER_CAUSES.items():
+        for key in known.keys() & entry.keys():
+            if unknown := {*([entry[key]] if key in TEXTS else entry[key])}.difference(known[key]):
+                nearest = ", ".join(get_close_matches(min(unknown), sorted(known[key]), cutoff=0))
+                where = f"The cause {name.removeprefix(PREFIX)} in {entry['file']}"
+                raise PcmklogError(f"{where}: `{key}` cannot have {min(unknown)!r}; the nearest are {nearest}.")
 
 
 def parse_cause(data: object, where: str) -> dict[str, Any]:

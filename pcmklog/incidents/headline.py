@@ -1,0 +1,68 @@
+"""Word the headline of an incident: its harm and, where it is known, its cause."""
+
+from __future__ import annotations
+
+from pcmklog.incidents.claims import AnyClaim, concluded
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
+from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.impact import describe_effect, get_impact
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.lessons import find_reason_lesson
+from pcmklog.incidents.sentences import describe_harm
+from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.words import NOBODY, listing
+
+LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
+GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
+"""The claims that say less than any other on the same cause, the least telling last."""
+
+
+def describe_harm_and_cause(report: IncidentReport) -> str:
+    """Return `web is down because ...`; empty unless both are known.  A lack of quorum is a harm by itself."""
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
+        causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
+    causes.sort(key=lambda claim: GENERAL.index(type(claim)) if isinstance(claim, GENERAL) else -1)
+    if not (because := next(filter(None, map(name_cause, causes)), "")):
+        return ""
+    finding, is_trigger = report.headline.finding, report.diagnosis and report.diagnosis.is_trigger
+    if finding.code in load_graph().halting and not (report.outages or is_trigger or finding.names_end):
+        return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
+    return describe_harm(report.outages, report.state, because)
+
+
+def name_cause(claim: AnyClaim) -> str:
+    """Return a cause as a short clause to follow "because"; empty if there is none for its kind."""
+    match claim:
+        case ProgramLogged():
+            return _name_reason(claim)
+        case RuleStates():
+            return claim.because
+        case NoPlace():
+            return claim.reason.text
+        case Found():
+            return get_impact(claim.finding.code).text and describe_effect([claim.finding])
+        case _:
+            return _name_conclusion(claim)
+
+
+def _name_conclusion(claim: AnyClaim) -> str:
+    if isinstance(claim, concluded.Concluded):
+        return fill_entry(claim.kind, "because", dict(claim.values))
+    if isinstance(claim, concluded.NodeUnavailable):
+        return f"the cluster was not running on {claim.node}"
+    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
+    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
+    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+
+
+def _name_reason(claim: ProgramLogged) -> str:
+    """Return the class of an error in words, with the path that it is about."""
+    reason = found.name if (found := classify_reason(claim.quote)) else None
+    path = extract_arguments(claim.quote).get("path")
+    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
+    clause = of_path or find_reason_lesson(reason, "cause")
+    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

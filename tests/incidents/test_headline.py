@@ -1,0 +1,34 @@
+"""The headline is the harm and its cause, whoever states that; one outage has one."""
+
+import pytest
+
+from pcmklog.incidents.grouping import group_findings
+from pcmklog.model import Line
+from pcmklog.rules.engine import causes
+from tests.support.findings import NOON, finding
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("case", "harm", "cause"),
+    [
+        ("r10_09", "www was down", "nginx was stopped outside the cluster"),
+        ("r10_01", "bill was down", "Corosync on bill-db2 was paused"),
+        ("r1_04", "intra is down", "pollux is in standby"),
+        ("r1_07", "shop is down", "a login is refused (user clustercheck)"),
+        ("r10_04", "mq-c", "/etc/nftables.conf was changed"),
+        ("r10_10", "ftp is down", "ftp-north waits for ftp-south"),
+    ],
+)
+def test_a_known_cause_stands_behind_the_harm(case, harm, cause):
+    (incident,) = sample_report(*SAMPLES.glob(f"lab/{case}_*/*.tar*"))["postmortem"]["incidents"]
+    assert incident["title"]["text"].startswith(harm)
+    assert f" because {cause}" in incident["title"]["text"]
+
+
+@pytest.mark.parametrize(("at", "proof", "incidents"), [(72.0, Line(1, 1), 1), (300.0, Line(1, 1), 2), (72.0, 7, 2)])
+def test_a_node_that_status_output_lacks_belongs_to_the_lack_of_quorum_of_that_time(at, proof, incidents):
+    found = [finding("QRM502", until=NOON + 70), finding("MEM407", at, "node2", evidence=(proof,))]
+    assert len(group_findings(causes.number_findings(found))) == incidents
