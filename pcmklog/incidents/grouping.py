@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.downtime import OUTAGES, assign_outages, is_lasting, select_shut_down
+from pcmklog.incidents.downtime import OUTAGES, Span, assign_outages, is_lasting, select_shut_down
 from pcmklog.incidents.impact import get_impact
 from pcmklog.model import GRAVE, SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
@@ -103,12 +103,20 @@ def group_findings(
     merged = _merged(_trees(findings, periods), periods, disruptions)
     groups = [group for group in _with_undated_states(merged) if not _is_remark(group)]
     groups.sort(key=lambda group: causes.make_sort_key(group[0]))
-    down = assign_outages(outages, groups, [(_begin(group), _end(group)) for group in groups])
+    down = assign_outages(outages, groups, [*map(_find_harmful_span, groups)])
     if joined := _join_halted(groups, down):
-        groups, down = joined, assign_outages(outages, joined, [(_begin(group), _end(group)) for group in joined])
+        groups, down = joined, assign_outages(outages, joined, [*map(_find_harmful_span, joined)])
     down = [*_add_halted(groups, down, shut_down)]
     incidents = (_incident(*each, periods, disruptions) for each in zip(groups, down, strict=True))
     return order_incidents(incidents, findings)
+
+
+def _find_harmful_span(group: Sequence[Finding]) -> Span:
+    return (None, None) if _is_aside(group) else (_begin(group), _end(group))
+
+
+def _is_aside(group: Iterable[Finding]) -> bool:
+    return all(causes.is_aside(finding) for finding in group if finding.severity != "info")
 
 
 def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]] | None:
@@ -372,8 +380,8 @@ def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, d
         recovered = _find_recovery(group, disruptions)
         over = min(periods.find_end(ended), inf if recovered is None else max(recovered, ended))
         outages = tuple(row for row in near if row.latest <= over)
-        is_open = any(map(is_lasting, outages))
-        is_open = is_open or disruptions.has_lasting_harm(began - causes.STAMP_SLACK, min(over, ended + NEAR))
+        is_harmed = disruptions.has_lasting_harm(began - causes.STAMP_SLACK, min(over, ended + NEAR))
+        is_open = any(map(is_lasting, outages)) or (is_harmed and not _is_aside(group))
         began = min([began, *(row.latest for row in outages)])
         ended = max([ended, *(row.ended for row in outages if row.ended is not None)])
     headline = min(

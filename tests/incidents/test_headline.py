@@ -1,7 +1,10 @@
 """The headline is the harm and its cause, whoever states that; one outage has one."""
 
+import subprocess
+
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.incidents.grouping import group_findings
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
@@ -32,3 +35,14 @@ def test_a_known_cause_stands_behind_the_harm(case, harm, cause):
 def test_a_node_that_status_output_lacks_belongs_to_the_lack_of_quorum_of_that_time(at, proof, incidents):
     found = [finding("QRM502", until=NOON + 70), finding("MEM407", at, "node2", evidence=(proof,))]
     assert len(group_findings(causes.number_findings(found))) == incidents
+
+
+@pytest.mark.slow
+def test_the_crash_of_another_program_does_not_take_the_outage_of_a_later_failure(tmp_path):
+    (bundle,) = SAMPLES.glob("lab/r5_09_*/*.tar*")
+    subprocess.run(["tar", "-xf", bundle, "-C", tmp_path], check=True)
+    crash = "cmdb[2433]: segfault at 18 ip 0000347775aec278 sp 0000aad4e66ef1ad error 6 in cmdb[dad5e900+4000]"
+    (tmp_path / "crmdb-logs/sql-b/var/log/kern.log").write_text(f"2026-12-26T10:45:25-07:00 sql-b kernel: {crash}\n")
+    report = analyze([tmp_path], jobs=1, page=False)
+    assert report["postmortem"]["incidents"][0]["title"]["text"].startswith("customers is down because a file system")
+    assert [bool(incident["services"]) for incident in report["incidents"]] == [True, False]

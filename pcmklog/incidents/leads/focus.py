@@ -14,6 +14,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import find_with_causes
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import is_aside
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.store import Row, Store
 
@@ -134,6 +135,8 @@ def _choose_findings(incident: Incident, findings: Iterable[Finding]) -> list[Fi
 
     kinds: dict[object, Finding] = {}
     for finding in sorted(findings, key=rank):
+        if kinds and is_aside(finding):  # the crash of another program is a lead, and no moment of harm
+            continue
         kinds.setdefault((finding.code, finding.node, finding.resources, finding.operation), finding)
     return [*kinds.values()][:MAX_FINDINGS]
 

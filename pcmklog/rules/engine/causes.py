@@ -224,6 +224,11 @@ def find_origin(finding: Finding, by_id: Mapping[str, Finding]) -> Finding:
     return [finding, *list_ancestors(finding, by_id)][-1]
 
 
+def is_aside(finding: Finding) -> bool:
+    """Return whether a finding is only about another program."""
+    return finding.code in load_graph().aside and finding.severity not in GRAVE
+
+
 def is_seldom_root(finding: Finding) -> bool:
     """Return whether a finding tells a state, a hint or the last link of a chain."""
     return finding.is_only_quoted or (finding.code in load_graph().seldom and not is_from_outside(finding))
@@ -253,7 +258,7 @@ def _grave(finding: Finding) -> int:
 def _score(finding: Finding, followers: int) -> float:
     """How likely it began here: by what followed, and how grave it is."""
     score = _grave(finding) + min(followers, 6) * 0.7 + finding.confidence * 0.5
-    aside = finding.severity == "warning" and not followers and finding.code in load_graph().aside
+    aside = finding.severity == "warning" and not followers and is_aside(finding)
     return score - 4.0 if aside or is_seldom_root(finding) else score
 
 
