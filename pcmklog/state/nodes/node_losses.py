@@ -139,8 +139,9 @@ def _collect_signs(store: Store) -> Iterator[_Signs]:
 
     for absence in read_absences(store):
         for row in select_departures(store, absence)[:1]:
-            boot = take_boot(row.node, row.ts - REBOOT_S, coalesce(row.back, absence.rejoined, inf))
-            yield _Signs(row.node, row, fencings.pop(absence.fencing or 0, None), boot)
+            fenced, back = fencings.pop(absence.fencing or 0, None), coalesce(row.back, absence.rejoined, inf)
+            until = max(back, fenced.ended or back) if fenced else back  # it may rejoin before the device acts
+            yield _Signs(row.node, row, fenced, take_boot(row.node, row.ts - REBOOT_S, until))
     for fencing in fencings.values():
         notified = coalesce(fencing.notified, fencing.ended)
         yield _Signs(
