@@ -36,7 +36,7 @@ from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
-from pcmklog.state.fencing.requests import FENCING_KINDS
+from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -122,11 +122,15 @@ def _proofs(episode: FencingEpisode, said: list[AgentError]) -> list[int]:
 
 
 def _count(episode: FencingEpisode) -> str:
+    """Word the number of failed requests; where the logs lack the requests, pauses tell the failures apart."""
     attempts, last = 0, float("-inf")
     for row in episode.failures:
         if row.ts is not None and row.ts - last > ATTEMPT:
             attempts += 1
         last = row.ts if row.ts is not None else last
+    failed = [request for request in episode.requests if request.outcome == "failed"]
+    requests = len({request.operation for request in failed} - {""})
+    attempts = max(attempts, requests or sum(bool(request.select_lines(ATTEMPT_KINDS)) for request in failed))
     return f" ({times(attempts)})" if attempts > 1 else ""
 
 
