@@ -129,7 +129,9 @@ def _merge(rows: Sequence[Row]) -> Row:
     is_coarse = first.is_coarse or last.is_coarse
     seconds = None if last.ended is None else last.ended - first.began
     firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
-    stops = [row.stopped for row in firsts if row.stopped is not None and row.source == first.source]
+    requested = min(filter(None, (row.requested for row in rows)), default=None)
+    before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + REACTION_S)
+    stops = [row.stopped for row in before_start if row.stopped is not None and row.source == first.source]
     if any(map(_is_stop_unfinished, firsts)):
         stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
     whole = first._replace(
@@ -142,7 +144,7 @@ def _merge(rows: Sequence[Row]) -> Row:
         seconds=float(round(seconds)) if is_coarse and seconds is not None else seconds,
         stopped=max(stops, default=None),
         fenced=next((row.fenced for row in rows if row.fenced is not None), None),
-        requested=min(filter(None, (row.requested for row in rows)), default=None),
+        requested=requested,
         is_removed=last.is_removed,
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,

@@ -35,7 +35,7 @@ create table outage (
                           -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node)
   noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it
   stopped double,         -- when its stop had ended or failed
-  requested double,       -- when the cluster first asked to start or promote it again
+  requested double,       -- when the cluster first asked to start or promote it again, or for the starts directly before that
   fenced double,          -- when the node where it ran had been fenced
   is_coarse boolean,      -- the timestamps have whole seconds
   is_end_seen boolean,    -- false: it was found running at `ended`, and its start is not in the logs

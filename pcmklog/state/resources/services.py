@@ -68,6 +68,7 @@ INCONCLUSIVE = ("cancelled", "pending", "not installed")
 WRAPPERS = ("master", "clone", "bundle")
 MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart
 REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
+HANDOVER_S = 1.0  # from the result of a start to the request for one that is ordered after it
 PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
 MAX_SEARCHED = 20
 """For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
@@ -99,7 +100,7 @@ class _Downtime:
     source: str
     cause: str
     stopped: float | None = None
-    requested: float | None = None  # the first request to start or promote it again
+    requested: float | None = None  # the first request to start or promote it again, or to start what precedes it
     ended: _Step | None = None
     target: str | None = None
     is_end_seen: bool = True
@@ -180,6 +181,28 @@ class _History:
             self.runs[place] = self.runs[place]._replace(stopped=result.ts, stopped_event=result.event)
 
 
+class _StartSeries:
+    """The starts on one node that directly follow each other, as those of a group or an ordering do."""
+
+    def __init__(self) -> None:
+        self._began: dict[str, float] = {}  # by the resource that is being started
+        self._last_began = self._last_ended = -inf
+
+    def add_operation(self, row: ResourceOperation) -> None:
+        """Note the request for a start, or its result."""
+        if row.task != "start":
+            return
+        if row.stage == "request":
+            self._began[row.resource] = self._last_began if row.ts - self._last_ended <= HANDOVER_S else row.ts
+        elif (began := self._began.pop(row.resource, None)) is not None and row.ok:
+            self._last_began, self._last_ended = began, row.ts
+
+    def date_request(self, request: ResourceOperation, since: float) -> float:
+        """Return when the series of a request began, unless that was before `since`."""
+        began = self._began.get(request.resource, request.ts)
+        return began if began >= since else request.ts
+
+
 class _Tracker:
     """Follows all services through the results of operations and the losses of nodes, in order of time."""
 
@@ -188,6 +211,7 @@ class _Tracker:
         self._store = store
         self._quorum = group_intervals(store, "quorum")
         self._recovering_until = -inf
+        self._starts: dict[str, _StartSeries] = defaultdict(_StartSeries)
         self._departures = TimeIndex(
             make_row(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
             for row in list_departures(store)
@@ -273,6 +297,7 @@ class _Tracker:
         """Apply one result, or the request for an operation."""
         at = _Step(row.ts, row.id, row.is_coarse)
         service.monitors[row.node].see(row)
+        self._starts[row.node].add_operation(row)
         if row.task in ("start", "migrate_from", "probe"):
             self._end_if_removed(service, row.ts)
             service.configured = row.ts
@@ -284,7 +309,7 @@ class _Tracker:
                 service.stopping[row.node] = at, self._explain_stop(row)
             down = {"start": service.running.down, "promote": service.promoted.down}.get(row.task)
             if down and down.requested is None:
-                down.requested = row.ts
+                down.requested = self._starts[row.node].date_request(row, coalesce(down.stopped, down.onset.latest))
             return
         if row.result in INCONCLUSIVE:
             return
