@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.window import Window
-from pcmklog.model import Finding
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.suppress import explain_harmless, list_usual_errors
 from pcmklog.rules.known.lines import find_harmless_problem
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 MAX_LISTED_TEXTS = 20
 BATCH = 1000  # events that are fetched at once
@@ -43,6 +47,21 @@ where (?::double is null or ts between ? and ?) and id not in (select unnest(?::
 group by daemon, level, words, system
 order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), system, often desc, event
 """
+MIN_RUNS, MIN_PAUSE_S = 3, 30.0  # of a routine job; systemd restarts a unit faster
+BEFORE_FAULT_S, AFTER_FAULT_S = 10.0, 300.0  # what first fails then may belong to the fault
+FAILED_UNITS = Query(
+    requires="unit.start_failed",
+    sql="""
+select concat_ws(' ', fields->>'unit', fields->>'description') as name, list(ts order by ts) as times, list(id) as ids
+from event where kind = 'unit.start_failed' and ts is not null group by name, node
+""",
+)
+NEEDED_UNIT = compile_lazily(
+    r"(?i)cluster|corosync|pacemaker|heartbeat|watchdog|network|firewall|(?:nf|ip6?)tables|iscsi|multipath|storage"
+    r"|\b(?:sbd|pcs|booth|dlm|fenc|pve|drbd|c?lvm|nfs|rpc|ceph|gluster|zfs|md(?:adm|mon)|mount|file ?system|wicked|ifup"
+    r"|chrony|ntp|time ?sync|d-?bus|libvirt|docker|podman)"
+)
+"""Units of the cluster, and of the network, storage, time and runtimes that it relies on."""
 
 
 class OpenLine(NamedTuple):
@@ -61,11 +80,11 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     """Return the errors that no finding explains, the gravest first; with a window, only those in it."""
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
-    aftermath = sorted({*find_aftermath(store, findings)})
-    left, usual, explained = [] if findings else [*LEFT], list_usual_errors(), {*used, *aftermath}
+    excused = sorted({*find_aftermath(store, findings), *_find_routine_failures(store, findings)})
+    left, usual, explained = [] if findings else [*LEFT], list_usual_errors(), {*used, *excused}
     if not store.has(*left) and all(kind in usual or explained.issuperset(ids) for kind, ids in store.rows(ERRORS)):
         return []
-    rows = store.rows(OPEN, used, left, sorted(usual), since, since, until, aftermath)
+    rows = store.rows(OPEN, used, left, sorted(usual), since, since, until, excused)
     first = store.known([row.event for row in rows])
 
     def is_harmless(row: Row) -> bool:
@@ -78,6 +97,31 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
         for row in rows
         if not is_harmless(row)
     ]
+
+
+def is_recurring_harmlessly(times: Sequence[float], faults: Sequence[float]) -> bool:
+    """Return whether something failed in several separate runs, and did not begin to at the time of a fault."""
+    runs = 1 + sum(later - earlier >= MIN_PAUSE_S for earlier, later in pairwise(times))
+    return runs >= MIN_RUNS and not any(-BEFORE_FAULT_S <= times[0] - at <= AFTER_FAULT_S for at in faults)
+
+
+def _find_routine_failures(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
+    """Yield the failed starts of the units that keep failing on some node, and have no tie to the cluster."""
+    faults = [finding.at for finding in findings if finding.at is not None and finding.severity in GRAVE]
+    rows = store.rows(FAILED_UNITS)
+    recurring = {row.name for row in rows if is_recurring_harmlessly(row.times, faults)}
+    if recurring and not is_excerpt(store):
+        routine = {name for name in recurring if not _is_tied_to_cluster(store, name)}
+        yield from (event for row in rows if row.name in routine for event in row.ids)
+
+
+def _is_tied_to_cluster(store: Store, unit: str) -> bool:
+    """Return whether the name or description of a unit has a resource, its program, or what a cluster needs."""
+    from pcmklog.state.resources.outside.units import map_units  # noqa: PLC0415 - only where a unit keeps failing
+
+    managed = (name.removesuffix(".service") for names in map_units(store).values() for name in names)
+    names = {*managed, *map_units(store), *(row.resource for row in store.table("resource_run"))}
+    return bool(NEEDED_UNIT.search(unit)) or any(re.search(rf"(?i)\b{re.escape(name)}\b", unit) for name in names)
 
 
 def _are_harmless(store: Store, ids: Sequence[int]) -> bool:
