@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import cache
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
@@ -36,7 +37,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
-from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, list_lead_suspects
+from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, cite_own_errors, list_lead_suspects
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -64,7 +65,7 @@ def diagnose_incident(
     store: Store, incident: Incident, by_id: Mapping[str, Finding], find_leads: Callable[[], Leads | None] | None = None
 ) -> Diagnosis:
     """Return the diagnosis of an incident; `by_id` has all findings.  Leads are for an open cause."""
-    case = Case(store, incident, by_id)
+    case, find_leads = Case(store, incident, by_id), cache(find_leads) if find_leads else None
     if find_request(case, WhyFound(by_id[incident.headline])):  # whatever else failed at that time did not lead to it
         case = Case(store, replace(incident, root=incident.headline), by_id)
     root = _find_first_fault(case)
@@ -97,6 +98,9 @@ def diagnose_incident(
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
     has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
     has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
+    if unexplained and not has_clue and find_leads and (lists := try_step(case, find_leads, name="find_leads")):
+        has_clue = bool(errors := cite_own_errors(lists.new, unexplained.finding.node))
+        claims += [error for error in errors if unexplained.since <= (error.at or 0.0) <= unexplained.until][:1]
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     return Diagnosis(
         claims=tuple(sorted(_drop_repeats(claims), key=lambda claim: ORDER.index(claim.role))),
@@ -245,7 +249,8 @@ def _drop_repeats(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
     kept: list[AnyClaim] = []
     for claim in sorted(claims, key=lambda claim: ORDER.index(claim.role)):
         triggers = (one.evidence for one in kept if one.role == "trigger" and type(one) is type(claim))
-        if not any(map(claim.says_the_same, kept)) and not (claim.evidence and claim.evidence in triggers):
+        proofs = (one.evidence for one in kept if one.role == "cause" and claim.role == "clue")
+        if not any(map(claim.says_the_same, kept)) and not (claim.evidence and claim.evidence in (*triggers, *proofs)):
             kept.append(claim)
     return kept
 

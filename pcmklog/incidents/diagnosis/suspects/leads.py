@@ -133,6 +133,14 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
     return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
 
 
+def cite_own_errors(leads: Iterable[Lead], node: str | None) -> list[AnyClaim]:
+    """Return the rare errors of what failed on a node as clues; the cluster and systemd only report its failure."""
+    rare = (lead for lead in leads if lead.node == node and not lead.is_routine)
+    own = (lead for lead in rare if any(relation.kind == "failed" for relation in lead.relations))
+    errors = ((lead, new.line) for lead in own if isinstance(new := lead.subject, kinds.NewLine) and new.is_trouble)
+    return [_cite_lead(lead, "clue") for lead, line in errors if line.program != "systemd" and not is_of_cluster(line)]
+
+
 def _rank(case: OpenCase, lead: Lead, suspect: Suspect) -> tuple[int, float]:
     """Sort by the ties, of which the time counts beside another one too, and then by the score."""
     has_both = bool(lead.relations) and case.has_followed(lead)
