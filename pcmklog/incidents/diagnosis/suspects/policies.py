@@ -8,6 +8,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
@@ -34,6 +35,22 @@ def list_holds(case: Case) -> Iterable[Suspect]:
     waited = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_WAIT_S]
     found = {ids: suspect for row in waited[:MAX_OUTAGES] for ids, suspect in _explain_outage(case, row)}
     return [*found.values()][:MAX_HOLDS]
+
+
+def list_unfenced_stops(case: Case) -> Iterator[Suspect]:
+    """Yield that fencing is disabled, where only status output shows the failed stop that blocks a resource."""
+    proofs = {proof for one in case.findings if one.operation == "stop" for proof in one.evidence}
+    if not proofs or not all(isinstance(proof, Line) for proof in proofs):
+        return
+    from pcmklog.state.resources.unfenced_stops import find_unfenced_stops  # noqa: PLC0415 - only for a failed stop
+
+    for stop, setting in [*find_unfenced_stops(case.store, proofs)][:MAX_HOLDS]:
+        values = {"resource": stop.name, "node": stop.node or ""}
+        claim = Concluded(kind="unfenced-stop", values=tuple(values.items()), **cite("inferred", setting))
+        steps = [
+            make_remedy(entry, f"{entry} {stop.name}", values) for entry in ("unfenced-stop", "fence-failed-stops")
+        ]
+        yield Suspect(Ties(fits=True, needed=True), [claim], steps)
 
 
 def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], Suspect]]:

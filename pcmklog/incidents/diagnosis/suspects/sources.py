@@ -58,7 +58,7 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect]], ...] = (
     second_copies.list_starters,
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one."""
-OF_RECOVERY = (start_states.list_start_states, monitors.list_gaps, policies.list_holds)
+OF_RECOVERY = (start_states.list_start_states, monitors.list_gaps, policies.list_holds, policies.list_unfenced_stops)
 OF_REDUNDANCY = (
     dead_links.list_dead_link,
     tokens.list_lowered_token,
