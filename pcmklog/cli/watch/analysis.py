@@ -70,16 +70,16 @@ class LogExcerpt(NamedTuple):
     text: bytes
 
 
-def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, machine: bool) -> list[DetectedIncident]:
-    """Return the incidents in some logs; with `machine`, this machine's configuration is read too.
+def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, root: Path | None) -> list[DetectedIncident]:
+    """Return the incidents in some logs; with a `root`, the configuration of that machine is read too.
 
     Raises PcmklogError for what cannot be analysed.
     """
     if not can_fork() or count_threads() > 1:
-        return _analyze_logs(logs, options, machine=machine)
+        return _analyze_logs(logs, options, root=root)
     context = multiprocessing.get_context("fork")
     ours, theirs = context.Pipe(duplex=False)
-    process = context.Process(target=_analyze_in_child, args=(theirs, logs, options, machine), daemon=True)
+    process = context.Process(target=_analyze_in_child, args=(theirs, logs, options, root), daemon=True)
     process.start()
     theirs.close()
     try:
@@ -97,35 +97,35 @@ def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, machine: b
     return list(found)
 
 
-def _analyze_in_child(pipe: Connection, logs: Sequence[LogExcerpt], options: Options, machine: bool) -> None:  # noqa: FBT001 - as a process takes it
+def _analyze_in_child(pipe: Connection, logs: Sequence[LogExcerpt], options: Options, root: Path | None) -> None:
     """Analyse the logs and send the result, or the error, to the parent."""
     for number in (signal.SIGINT, signal.SIGTERM):  # the process that asked decides
         signal.signal(number, signal.SIG_DFL)
     os.nice(NICE)
     try:
-        found: object = _analyze_logs(logs, options, machine=machine)
+        found: object = _analyze_logs(logs, options, root=root)
     except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
         found = error if isinstance(error, PcmklogError) else PcmklogError(f"{type(error).__name__}: {error}")
     pipe.send(found)
 
 
-def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, machine: bool) -> list[DetectedIncident]:
+def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, root: Path | None) -> list[DetectedIncident]:
     with tempfile.TemporaryFile() as file:
-        _write_archive(file, logs, machine=machine)
+        _write_archive(file, logs, root=root)
         done = pipeline.examine([Path(f"/dev/fd/{file.fileno()}")], **options)
     with shown_in(done.store.zone):
         return _collect_incidents(done, secrets=options.get("secrets", False))
 
 
-def _write_archive(file: Any, logs: Sequence[LogExcerpt], *, machine: bool) -> None:
+def _write_archive(file: Any, logs: Sequence[LogExcerpt], *, root: Path | None) -> None:
     """Write a tar archive laid out like a collector's, so that the files are assigned to this node."""
-    root = f"{read_hostname(Path('/'))}/" if machine else ""
+    folder = f"{read_hostname(root)}/" if root else ""
     with tarfile.open(fileobj=file, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for log in logs:
-            _add_member(archive, root + log.name.lstrip("/"), log.text, time())
-        for entry in read_machine_config(Path("/")) if machine else ():
+            _add_member(archive, folder + log.name.lstrip("/"), log.text, time())
+        for entry in read_machine_config(root) if root else ():
             with suppress(OSError):  # this user may not read everything
-                _add_member(archive, root + entry.name, _read_entry(entry), entry.mtime or 0.0)
+                _add_member(archive, folder + entry.name, _read_entry(entry), entry.mtime or 0.0)
     file.flush()
     file.seek(0)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import resource
 from collections.abc import Sequence
 from math import inf
+from pathlib import Path
 from time import monotonic, sleep, time
 from typing import Protocol
 
@@ -112,7 +113,13 @@ class Watcher:
         for folder in self._config.folders:
             if found := folder.news():
                 known = {source.path for source in self._sources if isinstance(source, FollowedFile)}
-                self._sources += [FollowedFile(path, str(path), history=history) for path in found if path not in known]
+                new = [path for path in found if path not in known]
+                self._sources += [FollowedFile(path, self._name_log(path), history=history) for path in new]
+
+    def _name_log(self, path: Path) -> str:
+        """Return the path that a log has on its machine."""
+        root = self._config.root
+        return f"/{path.relative_to(root)}" if root and path.is_relative_to(root) else str(path)
 
     def _read(self) -> bool:
         """Takes over what was written; whether there is more at once."""
@@ -155,7 +162,7 @@ class Watcher:
             return []
         before = _cpu_seconds()
         try:
-            found = detect_incidents(logs, self._config.options, machine=self._config.machine)
+            found = detect_incidents(logs, self._config.options, root=self._config.root)
         except PcmklogError as error:
             self._warn_once(str(error))
             return []

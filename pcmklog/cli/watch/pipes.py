@@ -27,7 +27,7 @@ HISTORY_RECORDS = 10_000  # records of before now
 RESTART_AFTER_S = 10.0  # seconds after which a journalctl that ended is started again
 QUIET_S = 1.0  # seconds without a record after which those of before now are over
 OWN = b"pcmklog"  # how we are called in the journal
-PLACES = (Path("/var/log/journal"), Path("/run/log/journal"))
+PLACES = ("var/log/journal", "run/log/journal")
 
 
 class PipeReader:
@@ -150,13 +150,13 @@ def _own(fields: Fields) -> bool:
     return fields.get(b"SYSLOG_IDENTIFIER") == OWN or fields.get(b"_PID") == b"%d" % os.getpid()
 
 
-def list_readable_journals() -> list[Path]:
-    """Return this machine's readable journal files; raise PermissionError if there are only unreadable ones."""
+def list_readable_journals(root: Path) -> list[Path]:
+    """Return a machine's readable journal files; raise PermissionError if there are only unreadable ones."""
     found: list[Path] = []
     denied = False
     for place in PLACES:
         with suppress(OSError):
-            found += place.glob("*/*.journal")
+            found += (root / place).glob("*/*.journal")
     readable = [path for path in found if os.access(path, os.R_OK)]
     denied = bool(found) and not readable
     if denied:

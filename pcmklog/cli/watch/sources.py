@@ -14,12 +14,12 @@ from typing import Protocol
 
 from pcmklog.analyze import Options
 from pcmklog.bundle import pipes
-from pcmklog.cli.watch.folders import LogFolder, list_machine_folders
+from pcmklog.cli.watch.folders import ROOT, LogFolder, list_machine_folders
 from pcmklog.cli.watch.logfile import FollowedFile
 from pcmklog.cli.watch.pipes import JournalReader, PipeReader, list_readable_journals
 from pcmklog.model import PcmklogError
 
-LOGS = Path("/var/log")
+LOGS = "var/log"
 ZONES = "zoneinfo/"
 NOTHING = "This machine has no journal and no cluster logs that can be read: name the logs, or - for standard input."
 
@@ -53,37 +53,37 @@ class LogSource(Protocol):
 class WatchConfig:
     """What to watch and how.
 
-    `machine` says that the logs are of this machine, whose configuration is read too; incidents after `since` are
+    `root` is that of the machine whose logs these are, and whose files are read too; incidents after `since` are
     reported although they were before the watch.
     """
 
     sources: list[LogSource]
     folders: list[LogFolder] = field(default_factory=list)
-    machine: bool = False
+    root: Path | None = None
     settle: float = 5.0
     since: float | None = None
     options: Options = field(default_factory=Options)
 
 
-def open_sources(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConfig:
-    """Open the named logs, or this machine's if there are none; raises PcmklogError if one cannot be followed."""
-    return _open_paths(paths, warn) if paths else _open_machine(warn)
+def open_sources(paths: Sequence[Path], warn: Callable[[str], None], root: Path = ROOT) -> WatchConfig:
+    """Open the named logs, or else those of the machine at `root`; raises PcmklogError if one cannot be followed."""
+    return _open_paths(paths, warn, root) if paths else _open_machine(warn, root)
 
 
-def _open_machine(warn: Callable[[str], None]) -> WatchConfig:
+def _open_machine(warn: Callable[[str], None], root: Path) -> WatchConfig:
     sources: list[LogSource] = []
     try:
-        if list_readable_journals() and shutil.which("journalctl"):
-            sources.append(JournalReader())
+        if (journals := list_readable_journals(root)) and shutil.which("journalctl"):
+            sources.append(JournalReader(None if root == ROOT else journals[0].parent))
     except PermissionError:
         warn("The journal cannot be read: it needs root or a member of the group systemd-journal.")
-    folders = list_machine_folders(journal=bool(sources))
+    folders = list_machine_folders(root, journal=bool(sources))
     if not sources and not any(folder.logs() for folder in folders):
         raise PcmklogError(NOTHING)
-    return WatchConfig(sources, folders, machine=True)
+    return WatchConfig(sources, folders, root)
 
 
-def _open_paths(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConfig:
+def _open_paths(paths: Sequence[Path], warn: Callable[[str], None], root: Path) -> WatchConfig:
     sources: list[LogSource] = []
     folders: list[LogFolder] = []
     count = Counter(path.name for path in paths)
@@ -109,7 +109,8 @@ def _open_paths(paths: Sequence[Path], warn: Callable[[str], None]) -> WatchConf
             raise PcmklogError(f"{path} does not exist.") from error
         except OSError as error:
             raise PcmklogError(f"{path} cannot be read: {error.strerror}.") from error
-    return WatchConfig(sources, folders, machine=all(path.absolute().is_relative_to(LOGS) for path in paths))
+    is_local = all(path.absolute().is_relative_to(root / LOGS) for path in paths)
+    return WatchConfig(sources, folders, root if is_local else None)
 
 
 def choose_state_file(paths: Sequence[Path]) -> Path | None:
