@@ -59,6 +59,9 @@ COMMANDS_OF_ROOT = (
 )
 SCHEDULER_INPUTS = ("var/lib/pacemaker/pengine", r"pe-(?:input|warn|error)-\d+(?:\.bz2)?")
 LATEST_INPUTS = 20  # that `watch` reads
+COMPRESSED, EXPANSION = (".gz", ".bz2", ".xz", ".zst"), 15  # by which a log usually grows when it is unpacked
+MIN_FILE_BYTES = 64 << 10  # that a file counts as, so that thousands of small ones do not fit
+ROTATION = re.compile(r"(?<=\w)(?:[.-]\d|@|\.journal)[^/]*$")  # what differs between a log and its rotations
 PATIENCE = 10.0  # seconds; a daemon that hangs does not answer
 # A root has programs; the folders that collectors lay out like one have none.
 OF_A_ROOT = ("etc", "var/log", "usr/bin")
@@ -94,6 +97,31 @@ def read_machine_config(root: Path) -> Iterator[Entry]:
     yield from _entries(real, places, lambda _count: None, lambda _path, _error: None)
     inputs = _entries(real, [SCHEDULER_INPUTS], lambda _count: None, lambda _path, _error: None)
     yield from sorted(inputs, key=lambda entry: entry.mtime or 0.0)[-LATEST_INPUTS:]
+
+
+def select_machine_files(root: Path, max_bytes: int) -> tuple[list[Entry], bool]:
+    """Return those of `read_machine_files` that fit in `max_bytes` when unpacked, and whether they are all.
+
+    The configuration comes first, then the logs and the older scheduler inputs, each from the newest back.  The
+    rotations behind a file that does not fit are left out too, so that no log has a gap.
+    """
+    files = [*read_machine_files(root, lambda _count: None, lambda _path, _error: None)]
+    config = {entry.name for entry in read_machine_config(root)}
+
+    def rank(entry: Entry) -> tuple[bool, bool, float]:
+        return entry.name not in config, entry.name.startswith(SCHEDULER_INPUTS[0]), -(entry.mtime or 0.0)
+
+    selected: set[str] = set()
+    ended: set[str] = set()
+    for entry in sorted(files, key=rank):
+        size = max(MIN_FILE_BYTES, (entry.size or 0) * (EXPANSION if entry.name.endswith(COMPRESSED) else 1))
+        log = ROTATION.sub("", entry.name)
+        if size > max_bytes or log in ended:
+            ended.add(log)
+        else:
+            selected.add(entry.name)
+            max_bytes -= size
+    return [entry for entry in files if entry.name in selected], not ended
 
 
 def _entries(real: Path, places: Iterable[tuple[str, str]], count: Count, unreadable: Unreadable) -> Iterator[Entry]:
