@@ -13,12 +13,12 @@ import re
 import signal
 import tarfile
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
@@ -33,6 +33,7 @@ from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.words import natural, shown_in
 
 Details = dict[str, Any]
+Result = TypeVar("Result")
 NICE = 10  # the daemons of the cluster come first
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
@@ -75,11 +76,16 @@ def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, root: Path
 
     Raises PcmklogError for what cannot be analysed.
     """
+    return run_analysis(lambda: _analyze_logs(logs, options, root=root))
+
+
+def run_analysis(analysis: Callable[[], list[Result]]) -> list[Result]:
+    """Run an analysis, in a forked process where that is possible, and return its results."""
     if not can_fork() or count_threads() > 1:
-        return _analyze_logs(logs, options, root=root)
+        return analysis()
     context = multiprocessing.get_context("fork")
     ours, theirs = context.Pipe(duplex=False)
-    process = context.Process(target=_analyze_in_child, args=(theirs, logs, options, root), daemon=True)
+    process = context.Process(target=_analyze_in_child, args=(theirs, analysis), daemon=True)
     process.start()
     theirs.close()
     try:
@@ -97,33 +103,38 @@ def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, root: Path
     return list(found)
 
 
-def _analyze_in_child(pipe: Connection, logs: Sequence[LogExcerpt], options: Options, root: Path | None) -> None:
-    """Analyse the logs and send the result, or the error, to the parent."""
+def _analyze_in_child(pipe: Connection, analysis: Callable[[], object]) -> None:
+    """Run the analysis and send the result, or the error, to the parent."""
     for number in (signal.SIGINT, signal.SIGTERM):  # the process that asked decides
         signal.signal(number, signal.SIG_DFL)
     os.nice(NICE)
     try:
-        found: object = _analyze_logs(logs, options, root=root)
+        found: object = analysis()
     except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
         found = error if isinstance(error, PcmklogError) else PcmklogError(f"{type(error).__name__}: {error}")
     pipe.send(found)
 
 
 def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, root: Path | None) -> list[DetectedIncident]:
-    with tempfile.TemporaryFile() as file:
-        _write_archive(file, logs, root=root)
-        done = pipeline.examine([Path(f"/dev/fd/{file.fileno()}")], **options)
+    done = examine_files(logs, read_machine_config(root) if root else (), options, root)
     with shown_in(done.store.zone):
         return _collect_incidents(done, secrets=options.get("secrets", False))
 
 
-def _write_archive(file: Any, logs: Sequence[LogExcerpt], *, root: Path | None) -> None:
+def examine_files(logs: Sequence[LogExcerpt], files: Iterable[Entry], options: Options, root: Path | None) -> Examined:
+    """Examine recent lines and files as one bundle; with a `root`, as that machine's."""
+    with tempfile.TemporaryFile() as file:
+        _write_archive(file, logs, files, root)
+        return pipeline.examine([Path(f"/dev/fd/{file.fileno()}")], **options)
+
+
+def _write_archive(file: Any, logs: Sequence[LogExcerpt], files: Iterable[Entry], root: Path | None) -> None:
     """Write a tar archive laid out like a collector's, so that the files are assigned to this node."""
     folder = f"{read_hostname(root)}/" if root else ""
     with tarfile.open(fileobj=file, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for log in logs:
             _add_member(archive, folder + log.name.lstrip("/"), log.text, time())
-        for entry in read_machine_config(root) if root else ():
+        for entry in files:
             with suppress(OSError):  # this user may not read everything
                 _add_member(archive, folder + entry.name, _read_entry(entry), entry.mtime or 0.0)
     file.flush()
@@ -155,9 +166,9 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     for report in pipeline.explain(done, len(done.incidents)).reports or ():
         incident, findings = report.incident, report.findings
         away = _find_absent_nodes(incident)
-        details = _describe_incident(report) | {"away": sorted(away, key=natural)}
+        details = describe_incident(report) | {"away": sorted(away, key=natural), "read": "recent lines"}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
-        marks = tuple(_mark_finding(finding) for finding in findings if finding.severity != "info")
+        marks = tuple(mark_finding(finding) for finding in findings if finding.severity != "info")
         due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
@@ -166,7 +177,8 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     return found
 
 
-def _describe_incident(report: IncidentReport) -> Details:
+def describe_incident(report: IncidentReport) -> Details:
+    """Return what an event says about an incident."""
     row, headline = build_incident_row(report), report.headline.finding
     proofs = dict.fromkeys([*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]])
     lines = [build_evidence_row(line) for line in map(report.read_line, [*proofs][:MAX_EVIDENCE]) if line]
@@ -179,6 +191,7 @@ def _describe_incident(report: IncidentReport) -> Details:
         "sentences": row["sentences"],
         "brief": row["brief"],
         "diagnosis": row["diagnosis"],
+        "grade": report.grade,
         "next": report.next_step.text if report.next_step else "",
         "services": row["services"],
         "codes": list(dict.fromkeys(finding.code for finding in report.findings)),
@@ -192,7 +205,8 @@ def _identify_kind(report: IncidentReport) -> str:
     return " ".join(filter(None, (report.incident.severity, *subject, TIME_OR_COUNT.sub("", finding.quote))))
 
 
-def _mark_finding(finding: Finding) -> FindingSignature:
+def mark_finding(finding: Finding) -> FindingSignature:
+    """Return what identifies a finding across analyses."""
     nodes = tuple(dict.fromkeys(name for name in (finding.node, *finding.nodes) if name))
     return FindingSignature(
         finding.code, nodes, finding.at, SEVERITIES.index(finding.severity or "info"), finding.title

@@ -45,6 +45,7 @@ class IncidentEvent(NamedTuple):
     details: Details
     times: int = 1
     first: str | None = None
+    marks: tuple[FindingSignature, ...] = ()
 
 
 @dataclass
@@ -61,13 +62,13 @@ class TrackedIncident:
     first: str | None = None  # when the first of them began
     silent: bool = False  # one of those that are only counted
 
-    def event(self, what: str, details: Details) -> IncidentEvent:
+    def event(self, what: str, seen: DetectedIncident) -> IncidentEvent:
         """What there is to report of it."""
-        return IncidentEvent(what, self.key, details, self.times, self.first)
+        return IncidentEvent(what, self.key, seen.details, self.times, self.first, seen.marks)
 
     def has(self, mark: FindingSignature) -> bool:
         """Whether the finding belongs to this incident."""
-        return any(_is_near(mark, known) for known in self.marks)
+        return any(is_near(mark, known) for known in self.marks)
 
     def take(self, seen: DetectedIncident) -> None:
         """Takes over what is known now."""
@@ -103,12 +104,12 @@ class IncidentHistory:
                 known = self._create_known(seen)
                 self._known.append(known)
                 if wanted and (known.times >= 2 * known.said or _is_ongoing(seen)):
-                    events.append(known.event(REPEATED if known.said else NEW, seen.details))
+                    events.append(known.event(REPEATED if known.said else NEW, seen))
                     known.said = known.times
                 else:
                     known.silent = wanted
             elif wanted and known.silent and _is_ongoing(seen):
-                events.append(known.event(UPDATE, seen.details))
+                events.append(known.event(UPDATE, seen))
                 known.silent = False
             elif wanted and (event := _detect_update(known, seen)) and not (known.silent and seen.kind in known.kinds):
                 events.append(event)
@@ -116,7 +117,7 @@ class IncidentHistory:
             known.take(seen)
             lasting[known.key] = lasting.get(known.key, False) or seen.lasts
             if known.lasts and not lasting[known.key] and not known.silent:
-                events.append(known.event(RESOLVED, seen.details))
+                events.append(known.event(RESOLVED, seen))
         for known in self._known:
             known.lasts = lasting.get(known.key, known.lasts)
         self._known = self._known[-MAX_INCIDENTS:]
@@ -192,7 +193,8 @@ def _is_ongoing(seen: DetectedIncident) -> bool:
     return seen.lasts and time() >= latest + UPDATE_AFTER_S
 
 
-def _is_near(one: FindingSignature, other: FindingSignature) -> bool:
+def is_near(one: FindingSignature, other: FindingSignature) -> bool:
+    """Return whether two findings are close enough in time and nodes to be of one incident."""
     if one.at is None or other.at is None:
         return one.at is other.at and (one.code, one.nodes) == (other.code, other.nodes)
     apart = abs(one.at - other.at)
@@ -203,13 +205,14 @@ def _is_near(one: FindingSignature, other: FindingSignature) -> bool:
 def _detect_update(known: TrackedIncident, seen: DetectedIncident) -> IncidentEvent | None:
     """Return an update if a known incident has become more severe, or has a new error much later."""
     if SEVERITIES.index(seen.details["severity"]) > known.grave:
-        return known.event(UPDATE, seen.details)
+        return known.event(UPDATE, seen)
     last = max((mark.at for mark in known.marks if mark.at is not None), default=0.0)
     fresh = [mark for mark in seen.marks if mark.grave >= ERROR and (mark.at or 0.0) > last + UPDATE_AFTER_S]
     if not fresh:
         return None
     first = max(fresh, key=lambda mark: mark.grave)
-    return known.event(UPDATE, seen.details | {"title": first.title, "severity": SEVERITIES[first.grave]})
+    details = seen.details | {"title": first.title, "severity": SEVERITIES[first.grave]}
+    return known.event(UPDATE, seen._replace(details=details))
 
 
 def _make_key(seen: DetectedIncident) -> str:

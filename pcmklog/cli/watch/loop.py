@@ -10,7 +10,8 @@ from time import monotonic, sleep, time
 from typing import Protocol
 
 from pcmklog.analyze import load_messages, load_rules
-from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents
+from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents, run_analysis
+from pcmklog.cli.watch.diagnosis import diagnose_events
 from pcmklog.cli.watch.history import IncidentEvent, IncidentHistory
 from pcmklog.cli.watch.logfile import FollowedFile
 from pcmklog.cli.watch.recent import RecentLines, Urgency
@@ -24,7 +25,8 @@ MAX_SETTLE_FACTOR = 6  # times the settling time that a first line waits while m
 ROUTINE_DELAY_S = 3600.0  # seconds that lines wait of which no fault comes
 RECOVERY_DELAY_S = 300.0  # ... while something is down
 CPU_SHARE = 0.02  # of a processor that analyses may take in the long run
-CPU_BURST_S = 20.0  # CPU seconds that they may take at once
+CPU_BURST_S = 60.0  # CPU seconds that they may take at once
+CPU_RESERVE_S = 30.0  # of those, what is kept for detecting incidents: below it no diagnosis begins
 MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
 BACKLOG_FACTOR = 4  # times the room that lines take which could not be looked at yet
 OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
@@ -157,7 +159,7 @@ class Watcher:
         """Analyse the recent lines, and return the incidents that are certain."""
         self._waiting.clear()
         self._again = inf
-        logs = [LogExcerpt(name, recent.text) for name, recent in self._recent.items() if recent.size]
+        logs = self._list_excerpts()
         if not logs:
             return []
         before = _cpu_seconds()
@@ -171,6 +173,26 @@ class Watcher:
         now = time()
         self._again = min((seen.due for seen in found if seen.due > now), default=inf)
         return [seen for seen in found if seen.due <= now]
+
+    def _list_excerpts(self) -> list[LogExcerpt]:
+        return [LogExcerpt(name, recent.text) for name, recent in self._recent.items() if recent.size]
+
+    def _diagnose(self, events: Sequence[IncidentEvent]) -> Sequence[IncidentEvent]:
+        """Return the events with the diagnoses of the machine's files, or as they are if that is not possible."""
+        root = self._config.root
+        if not (events and root and self._config.is_whole_machine and self._credit > CPU_RESERVE_S):
+            return events
+        before = _cpu_seconds()
+        try:
+            return run_analysis(lambda: diagnose_events(events, self._list_excerpts(), self._config.options, root))
+        except PcmklogError as error:
+            self._warn_once(f"Causes are sought in the recent lines only: {error}")
+            return events
+        except BaseException:
+            self._history.forget(events)
+            raise
+        finally:
+            self._credit -= _cpu_seconds() - before
 
     def _drop_old_lines(self) -> None:
         """Drop old lines if there are too many; incidents that look different without them are not reported."""
@@ -186,7 +208,7 @@ class Watcher:
         return max(self._recent.values(), key=lambda recent: recent.size)
 
     def _report(self, events: Sequence[IncidentEvent]) -> None:
-        for number, event in enumerate(events):
+        for number, event in enumerate(self._diagnose(events)):
             try:
                 self._has_listener = self._reporter.report(event) and self._has_listener
             except BaseException:

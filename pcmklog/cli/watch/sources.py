@@ -60,6 +60,7 @@ class WatchConfig:
     sources: list[LogSource]
     folders: list[LogFolder] = field(default_factory=list)
     root: Path | None = None
+    is_whole_machine: bool = False  # no logs were named
     settle: float = 5.0
     since: float | None = None
     options: Options = field(default_factory=Options)
@@ -80,7 +81,7 @@ def _open_machine(warn: Callable[[str], None], root: Path) -> WatchConfig:
     folders = list_machine_folders(root, journal=bool(sources))
     if not sources and not any(folder.logs() for folder in folders):
         raise PcmklogError(NOTHING)
-    return WatchConfig(sources, folders, root)
+    return WatchConfig(sources, folders, root, is_whole_machine=True)
 
 
 def _open_paths(paths: Sequence[Path], warn: Callable[[str], None], root: Path) -> WatchConfig:

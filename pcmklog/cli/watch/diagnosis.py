@@ -1,0 +1,75 @@
+"""Diagnose the incidents that are about to be reported from the files that `analyze --local` reads.
+
+The recent lines show that something has failed.  Its cause may be in any other line, or in a rotated log.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from pcmklog import analyze, pipeline
+from pcmklog.analyze import Examined, Options
+from pcmklog.bundle.machine import select_machine_files
+from pcmklog.cli.watch.analysis import Details, LogExcerpt, describe_incident, examine_files, mark_finding
+from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
+from pcmklog.incidents.explain import explain_incident
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.model import Finding
+from pcmklog.words import shown_in
+
+MAX_MACHINE_BYTES = 64 << 20
+DIAGNOSIS_KEYS = ("sentences", "brief", "services", "diagnosis", "grade", "next")
+HEADLINE_KEYS = ("title", "log")
+
+
+def diagnose_events(
+    events: Sequence[IncidentEvent], logs: Sequence[LogExcerpt], options: Options, root: Path
+) -> list[IncidentEvent]:
+    """Return the events with the diagnoses of the machine's files; the recent `logs` replace files that are too large.
+
+    An event whose incident the files do not show is returned as it is.
+    """
+    files, is_complete = select_machine_files(root, MAX_MACHINE_BYTES)
+    names = {f"/{file.name}" for file in files}
+    done = examine_files([] if is_complete else [log for log in logs if log.name not in names], files, options, root)
+    clean = analyze.make_redactor(done, secrets=options.get("secrets", False), redact=None)
+    diagnosed = []
+    with shown_in(done.store.zone):
+        for event in events:
+            if incident := _match_incident(event, done):
+                details = _select_details(event, _explain(incident, done))
+                details["read"] = "all files" if is_complete else "newest files"
+                diagnosed.append(event._replace(details=event.details | (clean(details) if clean else details)))
+            else:
+                diagnosed.append(event)
+    return diagnosed
+
+
+def _match_incident(event: IncidentEvent, done: Examined) -> Incident | None:
+    """Return the incident that shares the most findings with the event, if any shares one."""
+    by_id = {finding.id: finding for finding in done.findings}
+
+    def count(incident: Incident) -> int:
+        return _count_shared(event, (by_id[name] for name in incident.findings if name in by_id))
+
+    return max(filter(count, done.incidents), key=count, default=None)
+
+
+def _count_shared(event: IncidentEvent, findings: Iterable[Finding]) -> int:
+    marks = map(mark_finding, findings)
+    return sum(any(mark.code == own.code and is_near(mark, own) for own in event.marks) for mark in marks)
+
+
+def _explain(incident: Incident, done: Examined) -> IncidentReport:
+    if done.parts:  # each cluster has a store of its own
+        return next(report for report in pipeline.explain(done).reports or () if report.incident.id == incident.id)
+    return explain_incident(done.store, incident, done.incidents, done.findings)
+
+
+def _select_details(event: IncidentEvent, report: IncidentReport) -> Details:
+    """Return the report's diagnosis, and its headline unless the event is about another moment of the incident."""
+    details, headline = describe_incident(report), mark_finding(report.headline.finding)
+    has_headline = event.what != UPDATE and any(is_near(headline, own) for own in event.marks)
+    return {key: details[key] for key in (*DIAGNOSIS_KEYS, *(HEADLINE_KEYS if has_headline else ()))}
