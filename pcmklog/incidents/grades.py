@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Literal
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
@@ -43,6 +44,8 @@ def is_root_cause(claim: AnyClaim) -> bool:
 def gives_reason(claim: AnyClaim) -> bool:
     """Return whether a claim quotes an error that says what was wrong, and not only that something failed."""
     if claim.role != "cause" or not isinstance(claim, observed.ProgramLogged | concluded.RecoveryWaited):
+        return False
+    if isinstance(claim, observed.ProgramLogged) and is_unanswered(claim.quote):  # a missing socket is no missing file
         return False
     reason = classify_reason(claim.quote)
     return reason.name not in OPEN_REASONS if reason else bool(load_vocabulary("specific").search(claim.quote))

@@ -5,6 +5,9 @@ import subprocess
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.grouping import group_findings
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
@@ -46,3 +49,15 @@ def test_the_crash_of_another_program_does_not_take_the_outage_of_a_later_failur
     report = analyze([tmp_path], jobs=1, page=False)
     assert report["postmortem"]["incidents"][0]["title"]["text"].startswith("customers is down because a file system")
     assert [bool(incident["services"]) for incident in report["incidents"]] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("error", "grade"),
+    [
+        ('connection to server on socket "/run/postgresql/.s.PGSQL.5432" failed', "failure"),
+        ('could not open file "/srv/pg/global/pg_control"', "cause"),
+    ],
+)
+def test_a_socket_that_nobody_listens_on_is_no_cause(error, grade):
+    quote = f"{error}: No such file or directory"
+    assert grade_claims([ProgramLogged(role="cause", program="psql", quote=quote, **cite("logged", 1))]) == [grade]
