@@ -21,7 +21,7 @@ from tests.support.reports import sample_report
     ("case", "harm", "cause"),
     [
         ("r10_09", "www was down", "nginx was stopped outside the cluster"),
-        ("r10_01", "bill was down", "Corosync on bill-db2 was paused"),
+        ("r10_01", "bill was down", "the whole machine bill-db2 was paused"),
         ("r1_04", "intra is down", "pollux is in standby"),
         ("r1_07", "shop is down", "a login is refused (user clustercheck)"),
         ("r10_04", "mq-c", "/etc/nftables.conf was changed"),

@@ -6,7 +6,8 @@ from datetime import datetime
 
 SLACK_S = 1.0
 """Many timestamps have whole seconds."""
-DATED_BY_ITS_END = {("MEM405", None), ("SYS960", "crash-dump")}
+PAUSES = (None, "machine", "all-silent", "corosync-alone")
+DATED_BY_ITS_END = {*(("MEM405", variant) for variant in PAUSES), ("SYS960", "crash-dump")}
 """Codes and variants whose title says that their time is when they were over: a pause, and the saving of a dump."""
 ASKED_LOGS = re.compile(r"the logs of (?P<nodes>.+?)(?: from (?P<since>[\d-]+ [\d:]+) to (?P<until>[\d:]+))?")
 

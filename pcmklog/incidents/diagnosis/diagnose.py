@@ -52,6 +52,7 @@ from pcmklog.state.host.activities import read_activities
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.absences import list_loss_times
+from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.store import Store
 
 MACHINE_EVENTS = ("power", "cloud")
@@ -135,6 +136,8 @@ def _ask_leads(
         return select_links([*map(judge_suspect, list_lead_suspects(known))])
 
     links = try_step(case, judge_leads) or []
+    if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little
+        links = [link for link in links if link.has_role("cause", "candidate")]
     return [link for link in links if link.has_role("cause")][:1] or links
 
 
@@ -196,23 +199,26 @@ def _ask_why_not_back(case: Case, first: Sequence[Answer]) -> list[Answer]:
             answers += (_blame_start(start, chain), *chain)
         elif is_new and (_has_role(chain, "cause") or not _has_role(first, "cause")):
             answers += chain
+        if is_new and not _has_role(answers, "cause") and _keeps_service_down(case, start, is_over=True):
+            answers.append(_blame_start(start, chain, "worse"))
     return [*answers, *follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
 
 
-def _keeps_service_down(case: Case, start: Finding) -> bool:
-    """Return whether a start failed after the loss of another node, and its service is still down."""
-    lasting = (row for row in case.incident.outages if is_lasting(row) and row.cause == "node lost")
+def _keeps_service_down(case: Case, start: Finding, *, is_over: bool = False) -> bool:
+    """Return whether a start failed after the loss of another node, in an outage that lasts or `is_over`."""
+    lasting = (row for row in case.incident.outages if is_lasting(row) != is_over and row.cause == "node lost")
+    lasting = (row for row in lasting if not is_over or row.began <= (start.at or 0.0) <= (row.ended or 0.0))
     is_unrelated = not start.caused_by and start.id != case.incident.root
     return is_unrelated and any(
         row.resource == strip_instance(start.resources[0]) and row.source != start.node for row in lasting
     )
 
 
-def _blame_start(start: Finding, chain: Sequence[Answer]) -> Answer:
-    """Return a failed start as the cause, although the `chain` does not show why it failed."""
-    claim = Found(role="cause", finding=start, **cite("logged", next(iter(start.evidence), None), start.at, start.node))
+def _blame_start(start: Finding, chain: Sequence[Answer], role: Role = "cause") -> Answer:
+    """Return a failed start in a role, although the `chain` does not show why it failed."""
+    claim = Found(role=role, finding=start, **cite("logged", next(iter(start.evidence), None), start.at, start.node))
     has_step = any(link.remedies for answer in chain for link in answer.links)
-    remedies = () if has_step else (make_remedy("find-start-error", start),)
+    remedies = () if has_step or role == "worse" else (make_remedy("find-start-error", start),)
     return Answer(WhyFound(start), (Link((claim,), remedies=remedies),))
 
 

@@ -10,6 +10,7 @@ from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements.gather import read_measurements
+from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.store import Query, Row, Store, once
 
 KERNEL_TROUBLE = {
@@ -62,6 +63,9 @@ def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
     measured = read_measurements(store, node, subject.since, subject.until)
     normal = (one for one in measured if not one.is_abnormal)
     yield from (HostRecorded(text=one.text, **cite("logged", one.proof, one.at, node)) for one in normal)
+    if has_system_log(store, subject) and has_left_nothing(store, subject.finding):
+        text = f"the logs of {node} break off without a trace of why"
+        yield HostRecorded(text=text, basis="not in the logs", searched=get_log_span(subject), node=node)
     if not has_kernel_log(store, subject):
         return
     absent = [

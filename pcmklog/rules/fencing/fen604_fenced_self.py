@@ -2,7 +2,7 @@
 
 ## What it finds
 - sbd that reset its node: a message in its slot, no majority of disks, its own watchdog, or a reboot right after sbd
-  reported no liveness.
+  reported no liveness. If it had lost its disks before, that is named as the cause.
 - OCFS2 and the quorum disk daemon that reset their node, and a fencer that relied on a node to fence itself by its
   watchdog.
 - `We were allegedly just fenced by ... for ...!` on a node that still runs, or that rebooted faster than its fencing
@@ -24,6 +24,7 @@ two nodes may have run the same resources, which can destroy data.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
@@ -31,6 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.fencing._early_return import explain_report, find_return
 from pcmklog.state.invariants import list_breaches
+from pcmklog.state.nodes.ends.watchdog import find_disk_loss, ignores_pacemaker
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -122,10 +124,11 @@ def fenced_self(store: Store) -> Iterator[Finding]:
             yield Finding(node, breach.text, at=breach.ts, evidence=tuple(breach.events))
     for node, known in groups.items():
         for group in known:
-            yield _finding(store, node, group)
+            found = _finding(store, node, group)
+            yield _add_disk_loss(store, node, found) if group[0].kind == "sbd.rebooting" else found
     for row in store.rows(STARVED):
         if not _told(groups, row.node, row.ts) and not _told(groups, row.node, row.boot):
-            yield Finding(
+            found = Finding(
                 row.node,
                 f"{row.node} was reset by its watchdog after {clock(row.ts)}: sbd had reported no liveness.",
                 at=row.ts,
@@ -133,6 +136,16 @@ def fenced_self(store: Store) -> Iterator[Finding]:
                 evidence=(*row.events[:MAX_REPEATS], row.event),
                 confidence=0.8,
             )
+            yield _add_disk_loss(store, row.node, found)
+
+
+def _add_disk_loss(store: Store, node: str, found: Finding) -> Finding:
+    """Return a reset by sbd with the loss of the disk that led to it, if there was one."""
+    loss = find_disk_loss(store, node, found.until or found.at) if found.at is not None else None
+    if loss is None:
+        return found
+    variant = "sbd-only-disk-lost" if ignores_pacemaker(store, node) else "sbd-disk-lost"
+    return replace(found, variant=variant, evidence=tuple(dict.fromkeys((*found.evidence, loss.id))))
 
 
 def _is_same_episode(store: Store, last: Row, row: Row) -> bool:

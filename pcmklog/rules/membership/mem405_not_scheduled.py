@@ -3,7 +3,8 @@
 ## What it finds
 `Corosync main process was not scheduled for ... ms`, and `Process pause detected` of Corosync 1.x and of unknown
 releases. A pause whose length increases from second to second is caused by membership changes (MEM403) and not
-reported.
+reported. The node's other logs show whether the whole machine stood still or only Corosync. A pause shorter than the
+token timeout does not explain a lost node, and is only information beside one.
 
 ## Why it matters
 If the pause is longer than the token timeout, the other nodes drop the node from the cluster and fence it.
@@ -22,44 +23,38 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.model import Event, Finding
+from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.virtual_time import fill_in_times, get_real_time
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.ends.pauses import Pause, find_pauses
+from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
-EPISODE = 60.0
-GROWING = 3  # pauses in a row that are one pause counted up
+LOSS_S = 120.0  # between a pause and a loss that it could be blamed for
 
 
 @rule("MEM405", "not-scheduled", "warning", reads=("totem.not_scheduled", "totem.paused", "totem.membership_formed"))
 def not_scheduled(store: Store) -> Iterator[Finding]:
     """Report that Corosync got no CPU time; a node's pauses within a minute are one finding."""
-    groups: dict[str, list[list[Event]]] = {}
-    # From 2.3 on this stands beside `not scheduled`, which says the same better.
-    new = {row.name for row in store.table("node") if row.corosync is not None and not row.corosync.startswith("1.")}
-    for event in fill_in_times(store.events("totem.not_scheduled", "totem.paused")):
-        if event.node is None or event.ts is None:
-            continue
-        if event.kind == "totem.paused" and event.node in new:
-            continue
-        mine = groups.setdefault(event.node, [])
-        if mine and event.ts - (mine[-1][-1].ts or 0.0) <= EPISODE:
-            mine[-1].append(event)
-        else:
-            mine.append([event])
-    for node, episodes in groups.items():
-        for group in episodes:
-            if all(event.kind == "totem.paused" for event in group) and len(group) >= GROWING:
-                continue
-            longest = max(float(event.fields.get("ms", "0")) for event in group) / 1000
-            again = f", {times(len(group))} in all" if len(group) > 1 else ""
-            at = get_real_time(group[0].ts)
-            until = "" if at is None else f" until {clock(at)}"
-            yield Finding(
-                node,
-                f"Corosync on {node} was paused for {duration(longest)}{until}{again}.",
-                at=at,
-                until=get_real_time(group[-1].ts) if len(group) > 1 else None,
-                evidence=tuple(event.id for event in group),
-            )
+    for pause in find_pauses(store):
+        events, length, token = pause.events, duration(pause.seconds), f"{(pause.token_s or 0) * 1000:.0f} ms"
+        again = f", {times(len(events))} in all" if len(events) > 1 else ""
+        at = get_real_time(events[0].ts)
+        until = "" if at is None else f" until {clock(at)}"
+        short = f", less than the token timeout ({token})" if pause.is_short else ""
+        yield Finding(
+            pause.node,
+            f"Corosync on {pause.node} was paused for {length}{until}{again}{short}.",
+            at=at,
+            until=get_real_time(events[-1].ts) if len(events) > 1 else None,
+            evidence=tuple(event.id for event in events),
+            severity="info" if pause.is_short and _is_beside_loss(store, pause) else None,
+            variant=pause.extent,
+            extra={"length": length, "token": token} if pause.extent else {},
+        )
+
+
+def _is_beside_loss(store: Store, pause: Pause) -> bool:
+    since, until = (pause.events[0].ts or 0.0) - LOSS_S, (pause.events[-1].ts or 0.0) + LOSS_S
+    return any(since <= ts <= until for one in read_absences(store) if (ts := one.lost or one.fenced))

@@ -5,6 +5,8 @@
 one node are one finding; cluster daemons are named first. Another program that reached the limit of its own control
 group is a warning: the node itself had memory left. Where no cluster daemon was killed and the node's cluster logs
 have no fault around that time, it is only information.
+Where the logs have the kernel's table of tasks, the program that used the memory up is named: a scheduled job that
+held a tenth of it, or else the largest program if it held 30 %.
 
 ## Why it matters
 If a cluster daemon was killed, the node may be fenced or its services are recovered elsewhere. Even if another
@@ -22,6 +24,7 @@ process was killed, monitors and the token may have timed out in the minutes bef
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
@@ -31,9 +34,11 @@ from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, times
+from pcmklog.words import clock, duration, listing, times
 
 EPISODE = 60.0
+MAX_SEARCHED = 20  # of so many findings, the latest, the table of tasks is read
+MAX_HOLDERS = 3
 UNNAMED = "an unnamed node"
 OURS = "The node may be fenced, or its services are recovered on another node, because a cluster daemon was killed."
 OTHER = (
@@ -48,8 +53,31 @@ KINDS = ("kernel.oom_killed", "kernel.oom_invoked", "unit.oom_killed")
 @rule("SYS951", "oom-kill", "critical", reads=(*KINDS, "kernel.booted", "unit.started"))
 def oom_kill(store: Store) -> Iterator[Finding]:
     """Report processes killed for lack of memory; a node's kills in close succession are one finding."""
-    for node, group in group_episodes(fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE):
-        yield _finding(node, [event for event in group if event.kind != "kernel.oom_invoked"], group)
+    episodes = group_episodes(fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE)
+    found = [_finding(node, [e for e in group if e.kind != "kernel.oom_invoked"], group) for node, group in episodes]
+    found.sort(key=lambda one: (not one.variant, one.at or 0.0))
+    yield from found[:-MAX_SEARCHED]
+    yield from (_add_holders(store, one) for one in found[-MAX_SEARCHED:])
+
+
+def _add_holders(store: Store, found: Finding) -> Finding:
+    """Return a finding with who held the memory of its node, if the logs show that."""
+    from pcmklog.state.nodes.ends.memory import read_holders, select_driver  # noqa: PLC0415 - only after a kill
+
+    if found.variant or not (found.node and found.at and (holders := read_holders(store, found.node, found.at))):
+        return found
+    driver = select_driver(holders)
+    others = [one for one in holders if one is not driver][: MAX_HOLDERS - bool(driver)]
+    extra = {"others": ", ".join(f"{one.program} {one.share * 100:.0f} %" for one in others) or "none"}
+    if driver is None:
+        return replace(found, variant="no-large-program", extra=extra, evidence=(*found.evidence, holders[0].proof))
+    extra |= {"program": driver.program, "share": f"{driver.share * 100:.0f} %"}
+    evidence = (*found.evidence, driver.proof)
+    if (job := driver.job) is None:
+        return replace(found, variant="large-program", extra=extra, evidence=evidence)
+    starter = job.kind if job.kind in ("cron", "anacron") else "systemd"
+    extra |= {"job": job.name, "starter": starter, "age": duration(found.at - job.began)}
+    return replace(found, variant="large-job", extra=extra, evidence=(*evidence, job.proof))
 
 
 def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
@@ -83,6 +111,7 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
         evidence=tuple(dict.fromkeys(event.id for event in (*told, *killed, *group)))[:MAX_COURSE_LINES],
         severity="warning" if limited and not ours else None,
         explanation=OURS if ours else CONTAINED if limited else OTHER,
+        variant="own-limit" if limited else "",
     )
 
 

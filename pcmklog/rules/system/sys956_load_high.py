@@ -2,8 +2,9 @@
 
 ## What it finds
 `High CPU load detected` of the controller (Pacemaker 1.1.11 and later), by node, with the highest value. During
-startups this is normal and reported as information; it is a warning if Corosync was paused on that node within a
-minute.
+startups this is normal and reported as information; it is a warning if the load was 10 or more in the minute before
+a pause of Corosync, unless all logs of the node are silent during that. A load that is logged after a pause may be
+its effect.
 
 ## Why it matters
 Recovery takes longer: above the threshold the controller runs fewer operations at once.
@@ -18,42 +19,54 @@ Recovery takes longer: above the threshold the controller runs fewer operations 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.store import Query, Store
+from pcmklog.state.nodes.ends.pauses import find_pauses
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, times
 
+STARVING_LOAD = 10.0  # Pacemaker calls a load of 1 high on one CPU, which keeps no process waiting for seconds
+BEFORE_S, SLACK_S = 60.0, 2.0
 QUERY = Query(
     requires="system.load_high",
     sql="""
-select l.node, min(l.ts) as first, max(l.ts) as last, count(*) as count, list(l.id order by l.ts, l.id) as events,
-  max(try_cast(l.fields->>'load' as double)) as load,
-  list(distinct x.id order by x.id) filter (where x.id is not null) as hurt
-from event l
-left join event x on x.node = l.node and abs(x.ts - l.ts) < 60
-  and x.kind in ('totem.not_scheduled', 'totem.paused')
-where l.kind = 'system.load_high' and l.node is not null and l.ts is not null and l.fields->>'load' is not null
-group by l.node
-order by first, l.node
+select id, node, ts, coalesce(try_cast(fields->>'load' as double), 0) as load from event
+where kind = 'system.load_high' and node is not null and ts is not null and fields->>'load' is not null
+order by ts, node, id
 """,
 )
 
 
 @rule("SYS956", "load-high", "info", reads=("system.load_high", "controller.state"))
 def load_high(store: Store) -> Iterator[Finding]:
-    """Report each node on which Pacemaker detected high load."""
-    for row in store.rows(QUERY):
-        count = f" ({times(len(set(row.events)))})" if len(set(row.events)) > 1 else ""
-        highest = f" (up to {row.load:.1f})" if row.load is not None else ""
-        beside = "; Corosync was paused" if row.hurt else ""
-        yield Finding(
-            row.node,
-            f"High load{highest} on {row.node} at {clock(row.first)}{count}{beside}.",
-            at=row.first,
-            until=row.last if row.last > row.first else None,
-            evidence=(*dict.fromkeys(row.events), *(row.hurt or [])[:3])[:MAX_REPEATS],
-            severity="warning" if row.hurt else None,
-        )
+    """Report each load that may have paused Corosync, and the other high loads of each node."""
+    rows = store.rows(QUERY)
+    starving = TimeIndex(row for row in rows if row.load >= STARVING_LOAD)
+    told: set[int] = set()
+    for pause in find_pauses(store) if rows else ():
+        if pause.ended is None or pause.is_short or pause.extent in ("machine", "all-silent"):
+            continue
+        if before := starving.between([pause.node], pause.ended - pause.seconds - BEFORE_S, pause.ended - SLACK_S):
+            told.update(row.id for row in before)
+            found, first = _report_loads(before, "; Corosync was paused"), pause.events[0]
+            yield replace(found, severity="warning", until=pause.ended, evidence=(*found.evidence, first.id))
+    yield from map(_report_loads, group_rows((row for row in rows if row.id not in told), "node").values())
+
+
+def _report_loads(rows: Sequence[Row], effect: str = "") -> Finding:
+    first, last, load = rows[0], rows[-1], max(row.load for row in rows)
+    count = f" ({times(len(rows))})" if len(rows) > 1 else ""
+    highest = f" (up to {load:.1f})" if load else ""
+    return Finding(
+        first.node,
+        f"High load{highest} on {first.node} at {clock(first.ts)}{count}{effect}.",
+        at=first.ts,
+        until=last.ts if last.ts > first.ts else None,
+        evidence=tuple(row.id for row in rows[:MAX_REPEATS]),
+    )

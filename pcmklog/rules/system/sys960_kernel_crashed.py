@@ -7,6 +7,7 @@ fault`. The title has the failed expression, the function and the module, as far
 A call trace after which the machine started again without a shutdown is reported with lower confidence, and so
 are hardware errors (machine checks) and other call traces in an excerpt. A crash dump is dated by the name of its
 folder: one from before the logs is only a remark, and one without a date is not taken for the cause of anything.
+A panic in the log of a console is dated by its uptime; it is a remark if the node was only lost at other uptimes.
 
 ## Why it matters
 After a panic the node is gone for the cluster: the others wait for the token and fence it. After an oops locks of the
@@ -31,6 +32,7 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.system._oops import OopsPlace, list_oops_proofs, read_oops_place
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
+from pcmklog.state.nodes.ends.consoles import Placement, place_last_words
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
@@ -58,7 +60,7 @@ REPORT = "Look for an update that corrects the crash in {part} on <node>, or sen
 FILE_SYSTEMS = ("ocfs2", "gfs2", "gfs", "xfs", "ext3", "ext4", "btrfs")
 CHECK_FILE_SYSTEM = "Check the file system of type <module> while it is unmounted on all nodes."
 RESTART = "Restart <node> at the next opportunity: the locks of the process are never released."
-BY_HAND = "It was triggered by hand (sysrq)."
+TRACE_LINES = 20  # after a panic, in which its call trace begins
 
 
 @rule(
@@ -75,18 +77,21 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
         if first is None or (panic and "watchdog" in panic.text.lower()):
             continue
         at = get_real_time(first.ts)
+        placed = place_last_words(store, panic) if panic and at is None else Placement(at)
+        when = f"about {clock(placed.at)}" if placed.at != at else clock(at)
+        is_sysrq = any("sysrq" in event.text.lower() for event in group)
         often = f" ({times(len(bugs))})" if not panic and _count(bugs) > 1 else ""
         proofs = (*(event.id for event in (first, panic or first, *group)), *list_oops_proofs(store, first))
         place = read_oops_place(store, first)
         yield Finding(
             node if node != UNNAMED else None,
-            f"Kernel {'panic' if panic else 'oops'} on {node} at {clock(at)}{often}{_process(group, first)}: "
+            f"Kernel {'panic' if panic else 'oops'} on {node} at {when}{often}{_process(group, first)}: "
             f"{_reason(first)}{_describe_place(place)}.",
-            at=at,
+            at=placed.at,
             evidence=tuple(dict.fromkeys(proofs))[:MAX_REPEATS],
-            severity=None if panic else "error",
-            explanation=BY_HAND if any("sysrq" in event.text.lower() for event in group) else "",
-            advice=_advise(place, has_panicked=panic is not None) if bugs else "",
+            severity="info" if placed.is_unrelated else None if panic else "error",
+            variant="sysrq" if is_sysrq else "panic" if panic and _has_trace(store, panic) else "",
+            advice=_advise(place, has_panicked=panic is not None) if bugs and not is_sysrq else "",
             extra={"module": place.module} if place.module else {},
         )
     for row in {row.node: row for row in store.rows(CUT)}.values():
@@ -108,6 +113,12 @@ def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[
         by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
     for own in by_dump.values():
         yield from group_episodes(fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
+
+
+def _has_trace(store: Store, panic: Event) -> bool:
+    return any(
+        "call trace:" in text.lower() for text in store.raw_lines(panic.source, panic.line, panic.line + TRACE_LINES)
+    )
 
 
 def _count(bugs: list[Event]) -> int:

@@ -13,6 +13,7 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_interface_errors
+from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.host.machine_history import read_journal_boots, read_machine_history
 from pcmklog.state.host.measurements.measurement import Measurement
 from pcmklog.state.host.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
@@ -61,7 +62,10 @@ def _judge_pauses(
     if inside := [(length, end, proof) for length, end, proof in pauses if end >= span[0] and end - length <= span[1]]:
         length, end, proof = max(inside)
         text = f"Corosync was not scheduled for {length:.1f} s until {words.clock(end, store.zone)}"
-        yield Measurement.abnormal("pause", text, end, proof)
+        if length * 1000 < (find_token_ms(store, source.node) or 0):
+            yield Measurement.normal("pause", f"{text}, less than the token timeout", end, proof)
+        else:
+            yield Measurement.abnormal("pause", text, end, proof)
     elif life is not None and clock.zone is not None:
         counts = bool(pauses) or words.version_key(life.version) >= COUNTS_PAUSES
         if counts and (len(pauses) < MAX_PAUSES or min(end for _, end, _ in pauses) < span[0]):

@@ -1,0 +1,48 @@
+"""Tie a kernel's last words on its console to a loss of that node.
+
+A console is kept over many boots, and its lines count seconds since the boot.  So a line belongs to the loss that came
+that long after a boot.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pcmklog.model import Event
+from pcmklog.state.nodes.crash_dumps import find_crash_dumps
+from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.store import Store
+
+UPTIME = re.compile(r"\[ *(\d{1,9}\.\d+)\]")
+LOGGING_S = 120.0  # from a boot until its first line gets a time
+DRIFT = 0.001  # of the kernel's counter, which no time server corrects
+
+
+class Placement(NamedTuple):
+    """When a line was written, if a loss fits; it `is_unrelated` if every loss came at another uptime."""
+
+    at: float | None = None
+    is_unrelated: bool = False
+
+
+def place_last_words(store: Store, event: Event) -> Placement:
+    """Return when a fatal line without a time was written; a crash dump has a date of its own."""
+    uptime = UPTIME.search("".join(store.raw_lines(event.source, event.line, event.line)))
+    if uptime is None or event.source in find_crash_dumps(store):
+        return Placement()
+    boots = [one.ts for one in store.events("kernel.booted", node=event.node) if one.ts is not None]
+    onsets = (one.onset for one in find_node_losses(store) if one.node == event.node and one.onset)
+    return match_uptime(float(uptime[1]), boots, [(one.earliest or one.ts, one.latest) for one in onsets])
+
+
+def match_uptime(uptime: float, boots: Sequence[float], losses: Sequence[tuple[float, float]]) -> Placement:
+    """Return the start of the loss that fits an uptime best; each loss has its earliest and latest time."""
+    errors = []
+    for earliest, latest in losses:
+        if (boot := max((ts for ts in boots if ts < earliest), default=None)) is not None:
+            errors.append((max(earliest - boot - uptime, boot + uptime - latest, 0.0), earliest))
+    if errors and min(errors)[0] <= LOGGING_S + DRIFT * uptime:
+        return Placement(min(errors)[1])
+    return Placement(is_unrelated=bool(losses) and len(errors) == len(losses))

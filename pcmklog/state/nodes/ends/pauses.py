@@ -1,0 +1,106 @@
+"""The pauses that Corosync reported: whether one was long enough to lose the node, and what else stood still.
+
+Corosync looks at the clock three times in a token timeout, and reports the time since the last look if that exceeds
+80 % of the timeout.  So it may still have run in the first third of a timeout.  Source: corosync, exec/main.c.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import pairwise
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+from pcmklog.model import Event
+from pcmklog.parsers import daemons
+from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.episodes import group_episodes
+from pcmklog.state.virtual_time import fill_in_times, get_real_time
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.host.logs.records import LogLine
+
+Extent = Literal["machine", "all-silent", "corosync-alone", ""]
+"""What stood still.  With `all-silent` no program logged, on a node that is often so quiet; empty if unknown."""
+
+EPISODE_S = 60.0
+GROWING = 3  # pauses in a row that are one pause counted up
+THRESHOLD_SHARE, LOOK_SHARE = 0.8, 1 / 3  # of the token timeout
+SLACK_S = 2.0  # by which a line may be logged late
+USUAL_S = 600.0  # before a pause, which show how quiet the node is
+RARE_SHARE = 0.1  # of that time, which silences as long as the pause may take up
+MIN_COMPARED = 5  # lengths of the pause that those lines have to span
+MAX_SEARCHED = 20  # of so many long pauses, the latest, the lines of all programs are read
+
+
+class Pause(NamedTuple):
+    """The longest of a node's pauses in close succession, with the `events` of all."""
+
+    node: str
+    ended: float | None
+    seconds: float
+    token_s: float | None
+    events: tuple[Event, ...] = ()
+    extent: Extent = ""
+
+    @property
+    def is_short(self) -> bool:
+        """Whether it is known to be shorter than the token timeout, so that no node is dropped for it."""
+        return self.token_s is not None and self.seconds < self.token_s
+
+
+@once
+def find_pauses(store: Store) -> list[Pause]:
+    """Return the pauses in order of time."""
+    # From 2.3 on `Process pause detected` stands beside `not scheduled`, which says the same better.
+    new = {row.name for row in store.table("node") if row.corosync is not None and not row.corosync.startswith("1.")}
+    events = fill_in_times(store.events("totem.not_scheduled", "totem.paused"))
+    episodes = group_episodes((one for one in events if one.kind != "totem.paused" or one.node not in new), EPISODE_S)
+    pauses = [
+        _measure_pause(store, node, group)
+        for node, group in episodes
+        if len(group) < GROWING or any(event.kind != "totem.paused" for event in group)
+    ]
+    pauses.sort(key=lambda pause: pause.ended or 0.0)
+    for place in [place for place, pause in enumerate(pauses) if not pause.is_short][-MAX_SEARCHED:]:
+        pauses[place] = pauses[place]._replace(extent=_read_extent(store, pauses[place]))
+    return pauses
+
+
+def _measure_pause(store: Store, node: str, events: Sequence[Event]) -> Pause:
+    longest = max(events, key=lambda event: _parse_seconds(event, "ms"))
+    token_s = _parse_seconds(longest, "limit") / THRESHOLD_SHARE or (find_token_ms(store, node) or 0) / 1000
+    return Pause(node, get_real_time(longest.ts), _parse_seconds(longest, "ms"), token_s or None, tuple(events))
+
+
+def _parse_seconds(event: Event, field: str) -> float:
+    text = event.fields.get(field, "")
+    return float(text) / 1000 if text.replace(".", "", 1).isdecimal() else 0.0
+
+
+def _read_extent(store: Store, pause: Pause) -> Extent:
+    from pcmklog.ingest.files.excerpts import is_excerpt  # noqa: PLC0415
+    from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where Corosync was paused
+
+    if pause.ended is None or is_excerpt(store):
+        return ""
+    lines = read_lines(store, pause.node, pause.ended - pause.seconds - USUAL_S, pause.ended + SLACK_S)
+    return judge_extent(pause, [line for line in lines if line.node == pause.node])
+
+
+def judge_extent(pause: Pause, lines: Sequence[LogLine]) -> Extent:
+    """Return what stood still, from the node's lines up to the end of a pause."""
+    if pause.ended is None or pause.token_s is None:
+        return ""
+    since = pause.ended - pause.seconds + pause.token_s * LOOK_SHARE + SLACK_S
+    woke = min([pause.ended, *(line.ts for line in lines if line.program == "corosync" and line.ts > since)])
+    if (length := woke - SLACK_S - since) < SLACK_S:
+        return ""
+    if programs := {line.program for line in lines if since < line.ts < since + length}:
+        return "" if programs == {"kernel"} else "corosync-alone"
+    if not any(line.program and daemons.get_family(line.program) in ("", "system") for line in lines):
+        return ""  # these are only the cluster's logs
+    times = [*(line.ts for line in lines if line.ts <= since), since]
+    quiet = sum(later - earlier for earlier, later in pairwise(times) if later - earlier >= length)
+    compared = since - times[0]
+    return "machine" if compared >= MIN_COMPARED * length and quiet <= RARE_SHARE * compared else "all-silent"
