@@ -31,7 +31,7 @@ from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.grades import Grade, grade_claims, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect
-from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
@@ -42,6 +42,7 @@ ReadLine = Callable[[int | Line], Evidence | None]
 """Gives the best log line of an event or an address."""
 
 MAX_PREVENTION = 3
+MAX_RISKS = 3
 STANDING_S = 60.0  # by which a fault precedes an outage, if it did not set that off
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
 
@@ -235,8 +236,8 @@ class _Parts:
                 basis="not in the logs",
                 searched=LogSpan((), self.incident.began, self.incident.ended),
             )
-        risks = {text: one for one in self.findings if (text := find_lesson(one, "risk"))}
-        for text, finding in risks.items():
+        risks = {text: one for one in (self.headline, *self.findings) if (text := describe_risk(one))}
+        for text, finding in [*risks.items()][:MAX_RISKS]:
             yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:

@@ -7,6 +7,7 @@ from typing import Any
 
 from pcmklog import packaged
 from pcmklog.model import Finding
+from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table
 
 
@@ -22,6 +23,13 @@ def find_lesson(finding: Finding, key: str) -> str:
     variants = (*filter(None, (finding.variant, finding.operation)), "")
     values = (getattr(lesson, key) for variant in variants for lesson in lessons if lesson.variant == variant)
     return str(next(filter(None, values), ""))
+
+
+def describe_risk(finding: Finding) -> str:
+    """Return those lines of a finding's `risk` for whose placeholders it has values."""
+    lines = find_lesson(finding, "risk").splitlines()
+    known = (line for line in lines if all(map(finding.extra.get, PLACEHOLDER.findall(line))))
+    return PLACEHOLDER.sub(lambda found: finding.extra[found[1]], " ".join(known))
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:

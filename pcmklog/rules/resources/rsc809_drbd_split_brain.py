@@ -2,14 +2,16 @@
 
 ## What it finds
 The kernel's `Split-Brain detected but unresolved, dropping connection!`, or its call of the handler `split-brain`. A
-split brain that DRBD resolved by itself is a warning: the changes of one side were discarded.
+split brain that DRBD resolved by itself is a warning: the changes of one side were discarded. Also the promotion of a
+stale copy, whose peer had gone on as primary while they were disconnected, even before DRBD has noticed it.
 
 ## Why it matters
 Both nodes wrote to their copy while they were disconnected. Replication is stopped, and the changes of one node will be
 lost when it is started again.
 
 ## What to do
-1. Do not start or promote anything. Decide which node has the data to keep, and back up the other copy if in doubt.
+1. Do not start or promote anything. Back up both copies, and decide which node has the data to keep; the report has
+   the commands that overwrite the other copy and connect the nodes again.
 2. Overwrite the other copy:
    @discard-drbd-changes
 3. If the node with the data to keep is `StandAlone`, connect it:
@@ -39,10 +41,6 @@ where kind in ('drbd.split_brain', 'drbd.split_brain_resolved', 'drbd.split_brai
 order by kind = 'drbd.split_brain_handled', ts nulls first, id
 """,
 )
-RESOLVED = "Both nodes wrote to their copy while they were disconnected, and the changes of one node are lost."
-LOST_CHANGES = """1. Check whether the services on <resource> miss data that was written before that time.
-2. Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with its `fence-peer` handler; \
-without one, I/O stays frozen after the loss of a link."""
 
 
 @rule(
@@ -50,6 +48,12 @@ without one, I/O stays frozen after the loss of a link."""
 )
 def drbd_split_brain(store: Store) -> Iterator[Finding]:
     """Report each split brain of DRBD; what both sides log about one device is one finding."""
+    told: set[int] = set()
+    if store.has("drbd.connection"):
+        from pcmklog.rules.resources import _stale_copies  # noqa: PLC0415 - only a bundle with DRBD needs it
+
+        yield from _stale_copies.report_stale_copies(store)
+        told = _stale_copies.list_told_events(store)
     groups: dict[str, list[list[Row]]] = {}
     for row in store.rows(TOLD):
         mine = groups.setdefault(name_volume(row.device), [])
@@ -59,7 +63,7 @@ def drbd_split_brain(store: Store) -> Iterator[Finding]:
         else:
             mine.append([row])
     for name, episodes in groups.items():
-        yield from (_finding(name, episode) for episode in episodes)
+        yield from (_finding(name, episode) for episode in episodes if told.isdisjoint(row.id for row in episode))
 
 
 def _near(group: list[Row], row: Row) -> bool:
@@ -78,8 +82,6 @@ def _finding(name: str, episode: list[Row]) -> Finding:
         evidence=tuple(row.id for row in episode[:MAX_COURSE_LINES]),
         nodes=nodes,
         severity=None if open_ else "warning",
-        explanation="" if open_ else RESOLVED,
-        advice="" if open_ else LOST_CHANGES,
         extra={"resource": name},
         resources=(name,),
         variant="" if open_ else "resolved",

@@ -19,9 +19,11 @@ become read-only, and services on it hang or stop. Without its local disk a node
    @connect-drbd
 3. After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
-4. When the disk works again, attach it. For a new disk, create the metadata first; if that is external, also invalidate
-   this copy afterwards, because DRBD does not notice the swap:
+4. When the disk works again, attach it:
    @attach-drbd
+5. A new, empty disk needs its metadata first. If that is external, DRBD does not notice the swap; after attaching the
+   disk, have it filled from the peer:
+   @invalidate-drbd
 """
 
 from __future__ import annotations
@@ -41,7 +43,6 @@ from pcmklog.words import clock, listing, times
 
 EPISODE = 300.0  # seconds without a further word that end an episode
 ORDERLY = 10.0  # seconds in which a resource that is taken down says so
-BROKEN = {"NetworkFailure", "Timeout", "BrokenPipe", "ProtocolError"}
 ALONE = "Until the nodes are connected again, changes are written on one of them only."
 LOST = ("drbd.quorum_lost", "drbd.disk_failed", "drbd.no_data")
 COPY_STATES = {
@@ -103,11 +104,18 @@ def _changes(store: Store) -> Iterator[Finding]:
 
 def _connections(store: Store) -> Iterator[Finding]:
     """Connections to peers that broke or were refused, by node and resource."""
+    if not store.has("drbd.connection", "drbd.refused"):
+        return
+    from pcmklog.rules.resources import _stale_copies  # noqa: PLC0415 - only a bundle with DRBD needs them
+    from pcmklog.state.replication.gaps import BROKEN  # noqa: PLC0415
+
+    diverged = _stale_copies.list_told_events(store)
     parted = list(store.events("drbd.split_brain", "drbd.quorum_lost"))
     groups: dict[tuple[str | None, str], list[Event]] = {}
     for event in store.events("drbd.connection", "drbd.refused"):
         name = name_volume(event.fields.get("device", ""))
         told = any(_same(event, other, name) and _near(event, other, EPISODE) for other in parted)  # that tells more
+        told |= event.id in diverged
         if not told and (event.kind == "drbd.refused" or {event.fields.get("from"), event.fields.get("to")} & BROKEN):
             groups.setdefault((event.node, name), []).append(event)
     for (node, name), group in groups.items():
@@ -129,7 +137,7 @@ def _connections(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in group[:MAX_REPEATS]),
             severity=None if refused else "warning",
             explanation=ALONE,
-            extra={"resource": name},
+            extra={"resource": name, **_stale_copies.describe_gap(store, {event.id for event in group}, first.ts)},
             resources=(name,),
             variant="refused" if refused else "connection-lost",
         )
