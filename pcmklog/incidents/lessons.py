@@ -26,10 +26,10 @@ def find_lesson(finding: Finding, key: str) -> str:
 
 
 def describe_risk(finding: Finding) -> str:
-    """Return those lines of a finding's `risk` for whose placeholders it has values."""
+    """Return a finding's `risk`; of several lines, those for whose placeholders it has values."""
     lines = find_lesson(finding, "risk").splitlines()
-    known = (line for line in lines if all(map(finding.extra.get, PLACEHOLDER.findall(line))))
-    return PLACEHOLDER.sub(lambda found: finding.extra[found[1]], " ".join(known))
+    known = (line for line in lines if len(lines) == 1 or all(map(finding.extra.get, PLACEHOLDER.findall(line))))
+    return PLACEHOLDER.sub(lambda found: finding.extra.get(found[1], found[0]), " ".join(known))
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:
