@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
-from typing import Any
+from typing import Any, NamedTuple
+
+import numpy as np
 
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import identify_application
+from pcmklog.report.data.lines.blocks import measure_distances
 from pcmklog.report.data.sections import MARKED_KINDS
 from pcmklog.store import Row, Store
 
@@ -21,70 +24,46 @@ ROW = 26  # bytes of a row in the columns, about
 AGAIN = 30.0  # seconds from one line to the next equal one that still is a repetition
 LONGEST = 400  # letters of a text; file and line lead to the rest
 LEVELS = ("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace")
-ALL = "e.ts is not null"
-WHOLE = "select count(*) as n, count(*) - count(ts) as undated, coalesce(sum(strlen(text)), 0) as size from event"
-RANKING = """
-moment as (select unnest(?::double[]) as ts),
-marked as (select unnest(?::varchar[]) as kind),   -- counts no less than a notice
-"""
+WHOLE = "select count(*) as n, count(*) - count(ts) as undated from event"
+# What stands on the timeline counts no less than a notice.
+RANK = f"least(coalesce(list_position({[*LEVELS]}, level), 7), if(kind in {MARKED_KINDS}, 6, 9))"
 # More than a page can hold, few enough to be compared with each other.
-SOME = """
-e.id in (
-  select e.id
-  from event e asof left join moment before on e.ts >= before.ts asof left join moment after on e.ts <= after.ts
-  where e.ts is not null
-  order by e.id not in (select unnest(?::bigint[])), least(
-    coalesce(list_position(?, e.level), 7), case when e.kind in (select kind from marked) then 6 else 9 end
-  ),
-    least(e.ts - before.ts, after.ts - e.ts) nulls last, e.id
-  limit ?
-)
+SOME = f"""
+create or replace temp table browsed as
+with moment as (select unnest(?::double[]) as ts)
+select e.id
+from event e asof left join moment before on e.ts >= before.ts asof left join moment after on e.ts <= after.ts
+where e.ts is not null
+order by e.id not in (select unnest(?::bigint[])), {RANK}, least(e.ts - before.ts, after.ts - e.ts) nulls last, e.id
+limit ?
+"""  # noqa: S608 - constants
+MEASURES = f"""
+select id, ts, hash(node, daemon, level, left(text, {LONGEST})) as wording, {RANK} as rank,
+  least(length(text), {LONGEST}) as size
+from event where {{chosen}} order by id
+"""  # noqa: S608 - constants
+DETAILS = """
+select e.id, e.node, e.daemon, e.level, e.kind, left(e.text, ?) as text, s.path, s.first_line + e.line - 1 as at_line,
+  e.logged + coalesce(x.utc_offset, z.utc_offset, 0) as face
+from event e join source s on s.id = e.source left join node_zone z on z.node = e.node
+left join zone_shift x on x.source = e.source and x.line = e.line
+where e.id in (select unnest(?::bigint[]))
 """
-# `proof` is what rules took as evidence.
-EVENTS = """
-with {ranking}
-line as (
-  select e.id, e.node, e.daemon, e.level, e.kind, left(e.text, ?) as text, e.ts, e.source, e.line,
-    e.logged + coalesce(x.utc_offset, z.utc_offset, 0) as face
-  from event e left join node_zone z on z.node = e.node
-  left join zone_shift x on x.source = e.source and x.line = e.line
-  where {chosen}
-),
-spaced as (   -- all in one order: a window for each text costs more than its rows
-  select *, coalesce(ts - lag(ts) over same > ?, true) or text is distinct from lag(text) over same
-    or node is distinct from lag(node) over same or daemon is distinct from lag(daemon) over same
-    or level is distinct from lag(level) over same as fresh
-  from line
-  window same as (order by node, daemon, level, text, ts, id)
-),
-numbered as (
-  select *, sum(fresh::int) over (order by node, daemon, level, text, ts, id rows unbounded preceding) as run
-  from spaced
-),
-runs as (
-  select any_value(node) as node, any_value(daemon) as daemon, any_value(level) as level, any_value(text) as text,
-    min(id) as id, min(ts) as ts, max(ts) as until, arg_min(face, id) as face,
-    arg_min(kind, id) as kind, arg_min(source, id) as source, arg_min(line, id) as line, count(*) as times,
-    bool_or(p.event is not null) as proof
-  from numbered left join (select unnest(?::bigint[]) as event) p on p.event = numbered.id
-  group by run
-),
-{fitting}
-select r.*, s.path, s.first_line + r.line - 1 as at_line from fitting r join source s on s.id = r.source order by ts, id
-"""
-# `far`: seconds to the nearest finding.
-FITTING = """
-ranked as (
-  select r.*, case when proof then 0 else least(
-    coalesce(list_position(?, level), 7), case when kind in (select kind from marked) then 6 else 9 end
-  ) end as rank,
-    least(r.ts - before.ts, after.ts - r.ts) as far
-  from runs r asof left join moment before on r.ts >= before.ts asof left join moment after on r.ts <= after.ts
-),
-fitting as (
-  from ranked qualify sum(length(text) + ?) over (order by rank, far nulls last, ts, id rows unbounded preceding) <= ?
-)
-"""
+
+
+class Runs(NamedTuple):
+    """Runs of equal events as columns; `id` is the lowest of each, and `rank` is 0 if one of them is evidence."""
+
+    id: np.ndarray
+    ts: np.ndarray
+    until: np.ndarray
+    times: np.ndarray
+    rank: np.ndarray
+    size: np.ndarray
+
+    def select(self, positions: np.ndarray) -> Runs:
+        """Return the runs at these positions."""
+        return Runs(*(column[positions] for column in self))
 
 
 def build_event_log(store: Store, findings: Sequence[Finding], *, application_lines: bool = True) -> Section:
@@ -100,38 +79,62 @@ def build_event_log(store: Store, findings: Sequence[Finding], *, application_li
     moments = sorted({finding.at for finding in findings if finding.at is not None})
     whole = store.one(WHOLE)
     assert whole is not None
-    chosen, bounds = (SOME, [[*by_event], [*LEVELS], MOST_EVENTS]) if whole.n > MOST_EVENTS else (ALL, [])
-    if chosen is ALL and whole.size + whole.n * ROW <= MOST_BYTES:
-        query = EVENTS.format(ranking="", chosen=ALL, fitting="fitting as (from runs)")
-        rows = store.rows(query, LONGEST, AGAIN, [*by_event])
-    else:
-        rows = store.rows(
-            EVENTS.format(ranking=RANKING, chosen=chosen, fitting=FITTING),
-            moments, [*MARKED_KINDS], LONGEST, *bounds, AGAIN, [*by_event], [*LEVELS], ROW, MOST_BYTES,
-        )  # fmt: skip
-    left_out = whole.n - whole.undated - sum(row.times for row in rows)
+    chosen = "ts is not null"
+    if whole.n > MOST_EVENTS:
+        store.execute(SOME, moments, [*by_event], MOST_EVENTS)
+        chosen = "id in (from browsed)"
+    runs = _keep_fitting(_find_runs(store, chosen, [*by_event]), moments)
+    details = {row.id: row for row in store.rows(DETAILS, LONGEST, runs.id.tolist())}
+    left_out = whole.n - whole.undated - int(runs.times.sum())
     if not application_lines:
-        rows = [row for row in rows if row.proof or identify_application(row.daemon or "", row.text) is None]
-    return _columns(rows, by_event) | {
-        "events": whole.undated + left_out + sum(row.times for row in rows),
+        own = [row.id for row in details.values() if identify_application(row.daemon or "", row.text) is None]
+        runs = runs.select((runs.rank == 0) | np.isin(runs.id, own))
+    return _columns(runs, [details[event] for event in runs.id.tolist()], by_event) | {
+        "events": whole.undated + left_out + int(runs.times.sum()),
         "undated": whole.undated,
         "left_out": left_out,
     }
 
 
-def _columns(rows: Sequence[Row], by_event: Mapping[int, str]) -> Section:
-    lists: dict[str, dict[Any, int]] = {name: {} for name in ("nodes", "daemons", "levels", "files", "texts", "shifts")}
+def _find_runs(store: Store, chosen: str, proofs: Sequence[int]) -> Runs:
+    """Group the events that meet the SQL condition `chosen`; only numbers are sorted, no texts."""
+    ids, ts, wordings, ranks, sizes = store.arrays(MEASURES.format(chosen=chosen))
+    order = np.lexsort((ts, wordings))
+    ts, wordings = ts[order], wordings[order]
+    is_fresh = np.ones(len(order), bool)
+    is_fresh[1:] = (wordings[1:] != wordings[:-1]) | (np.diff(ts) > AGAIN)
+    begins = np.flatnonzero(is_fresh)
+    times, lowest = np.diff(begins, append=len(order)), np.minimum.reduceat(order, begins)
+    has_proof = np.logical_or.reduceat(np.isin(ids[order], proofs), begins)
+    return Runs(
+        ids[lowest], ts[begins], ts[begins + times - 1], times, np.where(has_proof, 0, ranks[lowest]), sizes[lowest]
+    )
+
+
+def _keep_fitting(runs: Runs, moments: Sequence[float]) -> Runs:
+    """Return the runs that a page holds, in order of time; they are chosen by rank, then by nearness to a moment."""
+    wanted = np.lexsort((runs.id, runs.ts, measure_distances(runs.ts, runs.ts, np.array(moments)), runs.rank))
+    kept = runs.select(wanted[np.cumsum(runs.size[wanted] + ROW) <= MOST_BYTES])
+    return kept.select(np.lexsort((kept.id, kept.ts)))
+
+
+def _to_milliseconds(seconds: np.ndarray) -> list[int]:
+    return [*np.rint(seconds * 1000).astype(np.int64).tolist()]
+
+
+def _columns(runs: Runs, rows: Sequence[Row], by_event: Mapping[int, str]) -> Section:
+    lists: dict[str, dict[Any, str]] = {name: {} for name in ("nodes", "daemons", "levels", "files", "texts", "shifts")}
 
     def places(name: str, values: Iterable[Any]) -> str:
-        known = lists[name]
-        return " ".join(str(known.setdefault(value, len(known))) for value in values)
+        column = [*values]
+        known = lists[name] = {value: str(place) for place, value in enumerate(dict.fromkeys(column))}
+        return " ".join([known[value] for value in column])
 
-    milliseconds = [round(row.ts * 1000) for row in rows]
+    milliseconds, lasting = _to_milliseconds(runs.ts), _to_milliseconds(runs.until - runs.ts)
+    repeated = np.flatnonzero(runs.times > 1).tolist()
     columns = {
-        "at": " ".join(str(later - earlier) for earlier, later in pairwise([milliseconds[0], *milliseconds]))
-        if rows
-        else "",
-        "shift": places("shifts", (round((row.face - row.ts) * 1000) for row in rows)),
+        "at": " ".join(str(later - earlier) for earlier, later in pairwise(milliseconds[:1] + milliseconds)),
+        "shift": places("shifts", _to_milliseconds(np.array([row.face for row in rows]) - runs.ts)),
         "node": places("nodes", (row.node or "" for row in rows)),
         "daemon": places("daemons", (row.daemon or "" for row in rows)),
         "level": places("levels", (row.level or "" for row in rows)),
@@ -144,8 +147,8 @@ def _columns(rows: Sequence[Row], by_event: Mapping[int, str]) -> Section:
         "rows": len(rows),
         **{name: [*known] for name, known in lists.items()},
         "columns": columns,
-        "times": {str(place): row.times for place, row in enumerate(rows) if row.times > 1},
-        "lasting": {str(place): round((row.until - row.ts) * 1000) for place, row in enumerate(rows) if row.times > 1},
+        "times": {str(place): runs.times.item(place) for place in repeated},
+        "lasting": {str(place): lasting[place] for place in repeated},
         "proofs": {str(place): by_event[row.id] for place, row in enumerate(rows) if row.id in by_event},
         "kinds": [*MARKED_KINDS],
         "marks": {
