@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from functools import partial
+from functools import lru_cache, partial
 from math import inf
 from typing import NamedTuple, Protocol
 
@@ -121,8 +121,8 @@ class ChunkBlock:
         shapes = strip_variables(lines.readable).split(b"\n") if len(index) else []
         keys = np.fromiter(map(hash, shapes), np.int64, len(shapes))[index]
         _, firsts, kinds = np.unique(keys, return_index=True, return_inverse=True)
-        found = (PROGRAM.search(shapes[number], 0, MAX_HEADER) for number in index[firsts].tolist())
-        programs = np.array([hash((self.path, name and name[0])) for name in found], np.int64)[kinds]
+        found = (_find_program(shapes[number][:MAX_HEADER]) for number in index[firsts].tolist())
+        programs = np.array([hash((self.path, name)) for name in found], np.int64)[kinds]
         ts = lines.ts[index]
         distances = measure_distances(ts, ts, moments).astype(np.float32)
         return LineMetrics(index.astype(np.int32), ts, distances, sizes[index].astype(np.int32), keys, programs)
@@ -218,6 +218,12 @@ class ServiceBlock:
                     earliest[index] = latest[index] = last = last if ts is None else ts
             last = final
         return earliest, latest
+
+
+@lru_cache(4096)  # the blocks of a log have much the same shapes
+def _find_program(header: bytes) -> bytes | None:
+    found = PROGRAM.search(header)
+    return found[0] if found else None
 
 
 def _group_pages(pages: Sequence[int]) -> Iterator[range]:

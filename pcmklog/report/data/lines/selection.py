@@ -21,6 +21,7 @@ from pcmklog.report.data.lines.blocks import (
     MAX_HEADER,
     Block,
     LineMetrics,
+    LineTexts,
     find_blocks,
     measure_distances,
     strip_variables,
@@ -46,10 +47,14 @@ Place = tuple[str, int]
 
 
 class SelectedLines(NamedTuple):
-    """The selected log lines as columns; similar lines share an example that has their program and level."""
+    """The selected log lines as columns; similar lines share an example that has their program and level.
+
+    `kinds` has for each line the position of its example.
+    """
 
     texts: list[str]
     nodes: list[str]
+    kinds: np.ndarray
     examples: list[LogLine]
 
 
@@ -103,10 +108,10 @@ def collect_raw_lines(
         "at": np.rint(lines.ts * 1000).astype(np.int64).tolist(),
         "distance_ms": (lines.distance * 1000).astype(np.int64).tolist(),
         "line": (offsets[owner] + lines.index).tolist(),
-        **_encode_column("file", [paths[number] for number in owner.tolist()]),
+        **_encode_shared("file", paths, owner),
         **_encode_column("node", kept.nodes),
-        **_encode_column("daemon", [line.program for line in kept.examples]),
-        **_encode_column("level", [line.level for line in kept.examples]),
+        **_encode_shared("daemon", [line.program for line in kept.examples], kept.kinds),
+        **_encode_shared("level", [line.level for line in kept.examples], kept.kinds),
         "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
         "texts": kept.texts,
     }
@@ -208,20 +213,39 @@ def _count_earlier(keys: np.ndarray) -> np.ndarray:
 
 def _read(blocks: Sequence[Block], owner: np.ndarray, lines: LineMetrics) -> SelectedLines:
     """Read the chosen lines, block by block; times that the scan only estimated are corrected in `lines`."""
-    texts, nodes = [""] * len(owner), np.empty(len(owner), object)
-    examples: dict[int, LogLine] = {}
-    known: dict[tuple[int, str | None], LogLine] = {}
+    texts, nodes, kinds = np.empty(len(owner), object), np.empty(len(owner), object), np.empty(len(owner), np.int32)
+    examples = _Examples()
     order = np.lexsort((lines.index, owner))
     for rows in np.split(order, np.flatnonzero(np.diff(owner[order])) + 1):
         found = blocks[owner[rows[0]]].read(lines.index[rows], lines.ts[rows])
         nodes[rows], lines.ts[rows] = found.nodes, found.ts
-        columns = rows.tolist(), lines.index[rows].tolist(), lines.shape[rows].tolist(), found.texts
-        for row, index, shape, text in zip(*columns, strict=True):
-            program = PROGRAM.search(text, 0, MAX_HEADER)  # the shape does not tell db1 from db2
-            if (key := (shape, program[1] if program else None)) not in known:
-                known[key] = found.split(index)
-            texts[row], examples[row] = text[:MAX_LINE_BYTES], known[key]
-    return SelectedLines(texts, [node or "" for node in nodes.tolist()], [examples[row] for row in range(len(owner))])
+        kinds[rows] = examples.assign(found, lines.index[rows].tolist(), lines.shape[rows].tolist())
+        texts[rows] = [text[:MAX_LINE_BYTES] for text in found.texts]
+    return SelectedLines(texts.tolist(), [node or "" for node in nodes.tolist()], kinds, examples.lines)
+
+
+class _Examples:
+    """Splits one line of each shape and program: the shape does not tell db1 from db2."""
+
+    def __init__(self) -> None:
+        self.lines: list[LogLine] = []
+        self._positions: dict[tuple[int, str | None], int] = {}
+        self._latest: dict[int, tuple[str, int, int]] = {}  # by shape: the program's tag, its offset, and the example
+
+    def assign(self, found: LineTexts, indices: Sequence[int], shapes: Sequence[int]) -> list[int]:
+        """Return for each line the position of its example."""
+        positions = []
+        for index, shape, text in zip(indices, shapes, found.texts, strict=True):
+            tag, offset, position = self._latest.get(shape, ("", 0, 0))
+            if not (tag and text.startswith(tag, offset)):
+                program = PROGRAM.search(text, 0, MAX_HEADER)
+                position = self._positions.setdefault((shape, program[1] if program else None), len(self.lines))
+                if position == len(self.lines):
+                    self.lines.append(found.split(index))
+                if program:
+                    self._latest[shape] = text[program.start() : program.end(1) + 1], program.start(), position
+            positions.append(position)
+        return positions
 
 
 def _mark_unusual(ts: np.ndarray, kept: SelectedLines, counts: Sequence[int], begins: Sequence[float]) -> list[int]:
@@ -232,7 +256,7 @@ def _mark_unusual(ts: np.ndarray, kept: SelectedLines, counts: Sequence[int], be
     """
     marks, seconds = [PLAIN] * len(ts), np.floor(ts).tolist()
     is_before = measure_distances(ts - 1, ts + RARE_BEFORE_S, np.array(sorted(begins))) == 0
-    for example, rows in _group_foreign_messages(kept.examples):
+    for example, rows in _group_foreign_messages(kept):
         is_trouble = reports_trouble(example)
         by_node = defaultdict(list)
         for row in rows:
@@ -246,16 +270,17 @@ def _mark_unusual(ts: np.ndarray, kept: SelectedLines, counts: Sequence[int], be
     return marks
 
 
-def _group_foreign_messages(examples: Sequence[LogLine]) -> Iterable[tuple[LogLine, list[int]]]:
+def _group_foreign_messages(kept: SelectedLines) -> Iterable[tuple[LogLine, list[int]]]:
     """Return each message of another program, whatever its header and numbers, with the rows that have it."""
-    by_example = defaultdict(list)
-    for row, example in enumerate(examples):
-        by_example[id(example)].append(row)
+    foreign = [kind for kind, line in enumerate(kept.examples) if line.message and is_foreign(line)]
+    by_kind = defaultdict(list)
+    for row in np.flatnonzero(np.isin(kept.kinds, foreign)).tolist():
+        by_kind[kept.kinds.item(row)].append(row)
     groups: dict[tuple[str, bytes], tuple[LogLine, list[int]]] = {}
-    for rows in by_example.values():
-        if (line := examples[rows[0]]).message and is_foreign(line):
-            message = line.program, strip_variables(line.message.encode(errors="replace"))
-            groups.setdefault(message, (line, []))[1].extend(rows)
+    for kind, rows in by_kind.items():
+        line = kept.examples[kind]
+        message = line.program, strip_variables(line.message.encode(errors="replace"))
+        groups.setdefault(message, (line, []))[1].extend(rows)
     return groups.values()
 
 
@@ -263,3 +288,11 @@ def _encode_column(name: str, values: Sequence[str]) -> Section:
     """Return the distinct values under the plural of the name, and under the name the position of each row's value."""
     positions = {value: number for number, value in enumerate(dict.fromkeys(values))}
     return {f"{name}s": [*positions], name: [*map(positions.__getitem__, values)]}
+
+
+def _encode_shared(name: str, values: Sequence[str], positions: np.ndarray) -> Section:
+    """The same for a column whose rows are given as positions in `values`."""
+    used = [*dict.fromkeys(positions.tolist())]
+    encoded, codes = _encode_column(name, [values[position] for position in used]), np.zeros(len(values), int)
+    codes[used] = encoded[name]
+    return encoded | {name: codes[positions].tolist()}
