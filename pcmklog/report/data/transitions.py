@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import cache
 
 from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.findings.clusters import Cluster
@@ -14,8 +15,7 @@ from pcmklog.words import format_iso
 MAX_INCIDENTS, MAX_PLANS, MAX_STEPS = 10, 20, 12
 MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
 REACTION_S = 15.0  # after the end of an incident in which a plan still belongs to it
-LOOK_BACK_S, LOOK_AHEAD_S = 900.0, 3600.0  # for a plan that was under way, and for the results of slow actions
-SHARED_S = 900.0  # by which more is listed, for the next incident
+LOOK_BACK_S, LOOK_AHEAD_S = 1800.0, 4500.0  # for a plan that was under way, and for the results of slow actions
 LESS_TELLING = {"resource.failure_recorded": 1, "transition.aborted": 2, "scheduler.unrunnable": 3}
 """Reasons that come after those from the input, from changes and from the scheduler's decisions."""
 
@@ -25,11 +25,16 @@ def collect_transitions(
 ) -> list[Section]:
     """Return the report key `transitions`: what the scheduler planned during the most severe incidents."""
     sizes, budget, rows = {row.id: row.bytes for row in store.table("source")}, MAX_INPUT_BYTES, []
-    finder = _PlanFinder()
+    spans = []
     for incident in incidents[:MAX_INCIDENTS]:
         own = next((part.store for part in parts if any(one.id == incident.root for one in part.findings)), store)
-        span = _find_span(incident, [one for one in findings if one.id in incident.findings])
-        plans = finder.find(own, *span) if span else []
+        if span := _find_span(incident, [one for one in findings if one.id in incident.findings]):
+            spans.append((incident, own, span))
+    list_once = cache(list_plans)
+    for incident, own, (began, ended) in spans:
+        ranges = _merge_spans(span for _, of, span in spans if of is own)
+        since, until = max(one for one in ranges if one[0] <= began - LOOK_BACK_S)
+        plans = [one for one in list_once(own, since, until) if one.actions and one.until >= began and one.ts <= ended]
         shown = []
         for plan in _choose(plans):
             size = sizes.get(plan.source) or 0
@@ -40,20 +45,20 @@ def collect_transitions(
     return rows
 
 
-class _PlanFinder:
-    """Lists the plans around incidents; those that are near each other share one listing."""
+def _merge_spans(spans: Iterable[tuple[float, float]]) -> list[tuple[float, float]]:
+    """Return the time ranges whose plans are listed; incidents that are near each other share one.
 
-    def __init__(self) -> None:
-        self._listed: list[tuple[Store, float, float, list[Plan]]] = []
-
-    def find(self, store: Store, began: float, ended: float) -> list[Plan]:
-        """Return the plans with actions that were under way or made in a time range."""
+    >>> _merge_spans([(20000, 20010), (3000, 3010), (2000, 2010)])
+    [(200.0, 7510.0), (18200.0, 24510.0)]
+    """
+    ranges: list[tuple[float, float]] = []
+    for began, ended in sorted(spans):
         since, until = began - LOOK_BACK_S, ended + LOOK_AHEAD_S
-        known = (plans for of, first, last, plans in self._listed if of is store and first <= since and until <= last)
-        if (plans := next(known, None)) is None:
-            since, until = since - SHARED_S, until + SHARED_S
-            self._listed.append((store, since, until, plans := list_plans(store, since, until)))
-        return [plan for plan in plans if plan.actions and plan.until >= began and plan.ts <= ended]
+        if ranges and since <= ranges[-1][1]:
+            ranges[-1] = ranges[-1][0], max(ranges[-1][1], until)
+        else:
+            ranges.append((since, until))
+    return ranges
 
 
 def _find_span(incident: Incident, findings: Sequence[Finding]) -> tuple[float, float] | None:
