@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 __all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "is_secret", "masked"]
 
 MAX_LAYERS = 6  # of encodings within each other
+BATCH = 2000  # texts, which together fit into the processor's cache
 COVERED = "*" * len(HIDDEN)
 SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
 SETTING_PARTS = re.compile(r"[.\[\]]")
@@ -56,14 +57,20 @@ class Masker:
 
     def hide_all(self, texts: Sequence[str]) -> list[str]:
         """The same for many texts: most have no word that stands beside a secret, which is found out at once."""
-        low = "\n".join(map(fold_case, texts))
-        begins = [0, *accumulate(len(text) + 1 for text in texts)]
-        places = [*_find_words(low), *(begin for begin, _ in (self._known.find(low) if self._known else ()))]
         cleaned = [*texts]
-        for number in {bisect_right(begins, place) - 1 for place in places}:
-            if (hidden := self.hide(texts[number])) != texts[number]:
-                cleaned[number] = hidden
+        for numbers in _make_batches(texts):
+            for position in self._sift([texts[number] for number in numbers]):
+                text = texts[numbers[position]]
+                if (hidden := self.hide(text)) != text:
+                    cleaned[numbers[position]] = hidden
         return cleaned
+
+    def _sift(self, texts: Sequence[str]) -> set[int]:
+        """Return the positions of the texts that may have a secret."""
+        low = fold_case("\n".join(texts))
+        ends = [*accumulate([len(text) + 1 for text in texts])]
+        places = [*_find_words(low), *(begin for begin, _ in (self._known.find(low) if self._known else ()))]
+        return {bisect_right(ends, place) for place in places}
 
     def _hide(self, text: str) -> str:
         low = fold_case(text)
@@ -150,6 +157,13 @@ def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
     return "".join([*parts, text[done:]]) if parts else text
 
 
+def _make_batches(texts: Sequence[str]) -> Iterator[list[int]]:
+    """Yield the positions of texts to search together; one that is not ASCII would slow the search of all others."""
+    for is_ascii in (True, False):
+        numbers = [number for number, text in enumerate(texts) if text.isascii() is is_ascii]
+        yield from (numbers[start : start + BATCH] for start in range(0, len(numbers), BATCH))
+
+
 def _find_words(low: str) -> list[int]:
     """Return where the words and escapes begin of which one stands beside every secret."""
     data = low.encode() if low.isascii() else low.encode("ascii", "replace")  # each character is one byte
@@ -165,7 +179,7 @@ def _find_words(low: str) -> list[int]:
 
 
 # Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
-NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>]*"')
+NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>\n]*"')
 OPERATION_KEY = re.compile(rb" key=(?<=\d key=)(?=[\w.-]+_(?:monitor|start|stop|promote|demote|notify)_\d+ )")
 """In the result of each operation: `call=12 key=vip_start_0 rc=0`."""
 ORDINARY = (

@@ -163,6 +163,8 @@ class SecretPattern(NamedTuple):
     options: tuple[str, ...] = ()
     """One of these is always there, in lower case: it is sooner looked for than the program that has it."""
     is_certain: bool = True
+    head: str = ""
+    """The expression without the value, which takes most of the time to compile."""
 
     def stands(self, text: str, names: Sequence[int]) -> bool:
         """Whether there may be something to replace; `names` is where each of NAMES begins in the text."""
@@ -170,6 +172,8 @@ class SecretPattern(NamedTuple):
 
     def find(self, text: str, offset: int = 0) -> Iterator[SecretSpan]:
         """Yield the secrets of a text that begins at `offset`; asterisks are none, nor is the path of a key's file."""
+        if not self.begins_with_name and not compile_pattern(self.head).search(text):
+            return
         for found in compile_pattern(self.expression).finditer(text):
             group = "quoted" if found["quoted"] else "bare"
             value = found[group] or ""
@@ -182,7 +186,8 @@ def make_secret_pattern(
     needs: str, head: str, value: str = VALUE, exempt: Callable[[str], bool] = _never
 ) -> SecretPattern:
     """Build the pattern for a secret after the prefix `head`; the words in `needs` are separated by spaces."""
-    return SecretPattern(frozenset(needs.split()), f"(?im)(?P<head>{head}){value}", exempt, head.startswith(NAMES))
+    before = f"(?im)(?P<head>{head})"
+    return SecretPattern(frozenset(needs.split()), before + value, exempt, head.startswith(NAMES), head=before)
 
 
 ANY_NAME, ANY_WORD = "<name>", "<word>"
