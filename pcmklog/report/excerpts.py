@@ -48,7 +48,10 @@ def list_excerpts(report: Report, finding: Row, *, context: bool = True) -> list
 
 
 def _with_origins(piece: Excerpt, known: Mapping[tuple[Any, Any], str]) -> Excerpt:
-    lines = (line._replace(origin=known.get((piece.file, line.number), "")) for line in piece.lines)
+    lines = (
+        line._replace(origin=origin) if (origin := known.get((piece.file, line.number))) else line
+        for line in piece.lines
+    )
     return piece._replace(lines=tuple(lines))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime, timedelta, tzinfo
 from functools import lru_cache
 from typing import Any
 
@@ -68,11 +68,20 @@ def find_single_date(report: Mapping[str, Any]) -> str:
 
 def format_timestamp(iso: str | None, after: str | None = None) -> str:
     """Format a time as `2026-11-22 06:46:37.632`, without the date if `after` is on the same day."""
-    at, before = parse_display_time(iso), parse_display_time(after)
+    zone = display_zone().rules
+    at, before = _format_day_and_clock(iso, zone), _format_day_and_clock(after, zone)
     if at is None:
         return iso or UNKNOWN
-    clock = at.time().isoformat("milliseconds")
-    return clock if before and before.date() == at.date() else f"{at.date()} {clock}"
+    day, clock = at
+    return clock if before and before[0] == day else f"{day} {clock}"
+
+
+@lru_cache(maxsize=4096)
+def _format_day_and_clock(iso: str | None, zone: tzinfo) -> tuple[str, str] | None:
+    if (at := parse_utc_time(iso)) is None:
+        return None
+    local = at.astimezone(zone)
+    return local.date().isoformat(), local.time().isoformat("milliseconds")
 
 
 def format_time_range(first: str | None, last: str | None) -> str:
@@ -95,6 +104,7 @@ def measure_seconds(first: str | None, last: str | None) -> float | None:
     return (end - start).total_seconds() if start and end else None
 
 
+@lru_cache(maxsize=4096)
 def parse_epoch_ms(iso: str | None) -> int | None:
     """Convert an ISO 8601 time to milliseconds since 1970 UTC."""
     at = parse_utc_time(iso)

@@ -10,9 +10,10 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-from functools import cache
+from collections.abc import Callable, Hashable
+from functools import cache, partial
 from importlib.resources import files
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar, cast
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 from markupsafe import Markup
@@ -22,7 +23,14 @@ from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
 from pcmklog.report.html.layout import BAR, lay_out_picture
-from pcmklog.report.html.prose import format_command, format_file_name, format_inline_code, format_path, format_prose
+from pcmklog.report.html.prose import (
+    format_command,
+    format_file_name,
+    format_inline_code,
+    format_path,
+    format_prose,
+    format_time,
+)
 from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
@@ -66,6 +74,8 @@ FIXED_BYTES, LEAST = 2_400_000, 64
 MOST_BYTES = 4_800_000
 """A page that grows past this is rendered again with less in it."""
 
+Part = TypeVar("Part")
+
 
 class PageLimits(NamedTuple):
     """The maximum number of items of each kind in the HTML page; the JSON report has all of them.
@@ -89,12 +99,29 @@ class PageLimits(NamedTuple):
         )
 
 
+class Fragments:
+    """The parts of a page that no limit changes, which are kept in case the page is rendered again with less in it.
+
+    In a template: `{% call once("name", key) %}...{% endcall %}`.  The key has to tell all that the part depends on,
+    but for the report.
+    """
+
+    def __init__(self) -> None:
+        self._made: dict[Hashable, Any] = {}
+
+    def once(self, *key: Hashable, caller: Callable[[], Part]) -> Part:
+        """Return what `caller` returned when this key was first given."""
+        if key not in self._made:
+            self._made[key] = caller()
+        return cast("Part", self._made[key])
+
+
 def render(report: Report) -> str:
     """Render the report as an HTML page of at most five megabytes; raw lines have a budget of their own."""
-    page, by = "", 1
+    page, by, fragments = "", 1, Fragments()
     packed = embedded_lines.pack_lines(report)
     while by <= LEAST:
-        page = _page(report, PageLimits().divided(by), packed)
+        page = _page(report, PageLimits().divided(by), packed, fragments)
         size = len(page.encode("utf-8", "replace")) - len(packed.data if packed else "")
         if size <= MOST_BYTES:
             break
@@ -102,10 +129,11 @@ def render(report: Report) -> str:
     return page
 
 
-def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines | None) -> str:
+def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines | None, fragments: Fragments) -> str:
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
-    figure = timeline.build_timeline_data(report, limits.marks)
+    whole = fragments.once("timeline", caller=partial(timeline.build_whole_timeline, report))
+    figure = timeline.limit_timeline(whole, limits.marks) if whole else None
     paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
     scripts = [*map(read_asset, SCRIPTS)]
     parts = chapters.group_by_incident(report, shown)
@@ -115,7 +143,7 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
         .render(
             report=report,
             postmortem=report["postmortem"],
-            policy=build_security_policy(scripts),
+            policy=fragments.once("policy", caller=partial(build_security_policy, scripts)),
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files
             figure=figure,
@@ -125,11 +153,13 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
             parts=parts,
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
-            browsable=_browsable(report),
+            make_browsable=partial(_browsable, report),
+            once=fragments.once,
             packed=packed,
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
-            proofs=_proofs(report, shown, limits),
-            walks=_walks(report, limits),
+            proofs=_proofs(report, shown, limits, fragments),
+            walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),
+            processes=process_tree.build_process_trees(report)[: limits.cases],
             limits=limits,
         )
     )
@@ -171,6 +201,7 @@ def make_jinja_environment() -> Environment:
         "name_basis": name_basis,
         "select_entries": select_entries,
         "lay_out_picture": lay_out_picture,
+        "time": format_time,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
     }
@@ -219,11 +250,16 @@ def _shown(told: list[CausalChain], limits: PageLimits) -> list[CausalChain]:
     return kept
 
 
-def _proofs(report: Report, told: list[CausalChain], limits: PageLimits) -> dict[str, list[Excerpt]]:
+def _proofs(
+    report: Report, told: list[CausalChain], limits: PageLimits, fragments: Fragments
+) -> dict[str, list[Excerpt]]:
     """Give the excerpts by finding, root causes first, while the budget lasts."""
     spent, given = 0, {}
     for finding in _by_need(told):
-        pieces = list_excerpts(report, finding, context=spent < limits.context)
+        context = spent < limits.context
+        pieces = fragments.once(
+            "proof", id(finding), context, caller=partial(list_excerpts, report, finding, context=context)
+        )
         if spent + estimate_html_bytes(pieces) > 2 * limits.context:
             pieces = list_excerpts(report, finding, context=False)[:1]
         if spent > 2 * limits.context:
@@ -239,9 +275,8 @@ def _by_need(told: list[CausalChain]) -> list[Row]:
     return roots + sorted(rest, key=lambda row: facts.rank_severity(facts.get_severity(row)))
 
 
-def _walks(report: Report, limits: PageLimits) -> list[TimedSequence]:
+def _walks(found: list[TimedSequence], limits: PageLimits) -> list[TimedSequence]:
     """Give the sequences in their order; when there are too many, those that went wrong."""
-    found = list_timed_sequences(report)
     if len(found) > limits.sequences:
         wrong = [walk for walk in found if not walk.well]
         return wrong[: limits.sequences] or found[: limits.sequences]

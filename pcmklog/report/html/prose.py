@@ -11,6 +11,7 @@ from markupsafe import Markup, escape
 from pcmklog.report import wording
 
 BREAK = Markup("/<wbr>")
+PLAIN = re.compile(r"[\w :./+-]*", re.ASCII)
 ITEM = re.compile(r"(?m)^[ \t]*(?:[-*]|\d+\.) ")
 NUMBERED = re.compile(r"[ \t]*\d+\. ")
 COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
@@ -39,7 +40,7 @@ def format_command(words: object) -> Markup:
 
 def format_path(text: object) -> Markup:
     """Return HTML for a path that may wrap after each slash."""
-    return escape(wording.escape_controls(str(text or ""))).replace("/", BREAK)
+    return Markup(_escape_text(str(text or "")).replace("/", BREAK))  # noqa: S704 - escaped
 
 
 def format_file_name(place: object) -> Markup:
@@ -48,8 +49,20 @@ def format_file_name(place: object) -> Markup:
     folders, slash, name = text.rpartition("/")
     if not slash:
         return Markup('<span class="file">{}</span>').format(text)
-    title, hidden = escape(text), _format_folders(folders)
-    return Markup(f'<span class="file short" title="{title}">{hidden}{escape(name)}</span>')  # noqa: S704 - escaped
+    title, hidden = _escape_text(text), _format_folders(folders)
+    return Markup(f'<span class="file short" title="{title}">{hidden}{_escape_text(name)}</span>')  # noqa: S704 - escaped
+
+
+def format_time(iso: str | None, after: str | None = None) -> Markup:
+    """Return HTML for a time that shows its date and zone on hover; it has no date if `after` is on the same day."""
+    shown = _escape_text(wording.format_timestamp(iso, after))
+    title = _escape_text(f"{wording.format_timestamp(iso)} {wording.get_zone_name()}")
+    attributes = f' datetime="{_escape_text(iso)}" title="{title}"' if iso else ""
+    return Markup(f"<time{attributes}>{shown}</time>")  # noqa: S704 - escaped
+
+
+def _escape_text(text: str) -> str:
+    return text if PLAIN.fullmatch(text) else str(escape(wording.escape_controls(text)))
 
 
 @lru_cache(256)

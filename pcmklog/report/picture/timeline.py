@@ -34,6 +34,22 @@ def build_timeline_data(report: Report, most: int = 2000) -> Figure | None:
     It holds at most so many bars, marks, findings and memberships each: more is a blur, and costs the page its size.
     Marks that had to share their place count each other, of the rest `left` tells how many are not there.
     """
+    whole = build_whole_timeline(report)
+    return limit_timeline(whole, most) if whole else None
+
+
+def limit_timeline(whole: Figure, most: int) -> Figure:
+    """Return what `build_timeline_data` does, from the result of `build_whole_timeline`."""
+    counts = {"bar": len(whole["bars"]), "finding": len(whole["findings"]), "membership": len(whole["rings"])}
+    return whole | {
+        **{key: whole[key][:most] for key in ("bars", "rings", "findings", "fencing")},
+        "marks": [*map(_mark, lanes.merge_nearby_marks(whole["marks"], most))],
+        "left": {name: count - most for name, count in counts.items() if count > most},
+    }
+
+
+def build_whole_timeline(report: Report) -> Figure | None:
+    """Return all that the timeline could show, for `limit_timeline`; None if nothing has a time."""
     reach = lanes.find_full_range(report)
     if not reach:
         return None
@@ -71,19 +87,12 @@ def build_timeline_data(report: Report, most: int = 2000) -> Figure | None:
         },
         "families": {code: FAMILIES.get(code, "") for code in sorted({row["family"] for row in told})},
         "holes": _holes(report, names, reach),
-        "bars": sorted(bars, key=lambda bar: bar[1] - bar[2])[:most],
-        "marks": [
-            _mark(mark) for mark in lanes.merge_nearby_marks([*edited, *lanes.list_event_marks(report, lives)], most)
-        ],
-        "rings": rings[:most],
-        "findings": told[:most],
-        "fencing": _fencing(report, names, spot)[:most],
+        "bars": sorted(bars, key=lambda bar: bar[1] - bar[2]),
+        "marks": [*edited, *lanes.list_event_marks(report, lives)],
+        "rings": rings,
+        "findings": told,
+        "fencing": _fencing(report, names, spot),
         "density": _densities(report, names),
-        "left": {
-            name: len(every) - most
-            for name, every in (("bar", bars), ("finding", told), ("membership", rings))
-            if len(every) > most
-        },
     }
 
 
