@@ -1,0 +1,82 @@
+"""Block devices and their users, from `lsblk`, `multipath -ll`, `losetup -a`, /proc/swaps, exports and `lsof`.
+
+sdb               8:16   0  512M  0 disk
+`-mpatha        253:0    0  512M  0 mpath /srv
+mpatha (360000000000000000e00000000010002) dm-0 IET,VIRTUAL-DISK
+size=512M features='1 queue_if_no_path' hwhandler='0' wp=rw
+/dev/loop0: [2064]:131 (/srv/disk.img)
+/srv/swapfile   file   65532   0   -2
+/srv/home       192.0.2.0/24(rw,sync)
+less    3035 root  cwd    DIR  253:0       30  128 /srv/log
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.parsers.inventory.network import Lines
+
+TREE_ROW = compile_lazily(r"(\W*)(\w\S*)(?: \(dm-\d+\))? +\d+:\d+ +[01] +\S+ +[01] (\w+)")
+MAP = compile_lazily(r"(\S+)(?: \((\S+)\))? (dm-\d+) ")
+FEATURES = compile_lazily(r"size=\S+ features='([^']*)'")
+USES = {
+    "loop": compile_lazily(r"/dev/(?P<name>loop\d+): \[\w*\]:\d* \((?P<path>/.*?)(?: \(deleted\))?\)(?:,|$)"),
+    "swap": compile_lazily(r"(?P<name>(?P<path>/\S+))\s+(?:file|partition)\s+\d"),
+    "export": compile_lazily(r"(?P<name>(?P<path>/\S*))(?:\s+\S*\(|\s*$)"),
+    "process": compile_lazily(r"(?P<name>\S+) +\d+ [^/]* (?:DIR|REG) [^/]*(?P<path>/\S*)"),
+}
+
+
+class BlockDevice(NamedTuple):
+    """A row of `lsblk`; `below` has the name and type of each device that it stands on, the disk first."""
+
+    name: str
+    type: str
+    below: tuple[tuple[str, str], ...]
+
+
+class MultipathMap(NamedTuple):
+    """A map with its other names; one that `queues` keeps I/O waiting while it has no path."""
+
+    name: str
+    wwid: str
+    kernel_name: str
+    queues: bool
+    proof: Line
+
+
+class PathUse(NamedTuple):
+    """A loop device, swap area, export or program, with the path that it keeps open."""
+
+    name: str
+    path: str
+    proof: Line
+
+
+def parse_block_devices(lines: Lines) -> Iterator[BlockDevice]:
+    """Yield the rows of `lsblk` with its default columns; a device comes once for each of its paths."""
+    above: dict[int, tuple[str, str]] = {}
+    for _, text in lines:
+        if row := TREE_ROW.match(text):
+            above = {depth: device for depth, device in above.items() if depth < len(row[1])}
+            yield BlockDevice(row[2], row[3], tuple(above.values()))
+            above[len(row[1])] = row[2], row[3]
+
+
+def parse_multipath_maps(lines: Lines) -> Iterator[MultipathMap]:
+    """Yield the maps of `multipath -ll`."""
+    head = None
+    for proof, text in lines:
+        if head and (features := FEATURES.match(text)):
+            yield MultipathMap(head[1], head[2] or head[1], head[3], "queue_if_no_path" in features[1], proof)
+        head = MAP.match(text)
+
+
+def parse_path_uses(kind: str, lines: Lines) -> Iterator[PathUse]:
+    """Yield the rows of the listing of one of the kinds of `USES`."""
+    for proof, text in lines:
+        if found := USES[kind].match(text):
+            yield PathUse(found["name"], found["path"], proof)

@@ -1,0 +1,10 @@
+"""What resources stand on, when each layer came and went on a node, and who else holds it.
+
+changes.py    when a session, disk, map, volume group, DRBD device, lockspace or mount came and went (`layers.toml`)
+listings.py   what the collectors listed
+stacks.py     the layers below a resource
+providers.py  the systemd unit that brought a layer, or took it away
+gaps.py       a layer that came late, went early, or lost all its paths
+holders.py    what else keeps a file system or a volume group busy
+steps.py      the layers as steps of a startup and a shutdown
+"""

@@ -1,0 +1,68 @@
+"""The storage of a node as the collectors listed it, which is at the time of the collection.
+
+Source: the plugins block, multipath, memory, nfs, filesys and process of sos.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import chain
+
+from pcmklog.model import Line
+from pcmklog.parsers.inventory import storage
+from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
+from pcmklog.parsers.inventory.system import Mount, parse_mounts
+from pcmklog.state.host.boots.unit_order import FSTAB
+from pcmklog.state.host.commands.mounts import MountEntry, parse_fstab_line
+from pcmklog.state.host.inventory import MOUNTS
+from pcmklog.state.host.outputs import CommandOutput, NumberedLines, read_node_outputs
+from pcmklog.store import Store, once
+
+BLOCK_DEVICES = CommandOutput.named("lsblk")
+MAPS = CommandOutput.named(r"multipath(?: v\d)? ll?")
+USES = {
+    "loop": CommandOutput.named("losetup"),
+    "swap": CommandOutput.named("swaps", "swapon"),
+    "export": CommandOutput.named("exportfs", "etab$", "exports$"),
+    "process": CommandOutput.named("lsof"),
+}
+
+
+def list_block_devices(store: Store, node: str) -> list[BlockDevice]:
+    """Return the block devices, each with those below it."""
+    return [*storage.parse_block_devices(_read_lines(store, node, BLOCK_DEVICES))]
+
+
+def list_multipath_maps(store: Store, node: str) -> list[MultipathMap]:
+    """Return the multipath maps."""
+    return [*storage.parse_multipath_maps(_read_lines(store, node, MAPS))]
+
+
+def list_mounts(store: Store, node: str) -> list[Mount]:
+    """Return the mounted file systems."""
+    return [*parse_mounts(_read_lines(store, node, MOUNTS))]
+
+
+def list_path_uses(store: Store, node: str, kind: str) -> list[PathUse]:
+    """Return the loop devices, swap areas, exports or open files."""
+    known = _get_uses(store)
+    if (node, kind) not in known:
+        known[node, kind] = [*storage.parse_path_uses(kind, _read_lines(store, node, USES[kind]))]
+    return known[node, kind]
+
+
+def list_boot_mounts(store: Store, node: str) -> Iterator[tuple[Line, MountEntry]]:
+    """Yield the lines of /etc/fstab that a boot mounts."""
+    for proof, text in _read_lines(store, node, FSTAB):
+        entry = parse_fstab_line(text.partition("#")[0])
+        if entry.type and "noauto" not in entry.options:
+            yield proof, entry
+
+
+def _read_lines(store: Store, node: str, output: CommandOutput) -> NumberedLines:
+    return [*chain.from_iterable(read_node_outputs(store, node, output))]
+
+
+@once
+def _get_uses(_store: Store) -> dict[tuple[str, str], list[PathUse]]:
+    return {}

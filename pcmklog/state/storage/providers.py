@@ -1,0 +1,29 @@
+"""Find the systemd unit whose start brought a disk, or whose stop took it away."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pcmklog import packaged
+from pcmklog.state.host.boots.unit_jobs import UnitJob
+from pcmklog.state.nodes.units import identify_unit
+
+SETTLE_S = 5.0  # from the end of a login to its disks and maps
+SLACK_S = 1.0
+
+
+def name_provider(job: UnitJob) -> str:
+    """Return the name of a unit that is known to bring or remove disks; empty for any other."""
+    known: dict[str, str] = packaged.table("pcmklog.state.storage", "layers.toml")["providers"]
+    return next((unit for unit, description in known.items() if job.key in (unit, description)), "")
+
+
+def select_provider(jobs: Iterable[UnitJob], ts: float) -> UnitJob | None:
+    """Return the job that ran at the time of a change: a known one, or else the only one that ended with it."""
+    running = [job for job in jobs if job.began - SLACK_S <= ts <= job.done + SETTLE_S]
+    if known := [job for job in running if name_provider(job)]:
+        job = min(known, key=lambda job: ("iscsi" not in name_provider(job), not job.began <= ts <= job.done))
+        return job._replace(step=job.step._replace(unit=name_provider(job)))
+    services = (job for job in running if not (job.mount_point or job.step.is_base_system or identify_unit(job.key)))
+    others = [job for job in services if job.began < ts - SLACK_S and job.done < ts + SETTLE_S]
+    return others[0] if len(others) == 1 and others[0].step.unit else None
