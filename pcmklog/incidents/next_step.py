@@ -12,6 +12,7 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.failures.obstacles import has_own_log
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -308,7 +309,7 @@ def _advise_without_cause(
     if not subject or not steps or not _only_runs(steps[0], answered):
         return next(iter(steps), None)
     if subject.is_operation:
-        return _render(store, finding, OWN_LOG, {})
+        return _render(store, finding, OWN_LOG if has_own_log(subject) else READ_BUNDLE, {"finding": finding.id})
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
     reading = _list_reading_commands()
     unanswered = (step for step in steps if not _only_runs(step, answered) and _only_runs(step, reading))

@@ -26,11 +26,12 @@ from pcmklog.incidents.failures.line_ties import (
     unwrap,
 )
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import Subject, find_stems
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import find_routine
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
@@ -50,6 +51,7 @@ MAX_OWN_LINES = 400
 MAX_BEHIND = 3  # points by which a further line may lag the best
 SAME_BOOT_S = 2.0  # after the last event of a boot, in which other programs may still have logged
 QUIET_S = 900.0
+LAGGING_S = 1.01  # a line of the failure may have the next whole second
 MIN_RUNS = 3  # of a daemon that end with the same error
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 ROUTINE_LEVELS = frozenset({"notice", "info", "debug", "trace"})
@@ -81,6 +83,8 @@ def find_telling_lines(
     `told` are the texts that findings quote already, `troubled` the times of all findings, which are not quiet.
     """
     ties, tied = _read_tied_lines(store, subject)
+    recovery = _find_recovery(store, subject)
+    tied = [(line, tie) for line, tie in tied if line.ts < recovery or classify_reason(line.message)]
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line)]
     own = [line for line, tie in tied if tie in WRITERS and subject.is_operation and _is_of_run(line, subject)]
     if not candidates and not own:
@@ -143,6 +147,15 @@ def find_last_errors(lines: Iterable[LogLine]) -> set[str]:
     return set.intersection(*ends[:MIN_RUNS]) if len(ends) >= MIN_RUNS else set()
 
 
+def _find_recovery(store: Store, subject: Subject) -> float:
+    """Return from when on lines belong to the stop with which the cluster answered a failure."""
+    finding, failed = subject.finding, subject.until - AFTER_S
+    if not subject.is_operation or finding.operation == "stop":
+        return inf
+    stop = find_beginning(store, strip_instance(finding.resources[0]), "stop", finding.node, subject.until)
+    return inf if stop is None or stop < failed else stop + LAGGING_S
+
+
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     """Return the best line, and those of the same program that add nearly as much."""
     ordered = sorted(ranked, key=lambda one: (not one.is_cause, -one.score, one.line.ts))
@@ -150,6 +163,7 @@ def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
         return []
     best = ordered[0]
     same = (one for one in ordered[1:] if one.is_cause and _identify_writer(one.line) == _identify_writer(best.line))
+    same = (one for one in same if not ("\\n" in one.line.message and best.line.message in one.line.message))
     lines = [best, *(one for one in same if one.score >= best.score - MAX_BEHIND)][:MAX_LINES]
     return sorted(lines, key=lambda one: classify_reason(one.line.message) is None)
 

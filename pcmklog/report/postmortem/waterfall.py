@@ -7,6 +7,8 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -30,11 +32,23 @@ OPERATIONS = "node = ? and resource = ? and task = ? and ts between ? and ? and 
 
 
 class NeededUnit(NamedTuple):
-    """A unit that a resource turned out to need, with the claim that says so."""
+    """A unit that a resource turned out to need, with the claim that says so.
+
+    Of storage, `layer` names the step in place of a unit.  What `is_holder` needs the resource, and has to stop first.
+    """
 
     unit: str
     resource: str
     claim: Claim
+    layer: str = ""
+    is_holder: bool = False
+
+    def name_step(self, sequence: SequenceRow) -> str:
+        """Return its step in a sequence."""
+        if not self.layer:
+            return _name_step(sequence, self.unit)
+        layer = packaged.table("pcmklog.state.storage", "layers.toml")["layer"][self.layer]
+        return str(layer.get(sequence.kind, self.layer))
 
 
 def build_waterfall(
@@ -49,6 +63,7 @@ def build_waterfall(
     if failing is None:
         return None
     needs = [need for need in needs if need.claim.node == failing.node]
+    needs = [need for need in needs if not need.is_holder or failing.kind == "shutdown"]
     resources = [*(need.resource for need in needs), *(incident.root.resources if incident.root.operation else ())]
     columns = _ColumnBuilder(store, report, needs, [*dict.fromkeys(map(strip_instance, resources))][:MAX_RESOURCES])
     first, good = columns.build(failing), find_last_good(store, failing, peers)
@@ -70,14 +85,19 @@ def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
     for claim in (*incident.cause, *incident.nearby):
         if unit := getattr(claim, "unit", ""):
             yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
+        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).get("order")):
+            values = dict(claim.values)
+            name, layer = values.get("name", ""), values.get("layer", "")
+            yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
 
 
 def _find_failing_sequence(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRow | None:
     """Return the sequence in which a needed unit came or went, or else a faulty one with the root or a cause in it."""
     root = incident.root
-    for claim in (need.claim for need in needs):
-        for ts in (claim.at, root.at):
-            if ts is not None and (sequence := find_sequence(store, claim.node, ts)):
+    for need in needs:
+        times, kind = ((root.at,), "shutdown") if need.is_holder else ((need.claim.at, root.at), None)
+        for ts in times:
+            if ts is not None and (sequence := find_sequence(store, need.claim.node, ts, kind)):
                 return sequence
     causes = ((claim.node, claim.at) for claim in incident.cause if claim.role == "cause")
     for node, ts in ((root.node, root.at), *causes):
@@ -94,9 +114,10 @@ def _list_broken_needs(sequence: SequenceRow, needs: Sequence[NeededUnit]) -> It
     """Yield the orders that are shown to be broken; a unit that is only a candidate has none."""
     for need in needs:
         if need.claim.role == "cause" and need.resource:
-            unit, resource = _name_step(sequence, need.unit), _name_step(sequence, strip_instance(need.resource))
+            unit, resource = need.name_step(sequence), _name_step(sequence, strip_instance(need.resource))
             resource = STACK_STEPS.get((sequence.kind, need.resource), resource)
-            yield {"first": unit, "then": resource} if sequence.kind == "startup" else {"first": resource, "then": unit}
+            is_first = sequence.kind == "startup" or need.is_holder
+            yield {"first": unit, "then": resource} if is_first else {"first": resource, "then": unit}
 
 
 def _is_out_of_order(deviation: Row) -> bool:
@@ -160,11 +181,11 @@ class _ColumnBuilder:
     def _list_units(self, sequence: SequenceRow, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = list_unit_steps(self.store, sequence) if self.needs else []
         for need in self.needs:
-            names, name, claim = self._list_names(need), _name_step(sequence, need.unit), need.claim
+            names, name, claim = self._list_names(need), need.name_step(sequence), need.claim
             if own := [step for step in logged if step.unit in names]:
                 since = min((step.since for step in own if step.since is not None), default=None)
                 yield self._describe(own[-1]._replace(step=name, since=since))
-            elif is_failing and claim.at is not None:
+            elif is_failing and claim.at is not None and not need.is_holder:
                 yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))
 
     def _list_names(self, need: NeededUnit) -> set[str]:

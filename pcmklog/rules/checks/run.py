@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
@@ -22,6 +23,17 @@ from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.store import Store
 
 Status = Literal["failed", "passed", "not checked", "not applicable"]
+STORAGE_AGENTS = (":Filesystem", ":LVM", ":LVM-activate")
+
+
+def _check_storage(setup: Setup, *, is_order: bool) -> Traps:
+    if not any(resource.agent.endswith(STORAGE_AGENTS) for resource in setup.primitives):
+        return None
+    from pcmklog.rules.checks import storage  # noqa: PLC0415 - only a cluster with storage needs it
+
+    return storage.check_storage_order(setup) if is_order else storage.check_storage_release(setup)
+
+
 FUNCTIONS: dict[str, Callable[[Setup], Traps]] = {
     "fencing-enabled": fencing.check_fencing_enabled,
     "fence-targets": fencing.check_fence_targets,
@@ -47,6 +59,8 @@ FUNCTIONS: dict[str, Callable[[Setup], Traps]] = {
     "node-names": names.check_node_names,
     "colocation-order": orders.check_colocations_ordered,
     "lucky-order": lucky_orders.check_lucky_orders,
+    "storage-order": partial(_check_storage, is_order=True),
+    "storage-release": partial(_check_storage, is_order=False),
     "upgrade-finished": upgrades.check_upgrade_finished,
     "known-bugs": known_bugs.check_known_bugs,
 }

@@ -94,6 +94,8 @@ def _read_changes(events: Iterable[Event], kinds: Mapping[str, tuple[str, str, b
             continue
         layer, field, has_come = kinds[event.kind]
         name, device = fields.get(field, ""), fields.get("device", "") if field != "device" else ""
+        if layer == "volume" and not event.daemon.startswith("LVM"):
+            continue
         if layer == "drbd":
             name, has_come = name.removeprefix("block ").removeprefix("drbd "), fields.get("to") == "Primary"
         yield StorageChange(ts, layer, name, has_come, event.id, device.rpartition("/")[2])

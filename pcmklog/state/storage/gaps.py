@@ -125,7 +125,9 @@ def _trace_io(
     store: Store, node: str, loss: Event, booted: float, failed: float
 ) -> Literal["queued", "failed", "unknown"]:
     name = loss.fields["map"]
-    events = select_events(store, node, booted, failed, "block.map_loaded", "block.queueing_limited", "block.queueing_ended")
+    events = select_events(
+        store, node, booted, failed, "block.map_loaded", "block.queueing_limited", "block.queueing_ended"
+    )
     own = [event for event in events if event.fields["map"] == name]
     kinds = {event.kind for event in own if (event.ts or 0.0) >= (loss.ts or 0.0) - SLACK_S}
     if "block.queueing_ended" in kinds:

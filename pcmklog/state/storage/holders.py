@@ -164,7 +164,8 @@ def _list_resisting(store: Store, node: str, stack: Stack, began: float, ended: 
         if is_last and (found := UNMOUNT.search(event.text)) and found[1].startswith(f"{stack.mount_point}/"):
             yield Holder("mount", found[1], event.id, found[1], ts, is_current=True)
         elif event.fields.get("signal") == "KILL" and (row := PROCESS.match(event.fields["process"])):
-            if ts - killed.setdefault(row["pid"], ts) >= SETTLE_S and is_last:
+            first = killed.setdefault(row["pid"], ts)
+            if ts - first >= SETTLE_S and is_last:
                 name = f"{row['pid']} ({row['command'].split()[0]})" if row["command"] else row["pid"]
                 yield Holder("blocked-process", name, event.id, stack.mount_point, ts, is_current=True)
 

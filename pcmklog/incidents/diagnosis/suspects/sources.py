@@ -35,7 +35,7 @@ from pcmklog.incidents.diagnosis.suspects import (
 )
 from pcmklog.incidents.diagnosis.suspects.network import changes as network
 from pcmklog.incidents.diagnosis.suspects.network import connections, dead_links, tokens
-from pcmklog.incidents.diagnosis.suspects.ordering import constraints, faults, late_nodes
+from pcmklog.incidents.diagnosis.suspects.ordering import constraints, faults, host, late_nodes
 
 Source = Callable[[Any], Iterable[Suspect]]
 
@@ -54,6 +54,7 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect]], ...] = (
     owners.list_owners,
     changes.list_changes,
     agents.list_wrong_results,
+    host.list_host_obstacles,
     constraints.list_early_stops,
     second_copies.list_starters,
 )

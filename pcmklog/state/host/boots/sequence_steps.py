@@ -97,7 +97,10 @@ def list_host_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
     events = _index_events(store).between([sequence.node], *span)
     early = [event for event in events if event.ts <= sequence.began + SAME_BOOT_S]
     steps = (_match_step(model, early if model.boot else events, sequence.kind) for model in _load_model(sequence.kind))
-    return sorted(filter(None, (*steps, _find_resource_step(store, sequence, span))), key=lambda step: step.ts)
+    found = [*filter(None, (*steps, _find_resource_step(store, sequence, span)))]
+    proofs = {step.proof for step in found}
+    found += (step for step in _list_storage_steps(store, sequence, span) if step.proof not in proofs)
+    return sorted(found, key=lambda step: step.ts)
 
 
 def list_unit_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
@@ -114,6 +117,14 @@ def list_unit_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
             finished.add(name)
             steps[name] = HostStep(f"{task} of {name}", change.ts, change.proof, known.since if known else None, name)
     return sorted(steps.values(), key=lambda step: step.ts)
+
+
+def _list_storage_steps(store: Store, sequence: SequenceRow, span: Span) -> Iterator[HostStep]:
+    if store.has("block.*"):
+        from pcmklog.state.storage.steps import list_storage_steps  # noqa: PLC0415 - only with storage
+
+        for step, first, last in list_storage_steps(store, sequence.node, sequence.kind, *span):
+            yield HostStep(step, last.ts, last.event, first.ts if first.ts < last.ts else None)
 
 
 def _find_boot(store: Store, sequence: SequenceRow) -> float | None:

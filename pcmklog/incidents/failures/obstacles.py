@@ -1,0 +1,77 @@
+"""What the host had in the way of an operation, in the terms of the catalogue; and a unit that was only waiting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.outside.units import map_units
+from pcmklog.store import Store
+from pcmklog.words import listing
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+
+NOT_ACTIVE = compile_lazily(r"\binactive\b|\bnot running\b")
+KERNEL_SERVICES = compile_lazily(
+    r"(?:Filesystem|LVM(?:-activate)?|Raid1|mdraid|crypt|drbd|iscsi|iSCSI\w+|exportfs|nfs(?:-kernel)?-?server|IPaddr2?"
+    r"|IPv6addr|IPsrcaddr|Route|portblock)(?:\.service)?"
+)
+"""The agents and units that only set up something in the kernel, which has no log of its own."""
+SETTLED_S = 30.0  # after a result, in which the units that were starting may still fail
+
+
+class Obstacle(NamedTuple):
+    """An `entry` of the catalogue with its values and its line; `ties` are fields of the judge's `Ties`.
+
+    `fix` names the entry with the step, if that is another one.
+    """
+
+    entry: str
+    values: Mapping[str, str]
+    ties: Mapping[str, bool]
+    proof: int | Line
+    at: float | None
+    fix: str = ""
+
+
+def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> Iterator[Obstacle]:
+    """Yield what kept an operation from succeeding, or took the storage of a node away."""
+    if subject.is_operation and subject.finding.operation == "start":
+        yield from _list_waits(store, cib, subject)
+    if store.has("block.*", "storage.lost", "iscsi.logged_in") or subject.agent_name.startswith(("Filesystem", "LVM")):
+        from pcmklog.incidents.failures.storage import StorageFailure  # noqa: PLC0415 - only with storage
+
+        yield from StorageFailure(store, cib, subject, errors).list_obstacles()
+
+
+def has_own_log(subject: Subject) -> bool:
+    """Return whether a resource may have a program that writes a log."""
+    return KERNEL_SERVICES.fullmatch(subject.agent_name) is None
+
+
+def _list_waits(store: Store, cib: Cib | None, subject: Subject) -> Iterator[Obstacle]:
+    """Yield that Pacemaker took a unit for failed which systemd had not yet begun to start."""
+    finding, judged = subject.finding, subject.until - AFTER_S
+    name = strip_instance(finding.resources[0])
+    results = (row for row in find_failures(store) if not {*row.events}.isdisjoint(finding.evidence))
+    is_unit = cib and name in cib.resources and cib.resources[name].agent.startswith(("systemd:", "service:"))
+    if not is_unit or subject.since != subject.began or not any(NOT_ACTIVE.search(row.reason) for row in results):
+        return
+    from pcmklog.state.host.boots.waiting_units import list_awaited_units  # noqa: PLC0415 - seldom needed
+
+    unit = next(iter(map_units(store).get(name, ())), "")
+    skipped = (event.text for event in store.events("unit.condition_failed", node=finding.node))
+    changes = read_unit_changes(store, finding.node, subject.began, judged + SETTLED_S, with_mounts=True)
+    if unit and not any(unit in text for text in skipped) and (awaited := list_awaited_units(changes, unit, judged)):
+        values = {"resource": name, "unit": unit, "units": listing(change.name for change in awaited)}
+        is_started = any(change.unit == unit and change.action == "starting" for change in changes)
+        ties = {"fits": True, "followed": len(awaited) > 1, "confirmed": is_started}
+        fix = "use-nfs-agent" if unit.startswith(("nfs-server", "nfs-kernel-server", "nfsserver")) else ""
+        yield Obstacle("unit-still-waiting", values, ties, awaited[0].proof, awaited[0].ts, fix)

@@ -1,0 +1,128 @@
+"""Tie a failure to the storage below it: a layer that came late, went early, lost its paths, or was still held."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from pcmklog.incidents.failures.obstacles import Obstacle
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.storage import gaps, holders
+from pcmklog.state.storage.changes import find_uptime
+from pcmklog.state.storage.stacks import Stack, list_stacks
+from pcmklog.store import Store
+from pcmklog.words import duration
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+
+# The words of the agents Filesystem and LVM-activate, of mount and of LVM.
+MISSING = compile_lazily(
+    r"(?i)Couldn't (?:find|mount) device|Volume group.{0,140}(?:n.t exist|not found|devices missing)"
+    r"|/dev/.*(?:does not exist|No such (?:file|device))"
+)
+BUSY = compile_lazily(
+    r"(?i)\bbusy\b|Couldn't unmount|Logical volume .* (?:in use|used by)|open logical volume|failed to deactivate"
+)
+IO_FAILED = compile_lazily(r"(?i)Input/output error|Read-only file system|Failed to (?:read device|write status file)")
+REPAIR = compile_lazily(r"iscsi|multipath|scsi.*scan|scan.*scsi|\b[pv][vg]scan\b")
+MAX_HOLDERS = 3
+
+
+class StorageFailure:
+    """A failed operation, or the errors of a node's disks, with the stacks that it may be about."""
+
+    def __init__(self, store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> None:
+        self.store, self.cib, self.subject, finding = store, cib, subject, subject.finding
+        self.node, self.began, self.ended = finding.node or "", subject.began, subject.until - AFTER_S
+        self.resource = strip_instance(finding.resources[0]) if subject.is_operation else ""
+        results = [row for row in find_failures(store) if not {*row.events}.isdisjoint(finding.evidence)]
+        self.said = "\n".join((*errors, *(row.reason for row in results)))
+        self.is_timeout = any(row.timed_out for row in results)
+
+    def list_obstacles(self) -> Iterator[Obstacle]:
+        """Yield the deepest: what has lost its disk cannot be unmounted either, whoever uses it."""
+        stacks = list_stacks(self.store, self.cib, self.node, self.ended, self.resource)
+        own = next((stack for stack in stacks if stack.resource == self.resource), None)
+        task = self.subject.finding.operation
+        if own and task in ("start", "probe") and MISSING.search(self.said) and (late := self._find_late(own)):
+            yield late
+            return
+        fits = self.is_timeout or not self.resource or bool(own) or IO_FAILED.search(self.said) is not None
+        for find in (self._find_early, self._find_lost):
+            if found := [obstacle for stack in stacks if (obstacle := find(stack, fits=fits))]:
+                yield max(found, key=lambda obstacle: sum(obstacle.ties.values()))
+                return
+        if own and task == "stop" and BUSY.search(self.said):
+            yield from self._list_holders(own)
+
+    def _find_late(self, stack: Stack) -> Obstacle | None:
+        gap = gaps.find_late_arrival(self.store, self.node, stack, self.began, self.ended)
+        if gap is None or self._fails_with(gap) or (not gap.provider and self._was_repaired(gap)):
+            return None
+        has_run = any(run.resource == self.resource for run in list_runs(self.store))
+        ties = {"fits": True, "named": gap.is_own, "peer": gap.is_only and has_run}
+        delay = duration(max(gap.change.ts - self.began - 1, 0))
+        return self._describe_gap("storage-late", stack, gap, ties, delay=delay)
+
+    def _fails_with(self, gap: gaps.Gap) -> bool:
+        """Return whether the next start in that boot failed too, although the device had come."""
+        since, until = gap.change.ts + gaps.SAME_LOGIN_S, find_uptime(self.store, self.node, self.ended)[1]
+        results = load_results(self.store).get_results(self.resource, self.node)
+        return not next((row.ok for row in results if row.task == "start" and since < row.ts < until), True)
+
+    def _was_repaired(self, gap: gaps.Gap) -> bool:
+        """Return whether somebody may have brought the device by hand: then it was missing, and not late."""
+        done = (one for one in read_activities(self.store, self.ended, gap.change.ts) if one.node == self.node)
+        return any(one.kind == "login" or REPAIR.search(one.subject) for one in done)
+
+    def _find_early(self, stack: Stack, *, fits: bool) -> Obstacle | None:
+        failed = self.ended if self.resource else self.subject.finding.at or 0.0
+        if (gap := gaps.find_early_removal(self.store, self.node, stack, failed)) is None:
+            return None
+        is_shutdown = find_host_shutdown(self.store, self.node, gap.change.ts) is not None
+        ties = {"fits": fits, "needed": gap.is_own, "confirmed": gap.io_error is not None}
+        return self._describe_gap("storage-early" if is_shutdown else "storage-logged-out", stack, gap, ties)
+
+    def _describe_gap(self, entry: str, stack: Stack, gap: gaps.Gap, ties: dict[str, bool], **more: str) -> Obstacle:
+        """Return a gap with the drop-in for its unit, unless that would close a cycle."""
+        unit = gap.provider.step.unit if gap.provider else ""
+        values = {"resource": stack.resource, "storage": stack.title, "thing": gap.change.title, "unit": unit, **more}
+        fix = f"{entry}-by-unit" if unit else ""
+        if unit and (opposite := find_opposite_order(self.store, self.node, unit, PACEMAKER)):
+            fix, values = "opposite-order", values | {"chain": opposite.values["chain"]}
+        return Obstacle(entry, values | {"layer": gap.change.layer}, ties, gap.change.event, gap.change.ts, fix)
+
+    def _find_lost(self, stack: Stack, *, fits: bool) -> Obstacle | None:
+        if not self.resource:  # the finding on the storage says as much, unless an operation suffered from it
+            return None
+        if (loss := gaps.find_path_loss(self.store, self.node, stack, self.began, self.ended)) is None:
+            return None
+        entry = "paths-lost-queued" if loss.io == "queued" and self.is_timeout else "paths-lost"
+        values = {"resource": self.resource, "storage": stack.title, "name": loss.name}
+        ties = {"fits": fits, "needed": loss.is_own, "followed": stack.resource == self.resource and self.is_timeout}
+        return Obstacle(entry, values, ties, loss.event, loss.ts)
+
+    def _list_holders(self, stack: Stack) -> Iterator[Obstacle]:
+        found = holders.list_holders(self.store, self.cib, self.node, stack, (self.began, self.ended))
+        search = holders.find_empty_search(self.store, self.node, stack, self.began, self.ended)
+        found = [holder for holder in found if not (search and holder.kind in ("process", "unit"))]
+        values = {"resource": stack.resource, "storage": stack.title, "mount point": stack.mount_point}
+        is_only = len(found) == 1 and not holders.serves_nfs(self.cib)
+        for holder in found[:MAX_HOLDERS]:
+            ties = {
+                "fits": True,
+                "needed": bool(holder.path) and (holder.is_current or bool(search)),
+                "only": is_only and bool(search) and holder.is_current,
+            }
+            own = {"name": holder.name, "unit": holder.name if holder.kind == "unit" else ""}
+            yield Obstacle(f"held-by-{holder.kind}", values | own, ties, holder.proof, holder.ts)
+        if search and not found:
+            yield Obstacle("held-by-kernel", values, {"fits": True}, search.id, search.ts)

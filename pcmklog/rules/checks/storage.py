@@ -1,0 +1,102 @@
+"""Storage that a boot may bring too late, or that a stop may be unable to release.
+
+These are remarks: a drop-in may exist without being in the bundle, and a holder may be gone by the next stop.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
+from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
+from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
+from pcmklog.state.host.outputs import CommandOutput, find_outputs, read_node_outputs
+from pcmklog.state.storage import listings
+from pcmklog.state.storage.changes import list_storage_changes
+from pcmklog.state.storage.gaps import FROM_HOST, LATE_S, SAME_LOGIN_S
+from pcmklog.state.storage.holders import list_standing_holders
+from pcmklog.state.storage.providers import SETTLE_S, select_provider
+from pcmklog.state.storage.stacks import Stack, list_stacks
+
+HOLDERS = {"loop": "loop device", "swap": "swap area", "export": "NFS export", "mount": "mount"}
+MULTIPATH_CONF = CommandOutput.copied("/etc/multipath.conf")
+ENDLESS_QUEUE = re.compile(r'\s*no_path_retry\s+"?queue\b')
+
+
+def check_storage_order(setup: Setup) -> Traps:
+    """Find iSCSI logins that Pacemaker does not wait for, and file systems of the cluster that a boot mounts too."""
+    traps: dict[str, Trap] = {}
+    for node in setup.node_names:
+        for trap in _list_unordered_logins(setup, node):
+            traps.setdefault(trap.values["unit"], trap)
+        for stack in list_stacks(setup.store, setup.cib, node):
+            for proof, entry in listings.list_boot_mounts(setup.store, node):
+                if stack.has_disk and entry.directory == stack.mount_point:
+                    text = f"/etc/fstab of {node} mounts {stack.title} at boot, although {stack.resource} manages it."
+                    traps[text] = Trap(text, (proof,), (stack.resource,), {"node": node}, cause="fstab", is_remark=True)
+    if not traps and not setup.store.has("kernel.booted"):
+        raise UndecidedError("the log of a boot, with the lines of the kernel, is not in the bundle")
+    return [*traps.values()]
+
+
+def check_storage_release(setup: Setup) -> Traps:
+    """Find what holds the cluster's storage beside its resources, and maps that queue I/O without a limit."""
+    store, traps = setup.store, dict[object, Trap]()
+    for node in setup.node_names:
+        stacks = list_stacks(store, setup.cib, node)
+        for stack in stacks:
+            for holder in list_standing_holders(store, setup.cib, node, stack):
+                thing = f"the {HOLDERS[holder.kind]} {holder.name}"
+                text = (
+                    f"On {node}, {thing} uses {stack.title} and is no resource: the stop of {stack.resource} may fail."
+                )
+                values = {"node": node, "resource": stack.resource, "thing": thing}
+                traps.setdefault(thing, Trap(text, (holder.proof,), (stack.resource,), values, is_remark=True))
+        for trap in _list_endless_queues(setup, node, stacks):
+            traps.setdefault(trap.cause, trap)
+    if (
+        not traps
+        and not any(find_outputs(store, listings.USES["loop"]))
+        and not any(find_outputs(store, listings.USES["swap"]))
+    ):
+        raise UndecidedError("a list of loop devices or swap areas is not in the bundle")
+    return [*traps.values()]
+
+
+def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
+    """Yield the unit of the node's last login, if a part of the cluster's storage came with that."""
+    store = setup.store
+    arrivals = [change for change in list_storage_changes(store, node) if change.has_come]
+    for login in [change for change in arrivals if change.layer == "session"][-2:]:
+        job = select_provider(
+            read_unit_jobs(store, Phase("boot", node, login.ts - LATE_S, login.ts + LATE_S)), login.ts
+        )
+        near = {
+            (one.layer, one.name)
+            for one in arrivals
+            if -SETTLE_S <= one.ts - login.ts <= SAME_LOGIN_S and one.layer in FROM_HOST
+        }
+        stack = next(
+            (stack for stack in list_stacks(store, setup.cib, node, login.ts + LATE_S) if stack.parts & near), None
+        )
+        if job and stack and not is_ordered(store, node, unit := job.step.unit):
+            text = (
+                f"{stack.resource} stands on iSCSI, to which {unit} logs in on {node}; "
+                "the bundle shows no drop-in that orders Pacemaker after that."
+            )
+            trap = Trap(text, (login.event,), (stack.resource,), {"unit": unit}, is_remark=True)
+            yield avoid_cycle(store, trap, node, unit)
+
+
+def _list_endless_queues(setup: Setup, node: str, stacks: list[Stack]) -> Iterator[Trap]:
+    maps = {listed.name for listed in listings.list_multipath_maps(setup.store, node) if listed.queues}
+    maps |= {change.name for change in list_storage_changes(setup.store, node) if change.layer == "map"}
+    stack = next((stack for stack in stacks if maps & stack.list_names("map")), None)
+    for lines in read_node_outputs(setup.store, node, MULTIPATH_CONF):
+        if stack and (proofs := tuple(proof for proof, text in lines if ENDLESS_QUEUE.match(text))):
+            text = (
+                f"multipath.conf of {node} has no_path_retry queue. If that holds for {stack.title} and all paths "
+                f"fail, the stop of {stack.resource} hangs, and the node is fenced."
+            )
+            yield Trap(text, proofs, (stack.resource,), {"resource": stack.resource}, cause="queue", is_remark=True)

@@ -1,0 +1,127 @@
+"""Storage that came late, went early, lost its paths or was held; each beside what only looks so."""
+
+import pytest
+
+from pcmklog.incidents.diagnosis.catalogue import fill_entry
+from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
+from pcmklog.incidents.failures.obstacles import has_own_log, list_obstacles
+from pcmklog.incidents.failures.subjects import describe_subject
+from pcmklog.model import Finding
+from pcmklog.rules.checks.run import run_checks
+from pcmklog.rules.checks.setup import Setup
+from pcmklog.state.resources.failures import find_failures
+from tests.support.logs import loaded, text
+
+pytestmark = pytest.mark.slow
+
+CIB = """<cib epoch="1" num_updates="0" admin_epoch="0" validate-with="pacemaker-3.9"><configuration><crm_config/>
+<nodes><node id="1" uname="node1"/></nodes><resources>
+<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"><instance_attributes id="a">
+<nvpair id="b" name="device" value="/dev/mapper/data"/><nvpair id="c" name="directory" value="/srv"/>
+</instance_attributes></primitive></resources><constraints/></configuration><status/></cib>
+"""
+AGENT = "Filesystem(fs)[70]:"
+TARGET = "target: iqn.2003-01.org.example:disk1, portal: 192.0.2.7,3260]"
+BOOT = [(0, "kernel: Linux version 6.1.176 (buildd@host) (gcc 12.2.0) #1")]
+LOOP = (100, "kernel: loop0: detected capacity change from 0 to 61440")
+LOSETUP = "node1/sos_commands/block/losetup_-a"
+
+
+def operate(task, began, ended, result="ok"):
+    prefix = "pacemaker-controld[65]: notice:"
+    return [
+        (began, f"{prefix} Requesting local execution of {task} operation for fs on node1"),
+        (ended, f"{prefix} Result of {task} operation for fs on node1: {result}"),
+    ]
+
+
+def log_in(at, name="data"):
+    return [
+        (5, "systemd[1]: Starting Login and scanning of iSCSI devices..."),
+        (at, f"iscsiadm[9]: Login to [iface: default, {TARGET} successful."),
+        (at + 1, "systemd[1]: Started Login and scanning of iSCSI devices."),
+        (at + 2, f"multipathd[8]: {name}: addmap [0 10 multipath 1 queue_if_no_path 0 1 1 service-time 0 1 1 8:16 1]"),
+    ]
+
+
+def fail_unmount(force="true"):
+    return [
+        *operate("stop", 200, 230, "error (Couldn't unmount /srv, giving up!)"),
+        (229, f"{AGENT} INFO: No processes on /srv were signalled. force_unmount is set to '{force}'"),
+    ]
+
+
+MOUNTED = [
+    *log_in(10),
+    *operate("start", 60, 63),
+    (61, f"{AGENT} INFO: Running start for /dev/mapper/data on /srv"),
+    (62, "kernel: XFS (dm-0): Mounting V5 Filesystem"),
+]
+MISSED = operate("start", 60, 63, "error (Couldn't find device [/dev/mapper/data]. Expected /dev/??? to exist)")
+HUNG = [*MOUNTED, *operate("stop", 200, 230, "Timed Out after 30s")]
+BUSY = [*MOUNTED, *fail_unmount()]
+LOGOUT = [
+    (190, "systemd[1]: Stopped target Multi-User System."),
+    (191, "systemd[1]: Stopping Logout off all iSCSI sessions on shutdown..."),
+    (192, f"iscsiadm[99]: Logout of [sid: 1, {TARGET} successful."),
+]
+NO_PATH = (180, "multipathd[8]: data: remaining active paths: 0")
+KILL = f"{AGENT} INFO: sending signal KILL to: root 3035 1 0 10:01 ? D 0:02 /usr/bin/tar c /srv"
+CASES = {
+    "late": ([*MISSED, *log_in(70)], "cause storage-late-by-unit"),
+    "another map is late": ([*MISSED, *log_in(70, "backup")], "candidate storage-late-by-unit"),
+    "in time": ([*MISSED, *log_in(10)], ""),
+    "fails with it too": ([*MISSED, *log_in(70), *operate("start", 200, 201, "error")], ""),
+    "early": ([*HUNG, *LOGOUT, (195, "kernel: I/O error, dev dm-0, sector 8")], "cause storage-early-by-unit"),
+    "logout after the stop": ([*HUNG, *((at + 50, line) for at, line in LOGOUT)], ""),
+    "queued": ([*HUNG, NO_PATH], "cause paths-lost-queued"),
+    "not queued": ([*HUNG, NO_PATH, (190, "multipathd[8]: data: Disable queueing")], "cause paths-lost"),
+    "path is back": ([*HUNG, NO_PATH, (185, "multipathd[8]: data: remaining active paths: 1")], ""),
+    "another map is lost": ([*HUNG, (180, "multipathd[8]: backup: remaining active paths: 0")], ""),
+    "loop": ([*BUSY, LOOP], "cause held-by-loop"),
+    "loop before the mount": ([*BUSY, (30, LOOP[1])], "candidate held-by-kernel"),
+    "snap": ([*BUSY, LOOP, (101, "systemd[1]: Mounted Mount unit for lxd, revision 7.")], "candidate held-by-kernel"),
+    "no process was sought": ([*MOUNTED, *fail_unmount("false"), LOOP], "candidate held-by-loop"),
+    "swap": ([*BUSY, (90, "kernel: Adding 64k swap on /srv/s.  Priority:-2 extents:1")], "cause held-by-swap"),
+    "other swap": ([*BUSY, (90, "kernel: Adding 64k swap on /srv2/s.  Priority:-2 x")], "candidate held-by-kernel"),
+    "blocked": ([*BUSY[:-1], (215, KILL), (228, KILL)], "cause held-by-blocked-process"),
+}
+
+
+def load_node(folder, lines, files=()):
+    messages = text([(at, f"node1 {line}") for at, line in (*BOOT, *lines)])
+    return loaded(folder, {"node1/var/log/messages": messages, "node1/cib.xml": CIB, **dict(files)})
+
+
+def judge(store):
+    failed = find_failures(store)[0]
+    finding = Finding("node1", "", at=failed.ts, evidence=failed.events, resources=("fs",), operation=failed.task)
+    subject = describe_subject(store, finding)
+    assert not has_own_log(subject)
+    obstacles = [*list_obstacles(store, Setup(store).cib, subject, [])]
+    assert not any("<" in fill_entry(found.entry, "text", {"node": "node1", **found.values}) for found in obstacles)
+    return ", ".join(f"{judge_ties(Ties(**found.ties))} {found.fix or found.entry}" for found in obstacles)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_storage_is_blamed_only_where_it_was_in_the_way(tmp_path, name):
+    lines, verdict = CASES[name]
+    assert judge(load_node(tmp_path, lines)) == verdict
+
+
+def test_a_listing_clears_a_loop_device_whose_image_is_elsewhere(tmp_path):
+    store = load_node(tmp_path, [*BUSY, LOOP], {LOSETUP: "/dev/loop0: [2064]:131 (/opt/a.img)\n"})
+    assert judge(store) == "candidate held-by-kernel"
+
+
+@pytest.mark.parametrize("is_sound", [False, True])
+def test_check_remarks_on_what_the_next_reboot_may_meet(tmp_path, is_sound):
+    unit, folder, option, retry = ("iscsi", "opt", "noauto", 6) if is_sound else ("other", "srv", "rw", "queue")
+    files = {
+        LOSETUP: f"/dev/loop0: [2064]:131 (/{folder}/a.img)\n",
+        "node1/etc/fstab": f"/dev/mapper/data /srv xfs {option} 0 0\n",
+        "node1/etc/multipath.conf": f"defaults {{\n  no_path_retry {retry}\n}}\n",
+        "node1/etc/systemd/system/resource-agents-deps.target.d/a.conf": f"[Unit]\nAfter={unit}.service\n",
+    }
+    results = run_checks(Setup(load_node(tmp_path, MOUNTED, files), []), only=("storage-order", "storage-release"))
+    assert [(result.status, len(result.remarks)) for result in results] == [("passed", 0 if is_sound else 2)] * 2
