@@ -9,6 +9,7 @@ from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
+from pcmklog.rules.ordering.ord115_unmount_held import unmount_held
 from pcmklog.state.resources.failures import find_failures
 from tests.support.logs import loaded, text
 
@@ -125,3 +126,18 @@ def test_check_remarks_on_what_the_next_reboot_may_meet(tmp_path, is_sound):
     }
     results = run_checks(Setup(load_node(tmp_path, MOUNTED, files), []), only=("storage-order", "storage-release"))
     assert [(result.status, len(result.remarks)) for result in results] == [("passed", 0 if is_sound else 2)] * 2
+
+
+@pytest.mark.parametrize(("ended", "entries"), [(249, ["held-until-unit-ended"]), (215, [])])
+def test_a_unit_held_a_mount_if_the_unmount_followed_its_end(tmp_path, ended, entries):
+    lines = [
+        *MOUNTED,
+        *operate("stop", 200, 251),
+        *((at, f"{AGENT} ERROR: Couldn't unmount /srv; trying cleanup with TERM") for at in range(201, 250, 5)),
+        (195, "systemd[1]: Stopping backup.service - Backup..."),
+        (ended, "systemd[1]: Stopped backup.service - Backup."),
+        (250, f"{AGENT} INFO: unmounted /srv successfully"),
+    ]
+    store = load_node(tmp_path, lines)
+    (finding,) = unmount_held(store)
+    assert [found.entry for found in list_obstacles(store, None, describe_subject(store, finding), [])] == entries

@@ -46,6 +46,10 @@ class StorageFailure:
         results = [row for row in find_failures(store) if not {*row.events}.isdisjoint(finding.evidence)]
         self.said = "\n".join((*errors, *(row.reason for row in results)))
         self.is_timeout = any(row.timed_out for row in results)
+        self.was_freed = not results and any(
+            event.kind == "agent.unmounted"
+            for event in store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
+        )
 
     def list_obstacles(self) -> Iterator[Obstacle]:
         """Yield the deepest: what has lost its disk cannot be unmounted either, whoever uses it."""
@@ -60,7 +64,7 @@ class StorageFailure:
             if found := [obstacle for stack in stacks if (obstacle := find(stack, fits=fits))]:
                 yield max(found, key=lambda obstacle: sum(obstacle.ties.values()))
                 return
-        if own and task == "stop" and BUSY.search(self.said):
+        if own and task == "stop" and (self.was_freed or BUSY.search(self.said)):
             yield from self._list_holders(own)
 
     def _find_late(self, stack: Stack) -> Obstacle | None:
@@ -116,13 +120,18 @@ class StorageFailure:
         found = [holder for holder in found if not (search and holder.kind in ("process", "unit"))]
         values = {"resource": stack.resource, "storage": stack.title, "mount point": stack.mount_point}
         is_only = len(found) == 1 and not holders.serves_nfs(self.cib)
+        ended = [holder for holder in found if holder.kind == "unit" and holder.is_current and self.was_freed]
+        if self.was_freed:  # what the kernel holds does not go by itself
+            found = [holder for holder in found if holder.kind not in holders.IN_KERNEL]
         for holder in found[:MAX_HOLDERS]:
             ties = {
                 "fits": True,
                 "needed": bool(holder.path) and (holder.is_current or bool(search)),
                 "only": is_only and bool(search) and holder.is_current,
+                "followed": ended == [holder],
             }
             own = {"name": holder.name, "unit": holder.name if holder.kind == "unit" else ""}
-            yield Obstacle(f"held-by-{holder.kind}", values | own, ties, holder.proof, holder.ts)
+            entry = "held-until-unit-ended" if holder in ended else f"held-by-{holder.kind}"
+            yield Obstacle(entry, values | own, ties, holder.proof, holder.ts)
         if search and not found:
             yield Obstacle("held-by-kernel", values, {"fits": True}, search.id, search.ts)

@@ -22,6 +22,7 @@ from pcmklog.state.storage import listings
 from pcmklog.state.storage.changes import find_uptime, list_storage_changes, map_present, select_events
 from pcmklog.state.storage.providers import SETTLE_S, SLACK_S, name_provider
 from pcmklog.state.storage.stacks import Stack, split_device
+from pcmklog.state.storage.unmounts import UNMOUNT
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -31,7 +32,6 @@ IN_KERNEL = ("loop", "swap", "export")
 RECENT_S = 3600.0  # the kernel does not log that a loop device is detached
 STUCK_S = 10.0  # for which a process or a unit has to resist its end
 PROCESS = re.compile(r"\S+ +(?P<pid>\d+) +\d+ (?:.* \d+:\d\d (?P<command>\S.*))?")  # a row of `ps -f`
-UNMOUNT = re.compile(r"Couldn't unmount (/[^\s;,]*)")
 NFS_AGENTS = re.compile(r":(?:exportfs|nfsserver|nfs-server|nfs-kernel-server|nfs)(?:\.service)?$")
 
 
@@ -156,18 +156,23 @@ def _list_logged_uses(
 
 
 def _list_resisting(store: Store, node: str, stack: Stack, began: float, ended: float) -> Iterator[Holder]:
-    """Yield the nested mount that the agent could not unmount, and the processes that outlived its SIGKILL."""
+    """Yield the nested mount that the agent could not unmount, and the processes that outlived its signals."""
     events = select_events(store, node, began, ended, "agent.signalled", "agent.complained")
-    killed: dict[str, float] = {}
+    first: dict[tuple[str, str], float] = {}
+    last: dict[str, tuple[Event, str]] = {}
     for event in (event for event in events if _is_of(event, stack)):
         ts, is_last = event.ts or 0.0, (event.ts or 0.0) >= ended - STUCK_S
         if is_last and (found := UNMOUNT.search(event.text)) and found[1].startswith(f"{stack.mount_point}/"):
             yield Holder("mount", found[1], event.id, found[1], ts, is_current=True)
-        elif event.fields.get("signal") == "KILL" and (row := PROCESS.match(event.fields["process"])):
-            first = killed.setdefault(row["pid"], ts)
-            if ts - first >= SETTLE_S and is_last:
-                name = f"{row['pid']} ({row['command'].split()[0]})" if row["command"] else row["pid"]
-                yield Holder("blocked-process", name, event.id, stack.mount_point, ts, is_current=True)
+        elif row := PROCESS.match(event.fields.get("process", "")):
+            last[row["pid"]] = event, f"{row['pid']} ({row['command'].split()[0]})" if row["command"] else row["pid"]
+            first.setdefault((row["pid"], event.fields["signal"]), ts)
+    for pid, (event, name) in last.items():
+        ts = event.ts or 0.0
+        is_blocked = ts - first.get((pid, "KILL"), inf) >= SETTLE_S
+        if ts >= ended - STUCK_S and (is_blocked or ts - first.get((pid, "TERM"), inf) >= STUCK_S):
+            kind = "blocked-process" if is_blocked else "slow-process"
+            yield Holder(kind, name, event.id, stack.mount_point, ts, is_current=True)
 
 
 def _is_of(event: Event, stack: Stack) -> bool:

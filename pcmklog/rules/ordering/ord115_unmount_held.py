@@ -1,0 +1,41 @@
+"""A stop had to wait, because something still used its file system.
+
+## What it finds
+A file system that its agent could unmount only after 20 seconds or more of attempts. A stop that failed is reported as
+RSC801.
+
+## Why it matters
+The services on the file system have stopped by then, and no other node can start them. If the wait outlasts the stop
+timeout, the node is fenced.
+
+## What to do
+1. While <resource> runs, see what uses it beside the cluster's services:
+   @list-mount-users
+2. Make that a resource which starts after <resource>, or end it before a stop or a reboot.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.model import Finding
+from pcmklog.rule import rule
+from pcmklog.store import Store
+from pcmklog.words import clock, duration
+
+
+@rule("ORD115", "unmount-held", "warning", reads=("agent.unmounted",))
+def unmount_held(store: Store) -> Iterator[Finding]:
+    """Report each such stop at its end."""
+    from pcmklog.state.storage.unmounts import list_held_unmounts  # noqa: PLC0415 - only with a file system
+
+    for held in list_held_unmounts(store):
+        yield Finding(
+            held.node,
+            f"The stop of {held.resource} on {held.node} waited {duration(held.ended - held.began)}, until "
+            f"{clock(held.ended)}: {held.folder} was busy.",
+            at=held.ended,
+            evidence=held.events,
+            resources=(held.resource,),
+            operation="stop",
+        )
