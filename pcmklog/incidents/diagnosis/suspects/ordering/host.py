@@ -22,11 +22,12 @@ def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
         subjects += filter(None, (describe_subject(failure.store, finding) for finding in hit[:1]))
     elif not failure.is_operation:
         return
+    about = failure.finding if failure.is_operation else failure.node or ""
     lists = ([*list_obstacles(failure.store, failure.cib, subject, failure.errors)] for subject in subjects)
     for obstacle in next(filter(None, lists), ()):
         values = {"node": failure.node or "the node", **obstacle.values}
         support = cite("inferred", obstacle.proof, obstacle.at, failure.node)
         claim = Concluded(kind=obstacle.entry, values=tuple(values.items()), **support)
-        fix = make_remedy(obstacle.fix or obstacle.entry, failure.finding, values)
+        fix = make_remedy(obstacle.fix or obstacle.entry, about, values)
         test = replace(fix, step=get_entry(obstacle.entry).get("test", fix.step), prevention="")
         yield Suspect(Ties(**obstacle.ties), [claim], fix=[fix], test=[test])
