@@ -408,8 +408,8 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         length = _format_bounds(longest)
     else:
         length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
-    down = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
-    return f"{who} {down}{end}"
+    harm = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
+    return f"{who} {harm}{end}"
 
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
@@ -37,7 +36,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
-from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, cite_own_errors, list_lead_suspects
+from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, has_own_error, list_lead_suspects
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -65,7 +64,7 @@ def diagnose_incident(
     store: Store, incident: Incident, by_id: Mapping[str, Finding], find_leads: Callable[[], Leads | None] | None = None
 ) -> Diagnosis:
     """Return the diagnosis of an incident; `by_id` has all findings.  Leads are for an open cause."""
-    case, find_leads = Case(store, incident, by_id), cache(find_leads) if find_leads else None
+    case = Case(store, incident, by_id)
     if find_request(case, WhyFound(by_id[incident.headline])):  # whatever else failed at that time did not lead to it
         case = Case(store, replace(incident, root=incident.headline), by_id)
     root = _find_first_fault(case)
@@ -99,8 +98,7 @@ def diagnose_incident(
     has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
     has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
     if unexplained and not has_clue and find_leads and (lists := try_step(case, find_leads, name="find_leads")):
-        has_clue = bool(errors := cite_own_errors(lists.new, unexplained.finding.node))
-        claims += [error for error in errors if unexplained.since <= (error.at or 0.0) <= unexplained.until][:1]
+        has_clue = has_own_error(lists.new, unexplained.finding.node)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     return Diagnosis(
         claims=tuple(sorted(_drop_repeats(claims), key=lambda claim: ORDER.index(claim.role))),

@@ -4,7 +4,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.diagnose import _drop_repeats
-from pcmklog.incidents.diagnosis.suspects.leads import cite_own_errors
+from pcmklog.incidents.diagnosis.suspects.leads import has_own_error
 from pcmklog.incidents.leads.lead import Lead, NewLine, Relation
 from pcmklog.model import Line
 from pcmklog.state.host.logs.records import LogLine
@@ -23,8 +23,8 @@ def test_the_line_of_a_cause_is_no_clue():
     assert _drop_repeats([same, other, cause]) == [cause, other]
 
 
-def test_only_a_rare_error_of_the_failed_program_on_its_node_is_cited():
+def test_only_a_rare_error_of_the_failed_program_on_its_node_stands_out():
     own = make_lead("shopd")
     unlike = [own._replace(**change) for change in ({"node": "n2"}, {"is_routine": True}, {"relations": ()})]
     leads = [*unlike, make_lead("systemd"), make_lead("pacemaker-controld"), own]
-    assert [(claim.role, claim.program) for claim in cite_own_errors(leads, "n1")] == [("clue", "shopd")]
+    assert [lead for lead in leads if has_own_error([lead], "n1")] == [own]

@@ -14,7 +14,7 @@ from math import inf
 from typing import Any
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Role, Support, cite
+from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
@@ -133,12 +133,12 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
     return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
 
 
-def cite_own_errors(leads: Iterable[Lead], node: str | None) -> list[AnyClaim]:
-    """Return the rare errors of what failed on a node as clues; the cluster and systemd only report its failure."""
+def has_own_error(leads: Iterable[Lead], node: str | None) -> bool:
+    """Return whether what failed logged a rare error on a node; the cluster and systemd only report its failure."""
     rare = (lead for lead in leads if lead.node == node and not lead.is_routine)
     own = (lead for lead in rare if any(relation.kind == "failed" for relation in lead.relations))
-    errors = ((lead, new.line) for lead in own if isinstance(new := lead.subject, kinds.NewLine) and new.is_trouble)
-    return [_cite_lead(lead, "clue") for lead, line in errors if line.program != "systemd" and not is_of_cluster(line)]
+    errors = (new.line for lead in own if isinstance(new := lead.subject, kinds.NewLine) and new.is_trouble)
+    return any(line.program != "systemd" and not is_of_cluster(line) for line in errors)
 
 
 def _rank(case: OpenCase, lead: Lead, suspect: Suspect) -> tuple[int, float]:
@@ -160,16 +160,16 @@ def _get_text(lead: Lead) -> str:
             return str(getattr(subject, "path", "") or getattr(subject, "name", ""))
 
 
-def _cite_lead(lead: Lead, role: Role | None = None) -> AnyClaim:
+def _cite_lead(lead: Lead) -> AnyClaim:
     support = cite(
         "inferred" if lead.relations else "same time", lead.proof or next(iter(lead.lines), None), lead.at, lead.node
     )
     if isinstance(subject := lead.subject, kinds.NewLine):
-        return ProgramLogged(role=role, program=subject.line.program, quote=subject.line.message, **support)
+        return ProgramLogged(program=subject.line.program, quote=subject.line.message, **support)
     if isinstance(subject, Change):
         user = subject.user or "somebody"
-        return ConfigurationChanged(role=role, user=user, tool=subject.tool, edits=subject.edits, **support)
-    return HostRecorded(role=role, text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
+        return ConfigurationChanged(user=user, tool=subject.tool, edits=subject.edits, **support)
+    return HostRecorded(text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
 
 
 def _list_later_findings(case: Case) -> Iterator[Suspect]:
