@@ -33,8 +33,12 @@ OPEN_END = compile_lazily(
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
 OPEN_QUOTE = compile_lazily(rf"""(?i){NAMES}[\w.-]{{0,60}}(?: +| ?[:=] ?)(["'])[^\s"'][^"']*$""")
 OPEN_END_WORDS = (*sorted(IN_NAMES), "identified")
-IN_OPEN_ENDS = compile_lazily("|".join(OPEN_END_WORDS))
-"""Part of each match of those three, and found in a fraction of their time."""
+IN_OPEN_ENDS = compile_lazily(
+    rf"(?:{'|'.join(OPEN_END_WORDS)})(?:(?<=identified) |(?<=pass)word .*:$|[\w.-]*+"
+    r"""(?:["'>]?(?: for \S+)?[ \t]*(?:[:=]|=>)?|[ :=]++["'][^"']++)$)""",
+    re.DOTALL,
+)
+"""Matches the lower case of each ASCII text that one of those three does, in a fraction of their time."""
 OPEN_END_REACH = 150  # characters at the end of a line that OPEN_END is sought in
 INDENT = compile_lazily(r"^(?:\s|#011)+")
 QUOTED_START = compile_lazily(r"""[EN]?(["'])(?:(?!\1).)+\1(?!\s*:)""")
