@@ -72,7 +72,7 @@ RowValues = tuple[Head, int | None, str, int, str, str, str] | None  # a row beh
 class LineReader:
     """Reads blocks with one automaton, which is made once."""
 
-    def __init__(self, catalog: Catalog, engine: str = "", *, tuned: bool = True) -> None:
+    def __init__(self, catalog: Catalog, engine: str = "") -> None:
         literals, numbers, leading, words = catalog.index
         self.severe_from = len(literals)
         self.marks_from = self.severe_from + len(SEVERE)
@@ -83,8 +83,9 @@ class LineReader:
         self.words = np.array(words, bool)
         self.lengths = np.array([len(literal) for literal in (*literals, *SEVERE)])
         self.signs_from = self.marks_from + len(list_cleaning_marks())
+        samples = (_make_sample_line(template) for template in catalog.templates if template.sample)
         self.matcher = build_matcher(
-            [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, tuned=tuned
+            [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, samples=samples
         )
         self._engine = engine
         self.heads = HeadParser(formats())
@@ -112,7 +113,7 @@ class LineReader:
 
     @cached_property
     def _marker_matcher(self) -> Matcher:
-        return build_matcher([*EXACT], self._engine, CASELESS, tuned=False)
+        return build_matcher([*EXACT], self._engine, CASELESS)
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
@@ -462,6 +463,12 @@ class _BlockReader:
             if parsed and more and not any(more.groupdict().get(part) for part in ("subsys", "sev")):
                 return parsed, more.end()
         return None
+
+
+def _make_sample_line(template: Template) -> str:
+    """Return the sample of a template with a header, as a large log might have it."""
+    writer = f"pacemaker-{next(iter(template.emitter), '')}  [{template.id}] ({template.function})"
+    return f"Nov 22 07:20:39.236 node-1 {writer} \tinfo: {template.sample}"
 
 
 @lru_cache(4096)

@@ -6,19 +6,23 @@ ahocorasick_rs (4.9), which has wheels wherever hyperscan lacks them.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import os
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from functools import lru_cache
-from typing import Protocol
+from importlib.util import cache_from_source
+from pathlib import Path
+from typing import Any, Protocol
 
 import ahocorasick_rs
 import numpy as np
 
-from pcmklog.ingest.scanner.rare_windows import cut_after_rarest_window
+from pcmklog.packaged import read_cached, write_cached
 
 Hits = tuple[np.ndarray, np.ndarray]
 NO_HITS: Hits = np.empty(0, int), np.empty(0, int)
-MIN_TUNING_BYTES = 1 << 24  # of text, after which the automaton is made anew for such text
-SAMPLE_STEP = 64  # of so many bytes one is taken as a sample of it
+MIN_TUNING_BYTES = 1 << 14  # of all literals; fewer are compiled at once, and found fast as they are
+CACHE = Path(cache_from_source(__file__)).with_suffix(".automaton")
 
 
 class Matcher(Protocol):
@@ -32,37 +36,18 @@ class Matcher(Protocol):
 class HyperscanMatcher:
     """The fast engine; hyperscan reports the end of each occurrence.
 
-    In much text it looks for the beginnings of literals (`rare_windows.py`) and compares the rest: the same hits.
+    Of many literals it looks for the beginnings (`rare_windows.py`) and compares the rest: the same hits.
     """
 
-    def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = (), *, tuned: bool = True) -> None:
-        self._literals, self._caseless = literals, caseless
-        self._sample = bytearray() if literals and tuned else None
-        self._look_for(literals)
-
-    def _look_for(self, begun: Sequence[bytes]) -> None:
-        import hyperscan
-
-        words = [*begun, *self._caseless]
-        flags = [0] * len(begun) + [hyperscan.HS_FLAG_CASELESS] * len(self._caseless)
-        self._database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
-        self._database.compile(
-            expressions=words, ids=list(range(len(words))), elements=len(words), flags=flags, literal=True
-        )
-        wholes = (*self._literals, *self._caseless)
-        self._rests = [whole[len(word) :] for whole, word in zip(wholes, words, strict=True)]
+    def __init__(self, literals: Sequence[bytes], caseless: Sequence[bytes] = (), samples: Iterable[str] = ()) -> None:
+        if sum(map(len, literals)) < MIN_TUNING_BYTES:
+            self._database, rests = _compile_database(literals, caseless), [b""] * len(literals)
+        else:
+            self._database, rests = _load_tuned_database(literals, caseless, samples)
+        self._rests = rests + [b""] * len(caseless)
         self._lengths = np.array([*map(len, self._rests)], int)
 
-    def _learn(self, block: bytes) -> None:
-        if self._sample is not None:
-            for begin in range(0, len(block), SAMPLE_STEP * 256):
-                self._sample += block[begin : begin + 256]
-            if len(self._sample) * SAMPLE_STEP >= MIN_TUNING_BYTES:
-                self._look_for(cut_after_rarest_window(self._literals, bytes(self._sample)))
-                self._sample = None
-
     def find_hits(self, block: bytes) -> Hits:
-        self._learn(block)
         numbers: list[int] = []
         ends: list[int] = []
         rests = self._rests
@@ -75,10 +60,41 @@ class HyperscanMatcher:
         self._database.scan(block, match_event_handler=note)
         if not numbers:
             return NO_HITS
-        found = np.array(numbers, int)
-        behind = np.array(ends, int) + self._lengths[found]
+        found = np.fromiter(numbers, int, len(numbers))
+        behind = np.fromiter(ends, int, len(ends)) + self._lengths[found]
         order = behind.argsort(kind="stable")
         return found[order], behind[order]
+
+
+def _compile_database(literals: Sequence[bytes], caseless: Sequence[bytes]) -> Any:
+    import hyperscan
+
+    words = [*literals, *caseless]
+    flags = [0] * len(literals) + [hyperscan.HS_FLAG_CASELESS] * len(caseless)
+    database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
+    database.compile(expressions=words, ids=list(range(len(words))), elements=len(words), flags=flags, literal=True)
+    return database
+
+
+def _load_tuned_database(
+    literals: Sequence[bytes], caseless: Sequence[bytes], samples: Iterable[str]
+) -> tuple[Any, list[bytes]]:
+    """Return the database for the beginnings of literals, and the rest of each; both are cached on disk."""
+    import hyperscan
+
+    key = hyperscan.__version__, os.uname().machine, [*literals], [*caseless]
+    if cached := read_cached(CACHE, key):
+        serialized, rests = cached
+        with suppress(hyperscan.error):  # it was compiled for another processor
+            database = hyperscan.loadb(serialized, hyperscan.HS_MODE_BLOCK)
+            database.scratch = hyperscan.Scratch(database)
+            return database, rests
+    from pcmklog.ingest.scanner.rare_windows import cut_after_rarest_window
+
+    beginnings = cut_after_rarest_window(literals, "\n".join(samples).encode())
+    database, rests = _compile_database(beginnings, caseless), [*map(bytes.removeprefix, literals, beginnings)]
+    write_cached(CACHE, key, (hyperscan.dumpb(database), rests))
+    return database, rests
 
 
 class AhoCorasickMatcher:
@@ -110,16 +126,16 @@ def cut_hits(hits: Hits, begin: int, end: int) -> Hits:
 
 
 def build_matcher(
-    literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = (), *, tuned: bool = True
+    literals: Sequence[bytes], engine: str = "", caseless: Sequence[bytes] = (), *, samples: Iterable[str] = ()
 ) -> Matcher:
     """Return the best engine that is installed; `engine` asks for one by name (`hyperscan`, `ahocorasick`).
 
     `caseless` are literals in lower case that are found in any case; their numbers go on behind the others.
-    A `tuned` one is made anew for the text that it meets, which pays from about 170 MB.
+    `samples` are lines like those that will be searched; they change the speed only.
     """
     if engine != "ahocorasick":
         try:
-            return HyperscanMatcher(literals, caseless, tuned=tuned)
+            return HyperscanMatcher(literals, caseless, samples)
         except ImportError:
             if engine:
                 raise

@@ -55,7 +55,7 @@ MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many b
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
-HUGE_BUNDLE_BYTES = 12 << 20  # the same, from which the workers start at once and the automaton is tuned
+HUGE_BUNDLE_BYTES = 12 << 20  # the same, from which the workers start at once
 SINGLE_BLOCKS, JOINED_BLOCKS = 12, 3  # behind so many blocks of a source, so many are read as one
 NO_LINES, NO_ROWS = LineClassification(0, 0, [], []), BlockRows()
 MIN_BLOCKS_FOR_WORKERS = 12  # blocks that are read before other processes are worth their start
@@ -138,18 +138,15 @@ class Scanner:
         secrets: SecretCollector | None = None,
     ) -> None:
         self.secrets = secrets
-        is_huge = size >= HUGE_BUNDLE_BYTES
         # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
-        self.reader = LineReader(
-            catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"), tuned=is_huge
-        )
+        self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
         self.counters = BlockCounters()
         self.compress = zstandard.ZstdCompressor(level=1).compress
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
         self._workers: Workers[_Task, _TaskResult] | None = Workers(self.read_task, self.jobs) if several else None
-        self._blocks_alone = 0 if is_huge else MIN_BLOCKS_FOR_WORKERS
+        self._blocks_alone = 0 if size >= HUGE_BUNDLE_BYTES else MIN_BLOCKS_FOR_WORKERS
 
     @cached_property
     def completer(self) -> MessageCompleter:
