@@ -7,6 +7,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing, contextmanager
+from functools import partial
 from io import BytesIO
 from itertools import islice
 from typing import IO, TYPE_CHECKING, cast
@@ -94,7 +95,9 @@ def read_bundle(  # noqa: PLR0913 - all but three are optional
             by_hand = bundle.kind == "logs"
             reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
             tick()
+        scanner.wait()
         reader.read_linked_configs(bundle.links)
+        scanner.wait()
     reader.finish(bundle)
 
 
@@ -110,7 +113,7 @@ def _reduced_gc() -> Iterator[None]:
 
 
 class _Reader:
-    """Stores the files of one bundle."""
+    """Stores the files of one bundle in their order; a log may still be scanned while the next file is classified."""
 
     def __init__(self, store: Store, scanner: Scanner, tick: Callable[[], None]) -> None:
         self.tick = tick
@@ -152,21 +155,24 @@ class _Reader:
         first = journal.read(HEAD_BYTES)
         self._read_source(Source(member, PeekableStream(first or head, journal), self.scanner))
         if journal.failure:
+            self.scanner.wait()
             self.notes.append(Note("", member.path, journal.failure))
             self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
 
     def _read_plain_text(self, member: Member, content: bytes) -> None:
+        self.scanner.wait()
         self.count += 1
         summary = SourceSummary()
         for block in self.scanner.scan_short_text(content, summary):
-            self._store_block(block)
-        self._add_row(member, "text", summary, "")
+            self._store_block(self.count, block)
+        self._add_row(self.count, member, "text", summary, "")
 
     def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
         extracted = None if is_archived_cib(member.path, head) else extract_records(head, member.stream)
         if extracted is None:
             return PeekableStream(head, member.stream), ""
+        self.scanner.wait()
         self.notes += [LimitNote("", member.path, text) for text in extracted.limits]
         return PeekableStream(extracted.text, member.stream), extracted.note
 
@@ -184,6 +190,8 @@ class _Reader:
             self._store_settings(configuration)
             if _name_format(source, kind, configuration) in LINKED_CONFIGS and len(source.head) < HEAD_BYTES:
                 self.config_texts[source.path] = source.head
+        if kind.role != "log":
+            self.scanner.wait()
         match kind:
             case SourceKind.LOG | SourceKind.QUOTED_MESSAGES:
                 self._store_log(source, summary)
@@ -193,33 +201,47 @@ class _Reader:
                 pass
             case _:
                 self._store_text(source, kind, summary)
+        self.scanner.call_after(partial(self._list_source, self.count, source, kind, summary, listing, note))
+
+    def _list_source(
+        self, number: int, source: Source, kind: SourceKind, summary: SourceSummary, listing: bytes, note: str
+    ) -> None:
+        """Add the row and the notes of a source whose blocks are stored."""
         if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
-            self.cibs.add_listing(self.count, source.path, listing)  # no record of a log is part of one
+            self.cibs.add_listing(number, source.path, listing)  # no record of a log is part of one
         if kind.role == "binary":
             summary.bytes = source.member.size or len(source.head)
         if kind is SourceKind.UNKNOWN_LOG:
             self.notes.append(Note("LOG004", source.path, "The format of this file was not recognised."))
-        if name := _name_format(source, kind, configuration):
+        if name := _name_format(source, kind, source.pasted_config or source.file_config):
             summary.formats[name] += 1
         self._note_damage(source.path, summary, source.cib.last + 1 - source.cib.first if source.cib else 0)
-        self._add_row(source.member, kind.role, summary, NOTES.get(kind, note))
+        self._add_row(number, source.member, kind.role, summary, NOTES.get(kind, note))
 
     def _store_log(self, source: Source, summary: SourceSummary) -> None:
         stream, layout = source.stream, source.layout
         if summary.quoted:
             stream.read(len(source.head))
             stream = PeekableStream(source.quoted_messages or b"", stream)
-        before, late_markers, size = None, 0, 0
-        for block in self.scanner.scan(cast("IO[bytes]", stream), summary, layout):
-            self._store_block(block, before or summary.first, summary.last)
+        before: Clock = None
+        number, late_markers, size = self.count, 0, 0
+
+        def store(block: Block) -> None:
+            nonlocal before, late_markers, size
+            self._store_block(number, block, before or summary.first, summary.last)
             before = summary.last
             size += frame_content_size(block.z)  # `summary.bytes` is ahead by what the workers have
             late_markers |= block.signs if size > MAX_TEXT_BYTES else 0
             self.tick()
-        if late_markers & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
-            self._note_limit(
-                source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
-            )
+
+        def note_late_config() -> None:
+            if late_markers & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
+                self._note_limit(
+                    source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
+                )
+
+        self.scanner.submit_log(cast("IO[bytes]", stream), summary, layout, store)
+        self.scanner.call_after(note_late_config)
 
     def _store_scheduler_input(self, source: Source) -> None:
         self._store_settings(_parse_scheduler_attributes(source.head))
@@ -227,7 +249,7 @@ class _Reader:
         for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary):
             if summary.bytes > cib.MAX_CIB_BYTES:
                 break
-            self._store_block(block)
+            self._store_block(self.count, block)
         self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
 
     def _store_text(self, source: Source, kind: SourceKind, summary: SourceSummary) -> None:
@@ -237,17 +259,17 @@ class _Reader:
         is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
         for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary, is_log=is_log):
             if is_log or summary.bytes <= limit:
-                self._store_block(block)
+                self._store_block(self.count, block)
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
             self._note_limit(source.path, limit, "were searched for lines of a cluster")
         elif summary.bytes > limit and not is_log and (source.cib is None or source.cib.xml or source.cib.is_part):
             self._note_limit(source.path, limit, "were read, the limit for a file that does not begin as a log")
 
-    def _store_block(self, block: Block, first: Clock = None, last: Clock = None) -> None:
-        self.store.add_block(self.count, block, first, last)
-        self.shapes.add(self.count, block.first_line, block.shapes)
+    def _store_block(self, source: int, block: Block, first: Clock = None, last: Clock = None) -> None:
+        self.store.add_block(source, block, first, last)
+        self.shapes.add(source, block.first_line, block.shapes)
         if self.scanner.secrets and block.secrets:
-            self.scanner.secrets.add((self.count, block.first_line), block.secrets, block.z)
+            self.scanner.secrets.add((source, block.first_line), block.secrets, block.z)
 
     def _store_settings(self, result: ConfigResult) -> None:
         self.store.add_settings(self.count, result.settings)
@@ -281,9 +303,9 @@ class _Reader:
             count = f"{summary.unknown} of {summary.lines} lines have no known header"
             self.notes.append(Note("", path, f"{count}; the first is line {summary.first_unknown}."))
 
-    def _add_row(self, member: Member, role: str, summary: SourceSummary, note: str) -> None:
+    def _add_row(self, source: int, member: Member, role: str, summary: SourceSummary, note: str) -> None:
         """Add the row of the table `source`."""
-        source, note = self.count, " ".join(filter(None, (note, *summary.remarks))).rstrip(".")
+        note = " ".join(filter(None, (note, *summary.remarks))).rstrip(".")
         same_as = self.digests.setdefault(summary.digest, source) if summary.digest and summary.bytes else source
         first, last = summary.first or (None, None, None), summary.last or (None, None, None)
         row = {

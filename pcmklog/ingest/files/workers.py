@@ -49,9 +49,11 @@ def count_threads() -> int:
 
 
 class _Job(Generic[Task, Result]):
-    """A task, and what became of it."""
+    """A task, what became of it, who takes that, and what is to be done afterwards."""
 
-    def __init__(self, task: Task) -> None:
+    def __init__(self, task: Task, take: Callable[[Result], None]) -> None:
+        self.take = take
+        self.actions: list[Callable[[], None]] = []
         self.task = task
         self.results: list[Result | Exception] = []  # one when it is done
 
@@ -135,6 +137,8 @@ class Workers(Generic[Task, Result]):
 
     def __init__(self, work: Callable[[Task], Result], count: int) -> None:
         self._work = work
+        self._waiting: deque[_Job[Task, Result]] = deque()  # all whose results were not taken yet
+        self._own: deque[_Job[Task, Result]] = deque()  # those of them that no process has begun
         import multiprocessing  # noqa: PLC0415 - small bundles have no workers
 
         context = multiprocessing.get_context("fork")
@@ -151,24 +155,47 @@ class Workers(Generic[Task, Result]):
 
     def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
         """Yield the results in the order of the tasks; what no other process is free for is done here."""
-        waiting: deque[_Job[Task, Result]] = deque()
-        own: deque[_Job[Task, Result]] = deque()
+        results: deque[Result] = deque()
         for task in tasks:
-            waiting.append(_Job(task))
-            own.append(waiting[-1])
-            self._share(own, TASKS_PER_WORKER)
-            while waiting and (waiting[0].results or len(waiting) > MAX_WAITING_RESULTS):
-                yield self._result(waiting.popleft())
-        while waiting:
-            while own and not waiting[0].results:
-                self._share(own, len(own) - 1)
-            yield self._result(waiting.popleft())
+            self.submit(task, results.append)
+            while results:
+                yield results.popleft()
+        self.wait()
+        yield from results
 
-    def _share(self, own: deque[_Job[Task, Result]], most: int) -> None:
+    def submit(self, task: Task, take: Callable[[Result], None]) -> None:
+        """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`."""
+        self._waiting.append(job := _Job(task, take))
+        self._own.append(job)
+        self._share(TASKS_PER_WORKER)
+        while self._waiting and (self._waiting[0].results or len(self._waiting) > MAX_WAITING_RESULTS):
+            self._deliver(self._waiting.popleft())
+
+    def call_after(self, action: Callable[[], None]) -> None:
+        """Call a function as soon as the results of all tasks so far were taken."""
+        if self._waiting:
+            self._waiting[-1].actions.append(action)
+        else:
+            action()
+
+    def wait(self) -> None:
+        """Finish all tasks, and deliver their results."""
+        while self._waiting:
+            while self._own and not self._waiting[0].results:
+                self._share(len(self._own) - 1)
+            self._deliver(self._waiting.popleft())
+
+    def _deliver(self, job: _Job[Task, Result]) -> None:
+        job.take(self._result(job))
+        for action in job.actions:
+            action()
+
+    def _share(self, most: int) -> None:
         """Hand out tasks, and do one if more than `most` are left.
 
-        This process keeps as many as each of the others has, so that all come to the end of a file together.
+        This process keeps as many as each of the others has, so that all come to the end together.
         """
+        own = self._own
         for hand in self._hands:
             hand.collect()
             while hand.load < len(own) - 1 and hand.takes(own[0]):

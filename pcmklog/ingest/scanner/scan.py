@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from hashlib import sha256
@@ -172,7 +172,39 @@ class Scanner:
 
     def scan(self, stream: IO[bytes], summary: SourceSummary, layout: Layout | None = None) -> Iterator[Block]:
         """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
-        return _SourceScan(self, summary, layout).blocks(stream)
+        scan = _SourceScan(self, summary, layout)
+        return chain.from_iterable(map(scan.make_blocks, self.read_tasks(scan.list_tasks(stream))))
+
+    def submit_log(
+        self, stream: IO[bytes], summary: SourceSummary, layout: Layout, store: Callable[[Block], None]
+    ) -> None:
+        """Read a log to its end, and call `store` with what `scan` would yield.
+
+        The last blocks may come during later calls, so that the workers have tasks while the next file is opened.
+        """
+        scan = _SourceScan(self, summary, layout)
+
+        def take(result: _TaskResult) -> None:
+            for block in scan.make_blocks(result):
+                store(block)
+
+        for task in scan.list_tasks(stream):
+            if workers := self._ask_for_workers():
+                workers.submit(task, take)
+            else:
+                take(self.read_task(task))
+
+    def call_after(self, action: Callable[[], None]) -> None:
+        """Call a function as soon as all logs that were submitted so far are stored."""
+        if self._workers is None:
+            action()
+        else:
+            self._workers.call_after(action)
+
+    def wait(self) -> None:
+        """Finish all logs that were submitted."""
+        if self._workers is not None:
+            self._workers.wait()
 
     def scan_text(self, stream: IO[bytes], summary: SourceSummary, *, is_log: bool = False) -> Iterator[Block]:
         """Yield the blocks of a file without events: raw text only.
@@ -204,13 +236,17 @@ class Scanner:
             self._workers = None
 
     def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_TaskResult]:
-        """Read blocks in order; the workers join in once there is enough to be worth their start."""
+        """Read blocks in order."""
         for task in tasks:
-            if self._workers is not None and self._blocks_alone <= 0:
-                yield from self._workers.map(chain([task], tasks))
+            if workers := self._ask_for_workers():
+                yield from workers.map(chain([task], tasks))
                 return
-            self._blocks_alone -= 1
             yield self.read_task(task)
+
+    def _ask_for_workers(self) -> Workers[_Task, _TaskResult] | None:
+        """Count a block, and return the workers once there were enough to be worth their start."""
+        self._blocks_alone -= 1
+        return self._workers if self._blocks_alone < 0 else None
 
     def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
@@ -278,31 +314,37 @@ class _SourceScan:
         self.month = 0
         self.year = 0
         self.last_time: tuple[int, float, int | None] | None = None
+        self.digest = sha256()
+        summary.digest = self.digest.hexdigest()
 
-    def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
+    def list_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+        """Yield the tasks of the source, whose results `make_blocks` needs in the same order."""
+        return _merge_tasks(self._make_tasks(stream))
+
+    def make_blocks(self, result: _TaskResult) -> Iterator[Block]:
+        """Yield the blocks of the next result, and bring the summary up to each."""
         summary = self.summary
-        digest = sha256()
-        for parts, sorts, found, shapes in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
-            self._count_lines(sorts)
-            before, turns = summary.last, self._count_turns(found)
-            columns = self._continue_columns(found, summary.lines + 1, turns)
-            if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
-                summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
-            last = summary.last
-            for number, part in enumerate(parts, 1):
-                digest.update(part.frame)
-                if number == len(parts):
-                    summary.last = last
-                elif timestamp := part.last:
-                    turned = turns + count_year_turns(found.months[0], timestamp.month)
-                    before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
-                else:
-                    summary.last = before or summary.first
-                counts = shapes if number == 1 else ()
-                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
-                columns = {}
-                summary.lines += part.lines
-        summary.digest = digest.hexdigest()
+        parts, sorts, found, shapes = result
+        self._count_lines(sorts)
+        before, turns = summary.last, self._count_turns(found)
+        columns = self._continue_columns(found, summary.lines + 1, turns)
+        if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
+            summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
+        last = summary.last
+        for number, part in enumerate(parts, 1):
+            self.digest.update(part.frame)
+            if number == len(parts):
+                summary.last = last
+            elif timestamp := part.last:
+                turned = turns + count_year_turns(found.months[0], timestamp.month)
+                before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
+            else:
+                summary.last = before or summary.first
+            counts = shapes if number == 1 else ()
+            yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
+            columns = {}
+            summary.lines += part.lines
+        summary.digest = self.digest.hexdigest()
 
     def _make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
         begun, size = False, 0

@@ -1,0 +1,46 @@
+"""Files are stored in their order, although logs overlap in the workers and short files are read in batches."""
+
+from contextlib import closing
+from functools import partial
+
+import pytest
+
+from pcmklog.bundle import open_bundle
+from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.read import read_bundle
+from pcmklog.ingest.files.workers import Workers
+from pcmklog.ingest.scanner import scan
+from pcmklog.store import Store
+
+LINE = "Nov  2 10:15:01 node1 pacemakerd[51]:  notice: Forked child {} for process cib\n"
+
+
+def test_results_and_actions_keep_their_order():
+    seen = []
+    with closing(Workers(abs, 2)) as workers:
+        for number in range(0, 100, 2):
+            workers.call_after(partial(seen.append, number))
+            workers.submit(-number - 1, seen.append)
+        workers.wait()
+    assert seen == [*range(100)]
+
+
+def read_tables(folder, jobs):
+    with closing(Store()) as store:
+        read_bundle(open_bundle([folder]), store, Catalog.load(), jobs=jobs)
+        return [store.table(name) for name in ("source", "chunk", "raw_event", "note")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["logs", "sosreport-node1"])
+def test_many_files_read_the_same_with_workers(tmp_path, monkeypatch, name):
+    monkeypatch.setattr(scan, "MIN_BLOCKS_FOR_WORKERS", 0)
+    monkeypatch.setattr(scan, "LARGE_BUNDLE_BYTES", 0)
+    monkeypatch.setattr(scan, "count_threads", lambda: 1)  # those of the test runner hold no lock that matters here
+    (folder := tmp_path / name).mkdir()
+    for number in range(20):
+        text = LINE.format(number) * (1000 if number == 9 else 2) if number % 8 else "mere text\n"
+        (folder / f"file{number:02}").write_text(text)
+    tables = read_tables(folder, 2)
+    assert [(row.id, row.path) for row in tables[0]] == [(number + 1, f"file{number:02}") for number in range(20)]
+    assert tables == read_tables(folder, 1)
