@@ -5,8 +5,7 @@ from __future__ import annotations
 import io
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, replace
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from pcmklog.bundle.streams import Stream
 
@@ -15,8 +14,7 @@ ZONE = re.compile(r"(?:^|/)zoneinfo/")
 ZONE_LINK = re.compile(r"(?:^|/)localtime$")
 
 
-@dataclass(frozen=True)
-class Entry:
+class Entry(NamedTuple):
     """A file, link or special file in an archive or folder.
 
     `kind` tells what it is; `open` gives the content of a file, or raises BrokenError or OSError.  `target` is where
@@ -46,4 +44,4 @@ def is_timezone_link(name: str, target: str) -> bool:
 def convert_link_to_file(entry: Entry) -> Entry:
     """Return a link as a regular file whose content is the link's target."""
     said = f"{entry.target}\n".encode(errors="replace")
-    return replace(entry, kind="file", open=lambda: Stream(io.BytesIO(said).read), size=len(said), target="")
+    return entry._replace(kind="file", open=lambda: Stream(io.BytesIO(said).read), size=len(said), target="")

@@ -22,26 +22,35 @@ Unreadable = Callable[[str, OSError], None]
 def read_folder(root: Path, count: Count, unreadable: Unreadable) -> Iterator[Entry]:
     """Yield the entries below a folder in sorted order, following only links to files inside it."""
     real = Path(os.path.realpath(root))
-
-    def failed(error: OSError) -> None:
-        unreadable(os.path.relpath(error.filename, real), error)
-
-    for at, below, names in os.walk(real, onerror=failed):
-        below.sort()
-        folder = Path(at)
-        prefix = "".join(f"{part}/" for part in folder.parts[len(real.parts) :])
-        linked = [name for name in below if (folder / name).is_symlink()]
-        whole = group_split_archives(names, partial(_head, at))
-        parts = {part: stem for stem, found in whole.items() for part in found}
-        for name in sorted(names + linked):
+    pending = [(str(real), "")]
+    while pending:
+        at, prefix = pending.pop()
+        try:
+            with os.scandir(at) as listing:
+                found = {one.name: one for one in listing}
+        except OSError as error:
+            unreadable(prefix.removesuffix("/") or ".", error)
+            continue
+        below = sorted((name for name, one in found.items() if _is_folder(one)), reverse=True)
+        pending += [(found.pop(name).path, f"{prefix}{name}/") for name in below]
+        whole = group_split_archives(found, partial(_head, at))
+        parts = {part: stem for stem, names in whole.items() for part in names}
+        for name in sorted(found):
             stem = parts.get(name, "")
             try:
                 if not stem:
-                    yield _inspect(real, folder / name, prefix + name, count)
+                    yield _inspect(real, found[name].path, prefix + name, count)
                 elif name == whole[stem][0]:
-                    yield _joined(real, folder / stem, [folder / part for part in whole[stem]], count)
+                    yield _joined(real, Path(at, stem), [Path(at, part) for part in whole[stem]], count)
             except OSError as error:
                 unreadable(prefix + name, error)
+
+
+def _is_folder(found: os.DirEntry[str]) -> bool:
+    try:
+        return found.is_dir(follow_symlinks=False)
+    except OSError:  # which is noted when it is inspected as a file
+        return False
 
 
 def measure_folder(root: Path, most: int) -> int:
@@ -62,13 +71,13 @@ def make_entry(root: Path, path: Path, count: Count) -> Entry:
     return _inspect(root, path, path.relative_to(root).as_posix(), count)
 
 
-def _inspect(root: Path, path: Path, name: str, count: Count) -> Entry:
-    info = path.lstat()
+def _inspect(root: Path, path: str | Path, name: str, count: Count) -> Entry:
+    info = os.lstat(path)
     if stat.S_ISREG(info.st_mode):
         return Entry(name, "file", partial(_open, path, count), info.st_size, info.st_mtime)
     if not stat.S_ISLNK(info.st_mode):
         return Entry(name, "special", open_empty_stream, 0, info.st_mtime)
-    return _link(root, path, name, count)
+    return _link(root, Path(path), name, count)
 
 
 def _head(folder: str, name: str) -> bytes:
@@ -102,7 +111,7 @@ def _link(root: Path, path: Path, name: str, count: Count) -> Entry:
     return Entry(name, "file", partial(_open, target, count), info.st_size, info.st_mtime, inside)
 
 
-def _open(path: Path, count: Count) -> Stream:
+def _open(path: str | Path, count: Count) -> Stream:
     file = CountingFile(path, count, follow=False)
     if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         file.close()

@@ -26,6 +26,8 @@ PART = re.compile(
 VOLUME = re.compile(r"^(?P<stem>.+)\.z(?P<number>\d\d)$", re.IGNORECASE)
 CALLED_PART = re.compile(r"(?:[._-]\d{1,4}|part\d{1,4}|[._-]a[a-z]|parta[a-z]|\.z\d\d|\.zip)$", re.IGNORECASE)
 FIRST_PART = re.compile(r"(?:\.0*1|part0*1|part[_-]?aa|\.aa|\.z01)$", re.IGNORECASE)
+LOWEST_NUMBER = re.compile(r"(?:[._tzZ-]0*[01]|a[ab])$", re.MULTILINE)
+"""Ends the name of each part with the number 0 or 1; most folders have none."""
 ALONE = "Only the first part of a split archive was found: put the others beside it"
 LOOKED_AT = 1 << 12
 LAST = 1 << 20  # the number of a last part, which has none in its name
@@ -80,6 +82,8 @@ def group_split_archives(names: Iterable[str], head: Callable[[str], bytes]) -> 
     """
     groups: dict[str, dict[int, str]] = defaultdict(dict)
     known = set(names)
+    if not LOWEST_NUMBER.search("\n".join(known)):
+        return {}
     for name in known:
         if found := parse_part_name(name):
             groups[found[0]][found[1]] = name

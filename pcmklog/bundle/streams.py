@@ -106,7 +106,7 @@ class CountingFile(io.FileIO):
     Opened so that neither a pipe without a writer nor a tape holds us up; only a regular file is read.
     """
 
-    def __init__(self, path: Path, count: Callable[[int], None], *, follow: bool = True) -> None:
+    def __init__(self, path: str | Path, count: Callable[[int], None], *, follow: bool = True) -> None:
         flags = os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC | (0 if follow else os.O_NOFOLLOW)
         super().__init__(os.open(path, flags), closefd=True)
         self._count = count

@@ -19,6 +19,7 @@ HEAD = 1 << 16
 TITLE = 2048  # bytes by which a document says what it is
 LONGEST = 16 << 20  # bytes before the first line that may be a record
 SAMPLED = 60
+SHORT_BYTES = 256  # of a text in which one search costs less than several faster ones
 LOOKAHEAD_BYTES = 8 << 20  # in which the first record of a cluster is looked for
 EARLY_LINES = 50  # every parser looks at so many
 CONTEXT_LINES = 10  # above that record, which may begin there
@@ -52,6 +53,8 @@ def has_cluster_hint(text: bytes) -> bool:
 
     The parts of `HINT` begin with fixed letters, and in a long text are found faster one by one.
     """
+    if len(text) < SHORT_BYTES:
+        return HINT.search(text) is not None
     return any(hint.search(text) for hint in EACH_HINT)
 
 

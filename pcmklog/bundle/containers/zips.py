@@ -9,7 +9,6 @@ import struct
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from typing import IO
 
 from pcmklog.bundle.entries import Entry, Report, open_empty_stream
@@ -54,7 +53,7 @@ def read_zip(file: IO[bytes], budget: UnpackBudget, report: Report) -> Iterator[
             name = info.filename.replace("\\", "/") if windows else info.filename
             # Not `is_dir`, which fails for an empty name.
             if not name.endswith("/"):
-                yield replace(_entry(archive, info, budget), name=name)
+                yield _entry(archive, info, budget)._replace(name=name)
 
 
 def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: UnpackBudget) -> Entry:

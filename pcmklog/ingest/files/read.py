@@ -5,11 +5,12 @@ from __future__ import annotations
 import gc
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
+from dataclasses import replace
 from functools import partial
 from io import BytesIO
-from itertools import islice
+from itertools import groupby, islice
 from typing import IO, TYPE_CHECKING, cast
 
 from zstandard import frame_content_size
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
 MANY_UNKNOWN = 10  # lines, and a twentieth of the log
 LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
 MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
+BATCH_FILES = 200  # short files that go through each step together
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
 SCHEDULER_ATTRIBUTES = {
     "execution_date": re.compile(r' execution-date="(\d{9,10})"'),
@@ -95,9 +97,9 @@ def read_bundle(  # noqa: PLR0913 - all but three are optional
             by_hand = bundle.kind == "logs"
             reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
             tick()
-        scanner.wait()
+        reader.complete_pending()
         reader.read_linked_configs(bundle.links)
-        scanner.wait()
+        reader.complete_pending()
     reader.finish(bundle)
 
 
@@ -125,16 +127,38 @@ class _Reader:
         self.shapes = ShapeWriter(store)
         self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
         self.digests: dict[str, int] = {}
+        self.short_files: list[tuple[Member, bytes]] = []  # of a collector, which wait for their batch
         self.count = 0  # also the id of the source that is being read
         self.reason = ""  # why there may be no log
 
     def read(self, member: Member, *, by_hand: bool = False, alone: bool = False) -> None:
         """Read a member; `by_hand` and `alone` are described at `Source`."""
         head = member.stream.read(HEAD_BYTES)
+        if by_hand or len(head) == HEAD_BYTES or is_journal(head):
+            self._read_short_files()
+            self._read_file(member, head, by_hand=by_hand, alone=alone)
+        else:
+            self.short_files.append((member, head))
+            if len(self.short_files) >= BATCH_FILES:
+                self._read_short_files()
+
+    def complete_pending(self) -> None:
+        """Store all that `read` has left for later."""
+        self._read_short_files()
+        self.scanner.wait()
+
+    def _read_short_files(self) -> None:
+        files, self.short_files = self.short_files, []
+        for is_plain, run in groupby(files, lambda file: is_plain_text(file[0].path, file[1])):
+            if is_plain:
+                self._store_plain_texts(*zip(*run, strict=True))
+            else:
+                for member, content in run:
+                    self._read_file(replace(member, stream=BytesIO()), content)  # its own is at its end, and closed
+
+    def _read_file(self, member: Member, head: bytes, *, by_hand: bool = False, alone: bool = False) -> None:
         if is_journal(head):
             self._read_journal(member, head)
-        elif not by_hand and len(head) < HEAD_BYTES and is_plain_text(member.path, head):
-            self._read_plain_text(member, head)
         else:
             stream, note = self._extract(member, head)
             self._read_source(Source(member, stream, self.scanner, by_hand, alone), note)
@@ -159,13 +183,15 @@ class _Reader:
             self.notes.append(Note("", member.path, journal.failure))
             self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
 
-    def _read_plain_text(self, member: Member, content: bytes) -> None:
+    def _store_plain_texts(self, members: Sequence[Member], contents: Sequence[bytes]) -> None:
         self.scanner.wait()
-        self.count += 1
-        summary = SourceSummary()
-        for block in self.scanner.scan_short_text(content, summary):
-            self._store_block(self.count, block)
-        self._add_row(self.count, member, "text", summary, "")
+        summaries = [SourceSummary() for _ in members]
+        scanned = [*map(self.scanner.scan_short_text, contents, summaries)]
+        for member, blocks, summary in zip(members, scanned, summaries, strict=True):
+            self.count += 1
+            for block in blocks:
+                self._store_block(self.count, block)
+            self._add_row(self.count, member, "text", summary, "")
 
     def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
@@ -267,7 +293,8 @@ class _Reader:
 
     def _store_block(self, source: int, block: Block, first: Clock = None, last: Clock = None) -> None:
         self.store.add_block(source, block, first, last)
-        self.shapes.add(source, block.first_line, block.shapes)
+        if block.shapes:
+            self.shapes.add(source, block.first_line, block.shapes)
         if self.scanner.secrets and block.secrets:
             self.scanner.secrets.add((source, block.first_line), block.secrets, block.z)
 

@@ -224,7 +224,7 @@ class Scanner:
     def scan_short_text(self, text: bytes, summary: SourceSummary) -> Iterable[Block]:
         """Return what `scan_text` yields for a text that fits in one block; a sosreport has tens of thousands."""
         if not text.endswith(b"\n") or b"\0" in text:
-            return self.scan_text(BytesIO(text), summary)
+            return [*self.scan_text(BytesIO(text), summary)]
         part = self._read_text(text)
         summary.bytes, summary.lines, summary.digest = len(text), part.lines, sha256(part.frame).hexdigest()
         return [Block(1, part.lines, part.frame, {}, part.markers, part.secrets, [])]
