@@ -13,11 +13,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import compress
-from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.lazy_regex import compile_lazily, may_match
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED, find_service_logs
@@ -29,6 +28,7 @@ SYSSTATS = r"sysstats\.txt"
 MAX_LINES = 300_000  # of one output; `systemctl show` has some hundred for each unit
 MAX_LINE_LENGTH = 2000
 LONG_LOG_BYTES = 1 << 18
+SIEVED_PATHS = 256  # are tested together for the words of an expression; a sosreport has tens of thousands
 
 NumberedLines = list[tuple[Line, str]]
 
@@ -97,7 +97,9 @@ def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
 
 
 def _select_by_path(rows: list[Row], output: CommandOutput) -> list[Row]:
-    return [*compress(rows, map(output.path.search, map(attrgetter("path"), rows)))]
+    groups = (rows[begin : begin + SIEVED_PATHS] for begin in range(0, len(rows), SIEVED_PATHS))
+    likely = (group for group in groups if may_match(output.path.pattern, "\n".join([row.path for row in group])))
+    return [row for group in likely for row in group if output.path.search(row.path)]
 
 
 @once
