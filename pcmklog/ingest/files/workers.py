@@ -163,13 +163,19 @@ class Workers(Generic[Task, Result]):
         self.wait()
         yield from results
 
-    def submit(self, task: Task, take: Callable[[Result], None]) -> None:
-        """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`."""
+    def submit(self, task: Task, take: Callable[[Result], None], *, here: bool = False) -> None:
+        """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`.
+
+        With `here`, this process does it at once.
+        """
         self._waiting.append(job := _Job(task, take))
-        self._own.append(job)
+        if here:
+            job.finish(self._work(task))
+        else:
+            self._own.append(job)
         self._share(TASKS_PER_WORKER)
         while self._waiting and (self._waiting[0].results or len(self._waiting) > MAX_WAITING_RESULTS):
-            self._deliver(self._waiting.popleft())
+            self._deliver_next()
 
     def call_after(self, action: Callable[[], None]) -> None:
         """Call a function as soon as the results of all tasks so far were taken."""
@@ -181,11 +187,12 @@ class Workers(Generic[Task, Result]):
     def wait(self) -> None:
         """Finish all tasks, and deliver their results."""
         while self._waiting:
-            while self._own and not self._waiting[0].results:
-                self._share(len(self._own) - 1)
-            self._deliver(self._waiting.popleft())
+            self._deliver_next()
 
-    def _deliver(self, job: _Job[Task, Result]) -> None:
+    def _deliver_next(self) -> None:
+        job = self._waiting.popleft()
+        while self._own and not job.results:
+            self._share(len(self._own) - 1)
         job.take(self._result(job))
         for action in job.actions:
             action()

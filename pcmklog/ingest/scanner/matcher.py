@@ -82,7 +82,7 @@ def _load_tuned_database(
     """Return the database for the beginnings of literals, and the rest of each; both are cached on disk."""
     import hyperscan
 
-    key = hyperscan.__version__, os.uname().machine, [*literals], [*caseless]
+    key = hyperscan.__version__, os.uname().machine, [*literals], [*caseless]  # type: ignore[attr-defined]
     if cached := read_cached(CACHE, key):
         serialized, rests = cached
         with suppress(hyperscan.error):  # it was compiled for another processor

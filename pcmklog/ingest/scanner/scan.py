@@ -23,7 +23,7 @@ import zstandard
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.blocks import BLOCK_BYTES, count_lines, find_line_bounds, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
+from pcmklog.ingest.files.markers import ALL_MARKERS, PIECE_BYTES, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
 from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
@@ -190,7 +190,8 @@ class Scanner:
 
         for task in scan.list_tasks(stream):
             if workers := self._ask_for_workers():
-                workers.submit(task, take)
+                # The markers of a short text depend on the lines that its process has seen.
+                workers.submit(task, take, here=len(task.raw) <= PIECE_BYTES)
             else:
                 take(self.read_task(task))
 

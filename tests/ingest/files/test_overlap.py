@@ -20,7 +20,7 @@ def test_results_and_actions_keep_their_order():
     with closing(Workers(abs, 2)) as workers:
         for number in range(0, 100, 2):
             workers.call_after(partial(seen.append, number))
-            workers.submit(-number - 1, seen.append)
+            workers.submit(-number - 1, seen.append, here=20 < number < 80)
         workers.wait()
     assert seen == [*range(100)]
 
@@ -39,7 +39,7 @@ def test_many_files_read_the_same_with_workers(tmp_path, monkeypatch, name):
     monkeypatch.setattr(scan, "count_threads", lambda: 1)  # those of the test runner hold no lock that matters here
     (folder := tmp_path / name).mkdir()
     for number in range(20):
-        text = LINE.format(number) * (1000 if number == 9 else 2) if number % 8 else "mere text\n"
+        text = LINE.format(number) * (1000 if number % 3 else 2) if number % 8 else "mere text\n"
         (folder / f"file{number:02}").write_text(text)
     tables = read_tables(folder, 2)
     assert [(row.id, row.path) for row in tables[0]] == [(number + 1, f"file{number:02}") for number in range(20)]
