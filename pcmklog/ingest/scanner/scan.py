@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from hashlib import sha256
@@ -23,7 +23,7 @@ import zstandard
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.blocks import BLOCK_BYTES, count_lines, find_line_bounds, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.ingest.files.markers import ALL_MARKERS, Marker
+from pcmklog.ingest.files.markers import ALL_MARKERS, PIECE_BYTES, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
 from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
@@ -55,7 +55,7 @@ MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many b
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 20  # bytes of a bundle as it is on the disk: some ten times as many when it is unpacked
-HUGE_BUNDLE_BYTES = 12 << 20  # the same, from which the workers start at once and the automaton is tuned
+HUGE_BUNDLE_BYTES = 12 << 20  # the same, from which the workers start at once
 SINGLE_BLOCKS, JOINED_BLOCKS = 12, 3  # behind so many blocks of a source, so many are read as one
 NO_LINES, NO_ROWS = LineClassification(0, 0, [], []), BlockRows()
 MIN_BLOCKS_FOR_WORKERS = 12  # blocks that are read before other processes are worth their start
@@ -138,18 +138,15 @@ class Scanner:
         secrets: SecretCollector | None = None,
     ) -> None:
         self.secrets = secrets
-        is_huge = size >= HUGE_BUNDLE_BYTES
         # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
-        self.reader = LineReader(
-            catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"), tuned=is_huge
-        )
+        self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
         self.counters = BlockCounters()
         self.compress = zstandard.ZstdCompressor(level=1).compress
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
         self._workers: Workers[_Task, _TaskResult] | None = Workers(self.read_task, self.jobs) if several else None
-        self._blocks_alone = 0 if is_huge else MIN_BLOCKS_FOR_WORKERS
+        self._blocks_alone = 0 if size >= HUGE_BUNDLE_BYTES else MIN_BLOCKS_FOR_WORKERS
 
     @cached_property
     def completer(self) -> MessageCompleter:
@@ -175,7 +172,40 @@ class Scanner:
 
     def scan(self, stream: IO[bytes], summary: SourceSummary, layout: Layout | None = None) -> Iterator[Block]:
         """Yield the blocks of a log, whose layout is detected unless it is given; `summary` is complete at the end."""
-        return _SourceScan(self, summary, layout).blocks(stream)
+        scan = _SourceScan(self, summary, layout)
+        return chain.from_iterable(map(scan.make_blocks, self.read_tasks(scan.list_tasks(stream))))
+
+    def submit_log(
+        self, stream: IO[bytes], summary: SourceSummary, layout: Layout, store: Callable[[Block], None]
+    ) -> None:
+        """Read a log to its end, and call `store` with what `scan` would yield.
+
+        The last blocks may come during later calls, so that the workers have tasks while the next file is opened.
+        """
+        scan = _SourceScan(self, summary, layout)
+
+        def take(result: _TaskResult) -> None:
+            for block in scan.make_blocks(result):
+                store(block)
+
+        for task in scan.list_tasks(stream):
+            if workers := self._ask_for_workers():
+                # The markers of a short text depend on the lines that its process has seen.
+                workers.submit(task, take, here=len(task.raw) <= PIECE_BYTES)
+            else:
+                take(self.read_task(task))
+
+    def call_after(self, action: Callable[[], None]) -> None:
+        """Call a function as soon as all logs that were submitted so far are stored."""
+        if self._workers is None:
+            action()
+        else:
+            self._workers.call_after(action)
+
+    def wait(self) -> None:
+        """Finish all logs that were submitted."""
+        if self._workers is not None:
+            self._workers.wait()
 
     def scan_text(self, stream: IO[bytes], summary: SourceSummary, *, is_log: bool = False) -> Iterator[Block]:
         """Yield the blocks of a file without events: raw text only.
@@ -195,7 +225,7 @@ class Scanner:
     def scan_short_text(self, text: bytes, summary: SourceSummary) -> Iterable[Block]:
         """Return what `scan_text` yields for a text that fits in one block; a sosreport has tens of thousands."""
         if not text.endswith(b"\n") or b"\0" in text:
-            return self.scan_text(BytesIO(text), summary)
+            return [*self.scan_text(BytesIO(text), summary)]
         part = self._read_text(text)
         summary.bytes, summary.lines, summary.digest = len(text), part.lines, sha256(part.frame).hexdigest()
         return [Block(1, part.lines, part.frame, {}, part.markers, part.secrets, [])]
@@ -207,13 +237,17 @@ class Scanner:
             self._workers = None
 
     def read_tasks(self, tasks: Iterator[_Task]) -> Iterator[_TaskResult]:
-        """Read blocks in order; the workers join in once there is enough to be worth their start."""
+        """Read blocks in order."""
         for task in tasks:
-            if self._workers is not None and self._blocks_alone <= 0:
-                yield from self._workers.map(chain([task], tasks))
+            if workers := self._ask_for_workers():
+                yield from workers.map(chain([task], tasks))
                 return
-            self._blocks_alone -= 1
             yield self.read_task(task)
+
+    def _ask_for_workers(self) -> Workers[_Task, _TaskResult] | None:
+        """Count a block, and return the workers once there were enough to be worth their start."""
+        self._blocks_alone -= 1
+        return self._workers if self._blocks_alone < 0 else None
 
     def read_task(self, task: _Task) -> _TaskResult:
         """Read one block; the result depends on that block alone, whichever process does it."""
@@ -281,31 +315,37 @@ class _SourceScan:
         self.month = 0
         self.year = 0
         self.last_time: tuple[int, float, int | None] | None = None
+        self.digest = sha256()
+        summary.digest = self.digest.hexdigest()
 
-    def blocks(self, stream: IO[bytes]) -> Iterator[Block]:
+    def list_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
+        """Yield the tasks of the source, whose results `make_blocks` needs in the same order."""
+        return _merge_tasks(self._make_tasks(stream))
+
+    def make_blocks(self, result: _TaskResult) -> Iterator[Block]:
+        """Yield the blocks of the next result, and bring the summary up to each."""
         summary = self.summary
-        digest = sha256()
-        for parts, sorts, found, shapes in self.scanner.read_tasks(_merge_tasks(self._make_tasks(stream))):
-            self._count_lines(sorts)
-            before, turns = summary.last, self._count_turns(found)
-            columns = self._continue_columns(found, summary.lines + 1, turns)
-            if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
-                summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
-            last = summary.last
-            for number, part in enumerate(parts, 1):
-                digest.update(part.frame)
-                if number == len(parts):
-                    summary.last = last
-                elif timestamp := part.last:
-                    turned = turns + count_year_turns(found.months[0], timestamp.month)
-                    before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
-                else:
-                    summary.last = before or summary.first
-                counts = shapes if number == 1 else ()
-                yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
-                columns = {}
-                summary.lines += part.lines
-        summary.digest = digest.hexdigest()
+        parts, sorts, found, shapes = result
+        self._count_lines(sorts)
+        before, turns = summary.last, self._count_turns(found)
+        columns = self._continue_columns(found, summary.lines + 1, turns)
+        if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
+            summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
+        last = summary.last
+        for number, part in enumerate(parts, 1):
+            self.digest.update(part.frame)
+            if number == len(parts):
+                summary.last = last
+            elif timestamp := part.last:
+                turned = turns + count_year_turns(found.months[0], timestamp.month)
+                before = summary.last = timestamp.year or turned, timestamp.local, timestamp.zone
+            else:
+                summary.last = before or summary.first
+            counts = shapes if number == 1 else ()
+            yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
+            columns = {}
+            summary.lines += part.lines
+        summary.digest = self.digest.hexdigest()
 
     def _make_tasks(self, stream: IO[bytes]) -> Iterator[_Task]:
         begun, size = False, 0
