@@ -75,6 +75,7 @@ def test_sbd_lost_its_disk_only_if_that_lasted_and_nobody_fenced_the_node():
 
     lost, starved = log("servant_outdated", servant="/dev/sda"), log("latency", count="0")
     assert select_disk_loss([lost, starved]) is lost
+    assert not select_disk_loss([log("disk_failed"), log("watchdog_used"), starved])
     assert not select_disk_loss([lost, log("servant_healthy", servant="/dev/sda"), starved])
     assert not select_disk_loss([lost, starved, log("message_received", command="reset")])
     assert not select_disk_loss([log("servant_outdated", servant="pcmk"), starved])
@@ -108,8 +109,29 @@ def test_a_small_load_or_pause_loses_no_node(tmp_path, load, logged, ms, blamed)
 
 @pytest.mark.slow
 def test_a_restart_of_cron_is_no_suspect_of_a_node_that_left_nothing():
-    (incident,) = sample_report(*SAMPLES.glob("lab/r9_07_*/*.tar*"), *SAMPLES.glob("lab/r9_07_*/*.tgz"))["postmortem"][
-        "incidents"
-    ]
+    (incident,) = sample_report(*SAMPLES.glob("lab/x10_*/*.tar*"))["postmortem"]["incidents"]
     assert "break off without a trace" in str(incident)
     assert "systemctl status cron" not in str(incident)
+
+
+@pytest.mark.slow
+def test_a_long_pause_explains_the_token_timeout_at_its_beginning(tmp_path):
+    lines = [
+        *(line for line in stories.story("corosync3") if line.second < 50),
+        *(stories.system(second, "nrpe[9]", f"check {second}", 2) for second in range(56)),
+        stories.corosync(66, "TOTEM", "A processor failed, forming new configuration."),
+        stories.corosync(146, "MAIN", PAUSED.format(90000), 2),
+    ]
+    stories.write(tmp_path, lines)
+    found = {one["code"]: one for one in analyze([tmp_path], jobs=1, page=False)["findings"]}
+    assert found["MEM401"]["caused_by"] == [found["MEM405"]["id"]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_come", [True, False])
+def test_a_disk_that_came_while_sbd_waited_is_no_fault(tmp_path, has_come):
+    texts = ["open_any_device: Failed to open /dev/sda. Trying any other configured devices, otherwise retrying"]
+    texts += ["servant_md: Monitoring slot 0 on disk /dev/sda"] * has_come
+    stories.write(tmp_path, [stories.modern(at, "sbd", "warning", text) for at, text in enumerate(texts)])
+    (found,) = (one for one in analyze([tmp_path], jobs=1, page=False)["findings"] if one["code"] == "FEN608")
+    assert (found["severity"] == "info") == has_come

@@ -195,10 +195,10 @@ def _ask_why_not_back(case: Case, first: Sequence[Answer]) -> list[Answer]:
         is_new = {*map(_identify, _list_claims(chain))}.isdisjoint(map(_identify, _list_claims(first)))
         if is_new and not _has_role(chain, "cause") and _keeps_service_down(case, start):
             answers += (_blame_start(start, chain), *chain)
+        elif is_new and not is_symptom(_find_first_fault(case)) and _keeps_service_down(case, start, is_over=True):
+            answers.append(_blame_start(start, chain, "worse"))
         elif is_new and (_has_role(chain, "cause") or not _has_role(first, "cause")):
             answers += chain
-        if is_new and not _has_role(answers, "cause") and _keeps_service_down(case, start, is_over=True):
-            answers.append(_blame_start(start, chain, "worse"))
     return [*answers, *follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
 
 
@@ -213,10 +213,10 @@ def _keeps_service_down(case: Case, start: Finding, *, is_over: bool = False) ->
 
 
 def _blame_start(start: Finding, chain: Sequence[Answer], role: Role = "cause") -> Answer:
-    """Return a failed start in a role, although the `chain` does not show why it failed."""
+    """Return a failed start as the cause that its `chain` lacks, or as what made it worse, with the steps of that."""
     claim = Found(role=role, finding=start, **cite("logged", next(iter(start.evidence), None), start.at, start.node))
-    has_step = any(link.remedies for answer in chain for link in answer.links)
-    remedies = () if has_step or role == "worse" else (make_remedy("find-start-error", start),)
+    steps = tuple(replace(one, is_addition=True) for one in _choose_remedies([chain]))
+    remedies = steps if role == "worse" else () if steps else (make_remedy("find-start-error", start),)
     return Answer(WhyFound(start), (Link((claim,), remedies=remedies),))
 
 

@@ -11,6 +11,7 @@
 It is an error once a node had to be fenced and could not, if the only device still fails when the log ends, and for
 Proxmox HA, which stops then; otherwise a warning.
 It is a remark if sbd lacks its watchdog in a cluster that fences with other devices only, and nothing waited for sbd.
+So it is if the disk came while sbd was still waiting for it at its start.
 What an agent wrote while a node was being fenced is the reason given in FEN602.
 Other output of an agent on stderr is only quoted, unless it says that the agent gave up or did not reach its device.
 
@@ -70,6 +71,7 @@ NO_DISK_ADVICE = """
 2. Let <node> connect to that storage at each boot.
 """.strip()
 NO_SBD = "Where sbd is enabled, systemd does not start Pacemaker without it, so the node runs no resources."
+WAITED = "The disk came late, but within the time that sbd waits for it."
 SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
 FAILED_START = ("unit.start_failed", "unit.timed_out")
 SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
@@ -156,9 +158,24 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             finding = _quote_output(group) if is_bare else _finding(store, group, failed)
             if group[0].what == WATCHDOG and _is_sbd_unused(store, group[0].node):
                 finding = replace(finding, severity="info", explanation=UNUSED_SBD, advice=UNUSED_SBD_ADVICE)
+            elif group[0].what == DISK and _has_only_waited(store, group):
+                title = f"sbd on {finding.node} had to wait for its disk at {clock(finding.at)}, and then started."
+                finding = replace(finding, severity="info", title=title, explanation=WAITED)
             elif group[0].what in (DISK, WATCHDOG):
                 finding = _add_failed_start(store, finding, group)
             yield finding
+
+
+def _has_only_waited(store: Store, group: list[DeviceError]) -> bool:
+    """Return whether all errors are retries at the start of sbd, each followed by the use of its disk."""
+    used = store.events("sbd.monitoring", node=group[0].node)
+    return all(
+        ". Trying" in one.why
+        and any(
+            e.fields.get("device") == one.disk and 0 <= (e.ts or 0.0) - (one.ts or 0.0) <= SBD_START_S for e in used
+        )
+        for one in group
+    )
 
 
 def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) -> Finding:

@@ -22,6 +22,7 @@ If the pause is longer than the token timeout, the other nodes drop the node fro
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -31,6 +32,7 @@ from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
+LONG_S = 15.0  # beyond the token timeout
 LOSS_S = 120.0  # between a pause and a loss that it could be blamed for
 
 
@@ -43,7 +45,7 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
         at = get_real_time(events[0].ts)
         until = "" if at is None else f" until {clock(at)}"
         short = f", less than the token timeout ({token})" if pause.is_short else ""
-        yield Finding(
+        found = Finding(
             pause.node,
             f"Corosync on {pause.node} was paused for {length}{until}{again}{short}.",
             at=at,
@@ -53,6 +55,15 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
             variant=pause.extent,
             extra={"length": length, "token": token} if pause.extent else {},
         )
+        yield _date_from_timeout(found, pause)
+
+
+def _date_from_timeout(found: Finding, pause: Pause) -> Finding:
+    """Let a long pause begin when the token timed out: the other nodes reacted long before it was logged."""
+    overrun = pause.seconds - (pause.token_s or 0.0)
+    if not pause.extent or overrun <= LONG_S or found.at is None or found.at != pause.ended:
+        return found
+    return replace(found, at=found.at - overrun, until=found.at, names_end=True)
 
 
 def _is_beside_loss(store: Store, pause: Pause) -> bool:

@@ -39,6 +39,7 @@ from pcmklog.words import clock, duration, listing, times
 EPISODE = 60.0
 MAX_SEARCHED = 20  # of so many findings, the latest, the table of tasks is read
 MAX_HOLDERS = 3
+STARTERS = {"cron": "cron", "anacron": "anacron"}
 UNNAMED = "an unnamed node"
 OURS = "The node may be fenced, or its services are recovered on another node, because a cluster daemon was killed."
 OTHER = (
@@ -75,7 +76,7 @@ def _add_holders(store: Store, found: Finding) -> Finding:
     evidence = (*found.evidence, driver.proof)
     if (job := driver.job) is None:
         return replace(found, variant="large-program", extra=extra, evidence=evidence)
-    starter = job.kind if job.kind in ("cron", "anacron") else "systemd"
+    starter = STARTERS.get(job.kind, "systemd")
     extra |= {"job": job.name, "starter": starter, "age": duration(found.at - job.began)}
     return replace(found, variant="large-job", extra=extra, evidence=(*evidence, job.proof))
 

@@ -13,7 +13,7 @@ from pcmklog.store import Store
 
 KINDS = (
     "sbd.servant_outdated", "sbd.servant_healthy", "sbd.disk_failed", "sbd.majority_lost", "sbd.latency",
-    "sbd.message_received", "sbd.reset_requested",
+    "sbd.message_received", "sbd.reset_requested", "sbd.watchdog_used",
 )  # fmt: skip
 BEFORE_S = 300.0  # from the loss of a disk to the reset
 OFF = ("no", "n", "false", "off", "0")
@@ -32,7 +32,9 @@ def select_disk_loss(events: Sequence[Event]) -> Event | None:
         servant = event.fields.get("servant", "")
         if event.kind == "sbd.reset_requested" or event.fields.get("command") in ("reset", "off", "crashdump"):
             return None
-        if event.kind == "sbd.servant_healthy" and servant.startswith("/"):
+        if event.kind == "sbd.watchdog_used":  # sbd has started, so it had its disks
+            lost = []
+        elif event.kind == "sbd.servant_healthy" and servant.startswith("/"):
             lost, found = [one for one in lost if one.fields.get("servant", servant) != servant], None
         elif servant.startswith("/") or event.kind in ("sbd.disk_failed", "sbd.majority_lost"):
             lost.append(event)
