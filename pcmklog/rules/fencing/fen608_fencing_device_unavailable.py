@@ -75,6 +75,7 @@ WAITED = "The disk came late, but within the time that sbd waits for it."
 SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
 FAILED_START = ("unit.start_failed", "unit.timed_out")
 SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
+SBD_WAIT_S = 120.0
 WATCHDOG = "the watchdog of sbd"
 OLD_MESSAGE = """1. sbd does not start while the slot of <node> holds the message that fenced it.
    Clear that, then start the cluster:
@@ -142,12 +143,12 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
     busy = [(op.began, op.rows[-1].ts) for op in known if op.successes or op.failures]  # FEN601 and FEN602 report these
     failed = [ts for op in known if not op.successes and (ts := (op.failures or op.rows)[0].ts) is not None]
     yield from _second_choice(known)
-    groups: dict[tuple[str, str], list[list[DeviceError]]] = {}
+    groups: dict[tuple[str, str, bool], list[list[DeviceError]]] = {}
     for trouble in _with_devices([*_troubles(store)]):
         if any(a is not None and b is not None and trouble.ts is not None and a - 1 <= trouble.ts <= b + 2
                for a, b in busy):  # fmt: skip
             continue
-        mine = groups.setdefault((trouble.node, trouble.what), [])
+        mine = groups.setdefault((trouble.node, trouble.what, _has_only_waited(store, trouble)), [])
         if mine and (trouble.ts or 0.0) - (mine[-1][-1].ts or 0.0) < EPISODE:
             mine[-1].append(trouble)
         else:
@@ -158,7 +159,7 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             finding = _quote_output(group) if is_bare else _finding(store, group, failed)
             if group[0].what == WATCHDOG and _is_sbd_unused(store, group[0].node):
                 finding = replace(finding, severity="info", explanation=UNUSED_SBD, advice=UNUSED_SBD_ADVICE)
-            elif group[0].what == DISK and _has_only_waited(store, group):
+            elif _has_only_waited(store, group[0]):
                 title = f"sbd on {finding.node} had to wait for its disk at {clock(finding.at)}, and then started."
                 finding = replace(finding, severity="info", title=title, explanation=WAITED)
             elif group[0].what in (DISK, WATCHDOG):
@@ -166,16 +167,11 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             yield finding
 
 
-def _has_only_waited(store: Store, group: list[DeviceError]) -> bool:
-    """Return whether all errors are retries at the start of sbd, each followed by the use of its disk."""
-    used = store.events("sbd.monitoring", node=group[0].node)
-    return all(
-        ". Trying" in one.why
-        and any(
-            e.fields.get("device") == one.disk and 0 <= (e.ts or 0.0) - (one.ts or 0.0) <= SBD_START_S for e in used
-        )
-        for one in group
-    )
+def _has_only_waited(store: Store, error: DeviceError) -> bool:
+    """Return whether an error is a retry at the start of sbd, which then used that disk."""
+    used = store.events("sbd.monitoring", node=error.node) if error.what == DISK and ". Trying" in error.why else ()
+    waits = ((one.ts or 0.0) - (error.ts or 0.0) for one in used if one.fields.get("device") == error.disk)
+    return any(0 <= seconds < SBD_WAIT_S for seconds in waits)
 
 
 def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) -> Finding:

@@ -17,7 +17,7 @@ TRACES = (
     "sbd.message_received", "system.shutting_down", "pacemaker.messaging_lost", "totem.token_lost",
 )  # fmt: skip
 DRASTIC = compile_lazily(
-    r"(?i)\b(?:sysrq|reboot|poweroff|halt|kexec|ipmitool|modprobe|insmod|rmmod|sysctl|p?kill|killall|fsfreeze)\b"
+    r"(?i)(?<!@)\b(?:sysrq|reboot|poweroff|halt|kexec|ipmitool|modprobe|insmod|rmmod|sysctl|p?kill|killall|fsfreeze)\b"
     r"|COMMAND=(?!/(?:usr/)?s?bin/)|COMMAND=\S*/(?:ba)?sh\b|Accepted \S+ for root\b"
 )
 """What can end a machine at once; a site's script and root's shell can do anything."""
