@@ -2,16 +2,20 @@
 
 -- Of several witnesses the most precise stamp leads, then the fullest file: so that events of one second keep the order
 -- that they have in that file.  The longest has all words: syslog cuts the detail behind ` | `.
+-- A stamp that lags never leads.  The journal goes before syslog: it has the time at which a program sent its line.
 create table fact_leader as
 with many as (
-  select w.leader, list_sort(list((-f.digits, -r.lines, -f.length, f.source, f.line, f.id))) as ranks,
+  select w.leader, list_sort(list((
+      w.is_late is true, -f.digits, r.format <> 'syslog-rfc5424' or f.role = 'kernel',
+      -r.lines, -f.length, f.source, f.line, f.id
+    ))) as ranks,
     min((-f.length, -f.digits, -r.lines, f.source, f.line, f.id))[6] as longest,
     -- Corosync's own file has the pid of the process that opened it, syslog that of the daemon
     min(f.pid) filter (f.role = 'messaging' and (r.format like 'syslog%' or r.format like 'journal%')) as pid
   from same_fact w join fact f on f.id = w.fact join source r on r.id = f.source
   group by w.leader having count(*) > 1
 ), ranked as (
-  select unnest(ranks)[6] as id, unnest(range(1, len(ranks) + 1)) as rank, leader, longest, pid from many
+  select unnest(ranks)[8] as id, unnest(range(1, len(ranks) + 1)) as rank, leader, longest, pid from many
 )
 select f.id as fact, coalesce(k.leader, f.id) as leader, coalesce(k.rank, 1) as rank,
   nullif(k.longest, f.id) as longest, k.pid

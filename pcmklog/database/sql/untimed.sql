@@ -13,7 +13,7 @@ from counted u join counted t on t.key = u.key and t.nth = u.nth and t.times = u
 where u.source in (from bare)
 group by u.id;
 
-insert into same_fact
+insert into same_fact (fact, leader)
 select distinct timed, timed from untimed where timed not in (select fact from same_fact);
 
 insert into same_fact

@@ -3,20 +3,26 @@
 Lines of one process with equal wording in the same second are one event when they stand in different sources; two
 equal lines of one source are two events.  Where timestamps differ (whole seconds here and milliseconds there, a daemon
 that writes its two files one after the other) the nearest within two seconds are joined.
+
+A syslog daemon stamps a line when it gets to it, which at boot or under load is much later.  Such a line is joined with
+an earlier one that its file lacks, if one of the two files was being written at both times: it would have a true repeat
+twice.  The event has the earlier time.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cache
 from itertools import groupby
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 
-from pcmklog.store import Store
+from pcmklog.store import Row, Store
 
 WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
 UNDATED_WINDOW_S = 60.0  # a line without a timestamp has the time of the line before it
+MAX_LAG_S = 180.0  # of a syslog daemon
 MAX_TRIED = 8  # clusters of equal sources that are tried: floods would cost their square
 # Clusters of keys of which not every cluster has all sources.
 PARTIAL = """
@@ -33,12 +39,16 @@ join (
 ) using (key)
 order by key, first, leader
 """
+SYSTEM_LOGS = """
+select f.source, min(f.logged) as first, max(f.logged) as last from fact f join source s on s.id = f.source
+where (s.format like 'syslog%' or s.format like 'journal%') and f.logged is not null group by f.source
+"""
 
 
 def merge_duplicate_lines(store: Store) -> None:
     """Make the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
-    store.execute("create table same_fact (fact bigint, leader bigint)")
+    store.execute("create table same_fact (fact bigint, leader bigint, is_late boolean)")
     if store.one("select 1 from fact where logged is not null group by key having min(source) < max(source) limit 1"):
         _match_facts(store)
     if store.one("select 1 from fact where logged is null limit 1"):
@@ -49,11 +59,12 @@ def merge_duplicate_lines(store: Store) -> None:
 def _match_facts(store: Store) -> None:
     """Fill `same_fact` with the facts that several sources have."""
     store.script("slot")
-    store.execute("create temp table joined (leader bigint, into_leader bigint)")
+    store.execute("create temp table joined (leader bigint, into_leader bigint, is_late boolean)")
     store.insert("joined", _merge_clusters(store))
     store.execute(
         "insert into same_fact "
-        "select s.id, coalesce(j.into_leader, s.leader) from slot s left join joined j on j.leader = s.leader"
+        "select s.id, coalesce(j.into_leader, s.leader), j.is_late "
+        "from slot s left join joined j on j.leader = s.leader"
     )
     store.execute("drop table slot; drop table joined")
 
@@ -69,12 +80,17 @@ class _Cluster:
     loose: bool
     sources: frozenset[int]
     into: _Cluster | None = None
+    is_late: bool = False
 
     def root(self) -> _Cluster:
         root = self
         while root.into is not None:
             root = root.into
         return root
+
+    def lags(self) -> bool:
+        """Return whether its timestamps are too late to date the event."""
+        return self.is_late or (self.into is not None and self.into.lags())
 
     def gap(self, later: _Cluster) -> float:
         """Return seconds between the two; none when the second of one has the other in it."""
@@ -94,6 +110,8 @@ def _merge_clusters(store: Store) -> dict[str, list[object]]:
     rows = store.connection.execute(PARTIAL).fetchall()
     leaders: list[object] = []
     into: list[object] = []
+    late: list[object] = []
+    read_logs = cache(lambda: {row.source: row for row in store.rows(SYSTEM_LOGS)})
     for _, group in groupby(rows, itemgetter(0)):
         clusters = [
             _Cluster(leader, pid, first, last, loose, frozenset(sources))
@@ -103,11 +121,38 @@ def _merge_clusters(store: Store) -> dict[str, list[object]]:
         for *_, a, b in sorted(pairs, key=itemgetter(0, 1, 2)):
             if a.root() is not b.root():
                 a.root().take(b.root())
+        _merge_late([one for one in clusters if one.into is None and not one.loose], read_logs)
         for cluster in clusters:
             if cluster.into is not None:
                 leaders.append(cluster.leader)
                 into.append(cluster.root().leader)
-    return {"leader": leaders, "into_leader": into}
+                late.append(cluster.lags())
+    return {"leader": leaders, "into_leader": into, "is_late": late}
+
+
+def _merge_late(clusters: list[_Cluster], read_logs: Callable[[], Mapping[int, Row]]) -> None:
+    """Join each cluster that a lagging syslog wrote with the nearest earlier one that lacks it."""
+    waiting: dict[int | None, dict[frozenset[int], list[_Cluster]]] = defaultdict(lambda: defaultdict(list))
+    for later in clusters:
+        before = waiting[later.pid]
+        last = (own[-1] for sources, own in before.items() if own and sources.isdisjoint(later.sources))
+        fitting = (one for one in last if one.gap(later) <= MAX_LAG_S and _is_late_copy(one, later, read_logs()))
+        if earlier := max(fitting, key=attrgetter("first"), default=None):
+            before[earlier.sources].pop()
+            earlier.take(later)
+            later.is_late = earlier.gap(later) > WINDOW_S
+        before[later.root().sources].append(later.root())
+
+
+def _is_late_copy(earlier: _Cluster, later: _Cluster, logs: Mapping[int, Row]) -> bool:
+    """Return whether only system `logs` have the later line, and a file would have both if they were two events."""
+    if not later.sources <= logs.keys():
+        return False
+    if any(logs[source].last >= later.first for source in earlier.sources if source in logs):
+        return True
+    # A journal may end with a reset that cost syslog its last lines; the file of a daemon goes on after it.
+    has_own_file = not earlier.sources <= logs.keys()
+    return has_own_file and any(logs[source].first <= earlier.first for source in later.sources)
 
 
 def _pair_near(clusters: list[_Cluster]) -> Iterator[tuple[_Cluster, _Cluster]]:
