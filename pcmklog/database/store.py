@@ -322,6 +322,23 @@ class Store:
         """Return the lines `first` to `last` of a source (from 1, both included) as they are in the bundle."""
         return self._texts.lines(self.frames, source, first, last)
 
+    def is_binary_journal(self, source: int) -> bool:
+        """Return whether the lines of a source were made from the entries of a binary journal."""
+        row = self._get_sources()[source]
+        return bool(row.format == "syslog-rfc5424" and ".journal" in row.path.rpartition("/")[2])
+
+    def quote_lines(self, source: int, first: int, last: int) -> list[str]:
+        """Return `raw_lines` for a reader: those of a binary journal as journalctl prints them."""
+        return self.quote_texts(source, self.raw_lines(source, first, last))
+
+    def quote_texts(self, source: int, lines: list[str]) -> list[str]:
+        """Return some lines of a source in the form of `quote_lines`."""
+        if not self.is_binary_journal(source):
+            return lines
+        from pcmklog.parsers.journal.quoting import quote_entry  # noqa: PLC0415 - few bundles have one
+
+        return [*map(quote_entry, lines)]
+
     def whole_lines(self, source: int) -> Sequence[WholeLine]:
         """Return the lines of a short text, with those joined that were wrapped; none for a long one."""
         found: Sequence[WholeLine] = self._cache.get("source", f"whole {source}", lambda: self._join_lines(source))
@@ -342,7 +359,7 @@ class Store:
     def _read_whole_line(self, source: int, line: int) -> str:
         """Return a line as it stands, or with all its parts if it was wrapped."""
         whole = self._find_whole_line(source, line)
-        return whole.text if whole else next(iter(self.raw_lines(source, line, line)), "")
+        return whole.text if whole else next(iter(self.quote_lines(source, line, line)), "")
 
     def _find_whole_line(self, source: int, line: int) -> WholeLine | None:
         row = self._get_sources()[source]

@@ -113,7 +113,7 @@ def _context(store: Store, sources: Mapping[str, Row], evidence: list[Section]) 
         parts = (n + above for line in lines for n in store.find_line_parts(source.id, line["line"] - above))
         for group in _near(sorted(parts)):
             first = max(source.first_line, group[0] - CONTEXT)
-            inside = store.raw_lines(
+            inside = store.quote_lines(
                 source.id, first - source.first_line + 1, group[-1] + CONTEXT - source.first_line + 1
             )
             excerpts.append(

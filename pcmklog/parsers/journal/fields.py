@@ -14,6 +14,7 @@ DAEMON = 3 << 3  # the facility where the record has none
 LEVEL = re.compile(
     rb"\s*(?:\[|\S*:?\s*(?:EMERG|ALERT|CRIT|ERROR|WARN|emerg|alert|crit|err|error|warning|notice|info|debug)\b)"
 )
+ADDED_LEVEL = b"PRIORITY"  # as the message id: the level before the message is not part of it
 MAX_RECORD_BYTES = 8 << 20  # bytes of one record that are carried over from block to block
 RECORD_TOO_LONG = f"A record of more than {MAX_RECORD_BYTES >> 20} MiB, the limit for the journal, was not read."
 OPTIONAL_FIELDS = (
@@ -54,13 +55,15 @@ def format_record(fields: Fields) -> bytes:
     if fields.get(b"_TRANSPORT") == b"kernel":
         program = b"kernel"
     priority = fields.get(b"PRIORITY", b"")
-    return format_header(
+    level = _name_missing_level(text, priority)
+    header = format_header(
         int(when),
         fields.get(b"_HOSTNAME", b""),
         program,
         fields.get(b"SYSLOG_PID") or fields.get(b"_PID", b""),
         priority,
-    ) + _add_level(text, priority)
+    )
+    return b"%s%s - %s: %s" % (header.removesuffix(b"- - "), ADDED_LEVEL, level, text) if level else header + text
 
 
 def format_boot_marker(fields: Fields) -> bytes:
@@ -101,11 +104,11 @@ def _make_word(text: bytes, otherwise: bytes) -> bytes:
     return re.sub(rb"[\s:\[\]]+", b"_", text.strip()) or otherwise
 
 
-def _add_level(text: bytes, priority: bytes) -> bytes:
-    """Prefix a severe message with its level unless it has one, so that the scanner looks at it."""
+def _name_missing_level(text: bytes, priority: bytes) -> bytes:
+    """Return the level of a severe message that names none; with it in front, the scanner looks at the line."""
     if priority in (b"0", b"1", b"2", b"3") and not LEVEL.match(text):
-        return PRIORITIES[int(priority)].encode() + b": " + text
-    return text
+        return PRIORITIES[int(priority)].encode()
+    return b""
 
 
 def _decode_value(value: object) -> bytes:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.journal.quoting import write_search_command
 from pcmklog.query.show.files import StoredFile
 from pcmklog.query.show.reader import FileReader
 from pcmklog.query.show.types import FileText, NumberedLine
@@ -21,7 +22,16 @@ def read_excerpt(reader: FileReader, file: StoredFile, spans: Spans, context: in
     above = file.shown.first_line - 1  # a section of a text is cited by its lines in that text
     cited = sorted(_complete_span(reader, file, first - above, last - above) for first, last in spans)
     windows = [(first - context, last + context) for first, last in cited] or [(1, file.shown.lines)]
-    return FileText(file.shown, _number_lines(reader, file, windows, cited), tuple(reader.list_notes(file)))
+    notes = (*reader.list_notes(file), *_explain_journal(reader, file, cited))
+    return FileText(file.shown, _number_lines(reader, file, windows, cited), notes)
+
+
+def _explain_journal(reader: FileReader, file: StoredFile, cited: Spans) -> Iterator[str]:
+    """Yield how to find the first cited entry of a binary journal without pcmklog."""
+    if cited and reader.store.is_binary_journal(file.source.id):
+        (line,) = reader.store.raw_lines(file.source.id, cited[0][0], cited[0][0])
+        yield "A binary journal has no line numbers of its own. This finds the entry by its time:"
+        yield write_search_command(file.shown.path, line)
 
 
 def _check_span(file: StoredFile, first: int, last: int) -> None:

@@ -80,11 +80,11 @@ class FileReader:
         """
         hides_values = self._hides_values(file, differs=differs)
         for begin in range(first, last + 1, BATCH_LINES):
-            lines = self.store.raw_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
+            lines = self.store.quote_lines(file.source.id, begin, min(begin + BATCH_LINES - 1, last))
             if self._masker is None:
                 yield from lines
                 continue
-            above = self.store.raw_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
+            above = self.store.quote_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
             values = find_values_below([*above, *lines])[len(above) :]
             shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
             if SHELL_HISTORY.search(file.source.path):

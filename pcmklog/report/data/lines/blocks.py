@@ -131,7 +131,8 @@ class ChunkBlock:
         """Return the lines at these positions."""
         lines = self._held or unpack_chunk(self._store, self._chunk)
         some = lines.select(indices)
-        return LineTexts(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
+        texts = self._store.quote_texts(self._chunk.source, some.text.tolist())
+        return LineTexts(texts, some.node, ts, SplitChunk(lines).get_line)
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
         """Return for each line at these positions whether an application wrote it."""
