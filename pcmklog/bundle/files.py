@@ -23,6 +23,9 @@ NAMES = (
     (re.compile(r"(?:^|[/!])(?:[wb]tmp|lastlog|faillog)(?:[.-]\d+)?$"), "logins"),
     (re.compile(r"(?:^|[/!])sa/sa\d+$"), "sar data"),
 )
+SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/")
+DOCUMENT = re.compile(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
+LOG_OR_CONFIG = re.compile(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
 JOURNAL = b"LPKSHHRH"
 MAGIC = (
     (JOURNAL, "binary journal"),
@@ -40,6 +43,11 @@ def is_archived_cib(path: str, head: bytes) -> bool:
     if CIB_HISTORY.search(path):
         return head.startswith(b"<cib ") or CHECKSUM.fullmatch(head) is not None
     return head.startswith(b"<cib ") and SCHEDULER_INPUT.search(path) is not None
+
+
+def may_link_evidence(path: str, target: str) -> bool:
+    """Return whether a link may stand for a log, configuration or a folder of them, so that its target is missed."""
+    return bool(LOG_OR_CONFIG.search(path)) or not (DOCUMENT.search(path) or SYSTEM_PATH.search(target))
 
 
 def describe_file_type(path: str, head: bytes) -> str:

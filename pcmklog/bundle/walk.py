@@ -33,7 +33,7 @@ from pcmklog.bundle.containers.zips import is_zip, read_zip
 from pcmklog.bundle.documents import explain_unreadable_document
 from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
-from pcmklog.bundle.files import JOURNAL
+from pcmklog.bundle.files import JOURNAL, may_link_evidence
 from pcmklog.bundle.folder import read_folder
 from pcmklog.bundle.leftovers import is_os_metadata
 from pcmklog.bundle.limits import LimitNote, Limits, UnpackBudget, format_size
@@ -385,7 +385,8 @@ class BundleReader:
         self.mark(place.prefix + path)
         if inside is None or leaves:
             shown = names.escape_unprintable(entry.target)[: names.LONGEST]
-            self.note("", place.prefix + path, f"It was not followed: it is a link out of the bundle, to {shown}.")
+            if may_link_evidence(path, entry.target):
+                self.note("", place.prefix + path, f"It was not followed: it is a link out of the bundle, to {shown}.")
             return ""
         return place.prefix + inside
 
@@ -400,6 +401,7 @@ class BundleReader:
                 lost[path] = last
             elif path not in self._paths:
                 self._bundle.links[path] = last
+        lost = {path: target for path, target in lost.items() if may_link_evidence(path, target)}
         inside = names.collect_parent_folders(self._paths) if lost else set()
         lost = {path: target for path, target in lost.items() if target.rstrip("/!") not in inside}
         if lost:
