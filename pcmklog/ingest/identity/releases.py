@@ -153,7 +153,7 @@ def _list_products(row: Row) -> tuple[str, ...]:
     """Whose wordings a line may have: by the program, and within Corosync by the subsystem; CMAN has none in MAIN."""
     if named := SUBSYSTEMS.get(row.subsystem):
         return (named,)
-    family = daemons.get_family(row.daemon)
+    family = "" if row.daemon in daemons.ON_ANY_STACK else daemons.get_family(row.daemon)
     return (family, "cman") if family == "corosync" else (family,)
 
 

@@ -8,6 +8,7 @@ from pcmklog import packaged
 
 PACEMAKER_CHILDREN = ("cib", "fencer", "executor", "attrd", "scheduler", "controller")
 BYSTANDERS = ("script", "audit")  # roles that are known for what they say of the cluster, and are no part of it
+ON_ANY_STACK = ("dlm_controld", "dlm_tool", "clvmd")  # they came with CMAN, and run without it too
 
 
 @cache

@@ -53,7 +53,7 @@ def _name_component(daemon: str, subsystem: str) -> str:
     role, family = daemons.get_role(daemon), daemons.get_family(daemon)
     if subsystem in ENGINES:
         return ENGINES[subsystem]
-    if role in ("remote", "dlm", "clvmd", "logd"):
+    if role in ("remote", "logd") or daemon in daemons.ON_ANY_STACK:
         return "remote" if role == "remote" else ""
     if family == "pacemaker":
         return "pacemaker 2" if daemon.startswith("pacemaker-") else "pacemaker"
@@ -126,7 +126,7 @@ class StackMarkers:
     def detect_stack(self, configured: ConfiguredStack) -> str | None:
         """Return the stack by the strongest marker."""
         modern = version_key(self.corosync) >= (2,)
-        if self.cman:
+        if self.cman and not modern and "pacemaker 2" not in self.speakers:  # neither runs with CMAN
             return "cman"
         if (self.plugin or self.ver is not None) and not modern:
             return self._detect_plugin_mode(configured)
