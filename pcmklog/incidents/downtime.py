@@ -27,7 +27,7 @@ Span = tuple[float | None, float | None]
 
 
 class Part(NamedTuple):
-    """A phase of an outage: detection, stop, fencing, waiting or restart."""
+    """A phase of an outage: detection, stop, fencing, waiting, failed start, waiting for a node, or restart."""
 
     name: str
     seconds: float
@@ -150,6 +150,7 @@ def _merge(rows: Sequence[Row]) -> Row:
     stops = [row.stopped for row in before_start if row.stopped is not None and row.source == first.source]
     if any(map(_is_stop_unfinished, firsts)):
         stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
+    waiting = max(rows, key=lambda row: coalesce(row.stalled, -inf))
     whole = first._replace(
         resource=first.parent if len(resources) > 1 else first.resource,
         role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
@@ -161,6 +162,8 @@ def _merge(rows: Sequence[Row]) -> Row:
         stopped=max(stops, default=None),
         fenced=next((row.fenced for row in rows if row.fenced is not None), None),
         requested=requested,
+        stalled=waiting.stalled,
+        resumed=waiting.resumed,
         is_removed=last.is_removed,
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
@@ -180,11 +183,14 @@ def split_into_parts(outage: Row) -> list[Part]:
         return []  # nothing tells where the stop ended and the fencing began
     idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
     has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
+    has_stalled = outage.stalled is not None and outage.resumed - max(outage.stalled, idle_since) >= WAITING_S
     marks = (
         ("detection", outage.noticed),
         ("stop", outage.stopped),
         ("fencing", outage.fenced),
         ("waiting", outage.requested if has_waited else None),
+        ("failed start", outage.stalled if has_stalled else None),
+        ("waiting for a node", outage.resumed if has_stalled else None),
         ("restart", outage.ended if outage.is_end_seen else None),
     )
     parts, since = [], outage.began

@@ -21,6 +21,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.membership.link_losses import find_cut_off
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
@@ -105,6 +106,9 @@ class _Downtime:
     target: str | None = None
     is_end_seen: bool = True
     is_removed: bool = False
+    failed_start: float | None = None  # the last one
+    stalled: float | None = None  # from then until it was `resumed`, it waited for a node to join
+    resumed: float | None = None
 
     def awaits_stop(self, stop: ResourceOperation) -> bool:
         """Return whether a stop is that of the copy that went down; one after a further start is of that start."""
@@ -187,12 +191,14 @@ class _StartSeries:
     def __init__(self) -> None:
         self._began: dict[str, float] = {}  # by the resource that is being started
         self._last_began = self._last_ended = -inf
+        self.requests: list[float] = []
 
     def add_operation(self, row: ResourceOperation) -> None:
         """Note the request for a start, or its result."""
         if row.task != "start":
             return
         if row.stage == "request":
+            self.requests.append(row.ts)
             self._began[row.resource] = self._last_began if row.ts - self._last_ended <= HANDOVER_S else row.ts
         elif (began := self._began.pop(row.resource, None)) is not None and row.ok:
             self._last_began, self._last_ended = began, row.ts
@@ -340,6 +346,8 @@ class _Tracker:
         if ok:
             service.failed.pop(row.node, None)
             service.stopping.pop(row.node, None)
+            if role.down:
+                self._note_wait_for_node(role.down, row)
             service.up(role, row.node, at)
             return
         self._recover_from(row.ts)
@@ -347,6 +355,18 @@ class _Tracker:
             service.off(role, row.node, at.to_onset(), "failed")
             if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_S:
                 role.down.cause = "failed"  # a planned move that became an outage
+            if role.down:
+                role.down.failed_start = row.ts
+
+    def _note_wait_for_node(self, down: _Downtime, start: ResourceOperation) -> None:
+        """Note the time from a failed start to the first start on a node that had to join the cluster first."""
+        if down.failed_start is None:
+            return
+        joins = (one.rejoined for one in read_absences(self._store) if one.node == start.node and one.rejoined)
+        if joined := max((ts for ts in joins if down.failed_start < ts <= start.ts), default=None):
+            requests = self._starts[start.node].requests
+            place = bisect_left(requests, joined)
+            down.stalled, down.resumed = down.failed_start, requests[place] if place < len(requests) else joined
 
     def _apply_stop(self, service: _History, row: ResourceOperation, at: _Step, *, ok: bool) -> None:
         """Apply a stop or demotion: the service is down since that began, or since it failed."""
@@ -515,7 +535,7 @@ def _describe_outage(outage: _Downtime, fencings: TimeIndex) -> dict[str, Any]:
         "source": outage.source, "target": outage.target, "began_event": onset.event,
         "ended_event": ended and ended.event, "earliest": onset.earliest, "latest": onset.latest, "basis": onset.basis,
         "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "requested": outage.requested,
-        "fenced": fencing and fencing.ts,
+        "fenced": fencing and fencing.ts, "stalled": outage.stalled, "resumed": outage.resumed,
         "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen,
     }  # fmt: skip
 

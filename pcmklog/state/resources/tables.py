@@ -57,6 +57,8 @@ class Outage(NamedTuple):
     is_end_seen: bool
     is_removed: bool
     is_partial: bool
+    stalled: float | None = None
+    resumed: float | None = None
 
     def covers(self, ts: float) -> bool:
         """Return whether the resource was down at a time."""
