@@ -84,6 +84,7 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     left, usual, explained = [] if findings else [*LEFT], list_usual_errors(), {*used, *excused}
     if not store.has(*left) and all(kind in usual or explained.issuperset(ids) for kind, ids in store.rows(ERRORS)):
         return []
+    excused += _find_boot_routine(store, findings)
     rows = store.rows(OPEN, used, left, sorted(usual), since, since, until, excused)
     first = store.known([row.event for row in rows])
 
@@ -105,9 +106,21 @@ def is_recurring_harmlessly(times: Sequence[float], faults: Sequence[float]) -> 
     return runs >= MIN_RUNS and not any(-BEFORE_FAULT_S <= times[0] - at <= AFTER_FAULT_S for at in faults)
 
 
+def _list_fault_times(findings: Sequence[Finding]) -> list[float]:
+    return sorted(finding.at for finding in findings if finding.at is not None and finding.severity in GRAVE)
+
+
+def _find_boot_routine(store: Store, findings: Sequence[Finding]) -> list[int]:
+    if not store.has("kernel.booted", "system.booted", "system.shutting_down") or is_excerpt(store):
+        return []
+    from pcmklog.state.host.logs.boot_routine import find_boot_routine  # noqa: PLC0415 - only where a machine booted
+
+    return find_boot_routine(store, _list_fault_times(findings))
+
+
 def _find_routine_failures(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
     """Yield the failed starts of the units that keep failing on some node, and have no tie to the cluster."""
-    faults = [finding.at for finding in findings if finding.at is not None and finding.severity in GRAVE]
+    faults = _list_fault_times(findings)
     rows = store.rows(FAILED_UNITS)
     recurring = {row.name for row in rows if is_recurring_harmlessly(row.times, faults)}
     if recurring and not is_excerpt(store):
