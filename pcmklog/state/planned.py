@@ -1,7 +1,8 @@
 """Planned interruptions: services and nodes that were away because somebody asked for it, and that came back.
 
 An interruption is planned if it has its command, no operation failed and no node was lost or fenced while it lasted,
-and what went away is back.  It is no fault.  A clean stop without a logged command is neither planned nor a fault.
+and what went away is back.  It is no fault.  Root's shell logs no commands, so the orderly restart of a node stands
+for its command.  Any other clean stop without one is neither planned nor a fault.
 A fencing is planned too if it has its command, worked at once, hit no service, and the node has rejoined.
 """
 
@@ -21,10 +22,18 @@ from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.restarts import Restart, find_restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages, list_runs
+from pcmklog.state.resources.tables import (
+    NO_SERVICES,
+    Outage,
+    group_by_service,
+    index_services,
+    list_outages,
+    list_runs,
+)
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store, once
 
@@ -33,10 +42,11 @@ MAX_EXAMINED = 20
 COMMAND_S = 30.0  # from a command to its first effect; pcs takes up to 15 s
 REACTION_S = 3.0  # from a change of the CIB to the first stop
 SLACK_S = 1.0  # timestamps of whole seconds
+FIRST_START_S = 300.0  # from the first start of a clone to that of the services on top of it
 WORD = compile_lazily(r"[\w.-]+")
 
-Order = Activity | Change
-"""The command that was typed; where no log has it, the change of the CIB that it made."""
+Order = Activity | Change | Restart
+"""The command that was typed; where no log has it, the change of the CIB or the restart that it led to."""
 
 
 class Interruption(NamedTuple):
@@ -56,7 +66,7 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
     """Return the planned interruptions that overlap a time range, in order of time."""
     stops = [
         rows
-        for rows in group_by_service(row for row in list_outages(store) if row.form not in NO_SERVICES)
+        for rows in group_by_service(list_interrupted(store))
         if all(row.cause == "stopped" and row.is_end_seen for row in rows)
         and rows[0].began <= until
         and since <= _get_end(rows) < inf
@@ -68,16 +78,38 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
         return fencings
     faults, found = list_fault_times(store), {one.order: one for one in fencings}
     for rows in stops[-MAX_EXAMINED:]:
-        order = find_order_of_stop(store, rows, found.values())
+        order = find_order_of_stop(store, rows, found.values()) or _find_restart_of_source(store, rows[0])
         if order and not has_time_between(faults, order.ts, _get_end(rows)):
             known = found.get(order, Interruption(order))
             found[order] = known._replace(outages=(*known.outages, *rows))
     for absence in absences[-MAX_EXAMINED:]:
         order = _find_order_of_shutdown(store, absence.node, absence.left)
+        order = order or find_restart(store, absence.node, absence.left)
         if order and not has_time_between(faults, order.ts, absence.rejoined or inf):
             known = found.get(order, Interruption(order))
             found[order] = known._replace(absences=(*known.absences, absence))
     return sorted(found.values(), key=lambda one: one.order.ts)
+
+
+def list_interrupted(store: Store) -> list[Outage]:
+    """Return the outages of services, but for the moves of clones in the first start, before anything else has run."""
+    rows = [row for row in list_outages(store) if row.form not in NO_SERVICES]
+    if not rows or rows[0].form == "primitive":
+        return rows
+    plain = {name for name, service in index_services(store).items() if service.form == "primitive"}
+    served = min((run.since or -inf for run in list_runs(store) if run.resource in plain), default=-inf)
+    began = min((run.since or -inf for run in list_runs(store) if run.resource == rows[0].resource), default=-inf)
+    is_first_start = served - FIRST_START_S <= began < rows[0].began
+    if not is_first_start or any(row.resource in plain and row.began < served for row in rows):
+        return rows
+    return [row for row in rows if row.cause != "stopped" or (row.ended or inf) > served]
+
+
+def _find_restart_of_source(store: Store, outage: Outage) -> Restart | None:
+    """Return the reboot that stopped a service, or the restart of Pacemaker that switched it over."""
+    is_stopping = find_shutdown(store, outage.source, outage.began)
+    restart = find_restart(store, outage.source, outage.began) if is_stopping else None
+    return restart if restart and (restart.is_reboot or outage.target != outage.source) else None
 
 
 @once

@@ -16,7 +16,7 @@ from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_s
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster, read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, ShutdownRequests
+from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, index_shutdown_requests
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.planned import (
     COMMAND_S,
@@ -28,6 +28,7 @@ from pcmklog.state.planned import (
     find_order_of_stop,
     find_shutdown_command,
     list_fault_times,
+    list_interrupted,
 )
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
@@ -55,6 +56,7 @@ class MachineShutdown(NamedTuple):
     ts: float
     event: int
     outages: tuple[Outage, ...]
+    is_reboot: bool  # by its own log; what comes from outside mostly powers it off
 
 
 class AutomaticStop(NamedTuple):
@@ -77,7 +79,7 @@ class Deletion(NamedTuple):
 def find_other_stops(store: Store, planned: Iterable[Interruption]) -> list[Stop]:
     """Return the latest outages and absences that are in none of these interruptions, in order of time."""
     told = {part for one in planned for part in (*one.outages, *one.absences)}
-    rows = (row for row in list_outages(store) if row.form not in NO_SERVICES and row not in told)
+    rows = (row for row in list_interrupted(store) if row not in told)
     found = [
         Stop(own[0].began, _find_order(store, own), tuple(own))
         for own in group_by_service(row for row in rows if not row.is_partial)[-MAX_EXAMINED:]
@@ -136,12 +138,7 @@ def _find_stopper(store: Store, node: str, began: float) -> Automatism | None:
 
 def _is_from_outside(store: Store, node: str, began: float) -> bool:
     """Return whether Pacemaker did not end by itself."""
-    return not _index_requests(store).is_own_decision(node, began)
-
-
-@once
-def _index_requests(store: Store) -> ShutdownRequests:
-    return ShutdownRequests(store)
+    return not index_shutdown_requests(store).is_own_decision(node, began)
 
 
 def _is_answer(store: Store, node: str, began: float) -> bool:
@@ -200,7 +197,13 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
             rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
             outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
             if not any(row in one.outages for one in find_automatic_stops(store) for row in outages):
-                yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages)
+                yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages, _is_reboot(store, absence, began))
+
+
+def _is_reboot(store: Store, absence: Absence, began: float) -> bool:
+    since, until = began - COMMAND_S, absence.left + MACHINE_SHUTDOWN_S
+    signs = store.events("system.shutting_down", node=absence.node)
+    return any("reboot" in one.text.lower() for one in signs if since <= (one.ts or inf) <= until)
 
 
 def _is_asked(store: Store, node: str, began: float, left: float) -> bool:

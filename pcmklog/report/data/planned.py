@@ -13,9 +13,10 @@ from pcmklog.incidents.sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
+from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.planned import Interruption, Order, find_planned
 from pcmklog.state.unexplained import Stop, find_other_stops
-from pcmklog.store import Store
+from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, format_iso, join_first
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
@@ -60,7 +61,8 @@ def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> In
 
 
 def _describe_effects(interruption: Stop) -> Iterator[str]:
-    services = merge_outages(interruption.outages)
+    merged = merge_outages(interruption.outages)
+    services = [row for row in merged if not any(_is_step_of(row, other) for other in merged)]
     yield from map(describe_outage, services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
@@ -74,9 +76,21 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
         yield f"{absence.node} {how} of the cluster for {duration(back - left)}, from {clock(left)} to {clock(back)}."
 
 
+def _is_step_of(row: Row, move: Row) -> bool:
+    """Return whether a promoted role went along with a service, within the downtime of that."""
+    is_along = (row.role, move.role) == ("promoted", "started") and (row.source, row.target) == (
+        move.source,
+        move.target,
+    )
+    return bool(is_along and row.ended and move.ended and move.began <= row.began and row.ended <= move.ended)
+
+
 def _describe_order(order: Order | None) -> str:
     if order is None:
         return "No logged command asked for it."
+    if isinstance(order, Restart):
+        what = f"{order.node} was rebooted" if order.is_reboot else f"Pacemaker on {order.node} was stopped"
+        return f"At {clock(order.ts)}, {what} in order; no log has the command."
     opening = f"At {clock(order.ts)}{f' on {order.node}' if order.node else ''},"
     if not isinstance(order, Change):
         return f"{opening} {order.text}"

@@ -79,20 +79,29 @@ def list_log_limits(report: Report) -> list[str]:
     return [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
 
 
-def _describe_limits(report: Report) -> Iterator[str]:
-    """Yield what no result without faults says anything about."""
+def list_usual_limits(report: Report) -> list[str]:
+    """Return what no result without faults says anything about, however complete the bundle is."""
     first, last = facts.get_section(report, "bundle").get("span") or (None, None)
     if facts.has_no_logs(report) or not (first and last):
-        return
-    yield f"Anything before {_second(first)} or after {_second(last, first)} {wording.get_zone_name()}."
+        return []
+    return [
+        f"Anything before {_second(first)} or after {_second(last, first)} {wording.get_zone_name()}.",
+        "Whether the services answered their clients: the cluster logs only what its monitors see.",
+    ]
+
+
+def _describe_limits(report: Report) -> list[str]:
+    """Return the usual limits, with the nodes whose logs are shorter than the others."""
+    if not (usual := list_usual_limits(report)):
+        return []
+    first, last = facts.get_section(report, "bundle")["span"]
     short = [
         f"The logs of {node['name']} cover only {wording.format_short_range(*span)}."
         for node in facts.get_rows(report, "nodes")
         if all(span := node.get("span") or [None])
         and max(wording.measure_seconds(first, span[0]) or 0, wording.measure_seconds(span[1], last) or 0) > SHORTER_S
     ]
-    yield from short[:MAX_LISTED]
-    yield "Whether the services answered their clients: the cluster logs only what its monitors see."
+    return [usual[0], *short[:MAX_LISTED], *usual[1:]]
 
 
 def _describe_gaps(report: Report) -> Iterator[str]:

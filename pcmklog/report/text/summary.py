@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.scope import list_log_limits
+from pcmklog.report.postmortem.scope import list_log_limits, list_usual_limits
 from pcmklog.report.postmortem.types import (
     LINES_HEADING,
     Entry,
@@ -30,6 +30,8 @@ from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
 """A terminal of 40 lines keeps one for the prompt."""
+BRIEF_HEIGHT = 12
+"""Up to so many lines, the summary of planned work that went well is filled with remarks."""
 
 NARROWEST, WIDTH = 20, 80
 INDENT, LABEL_WIDTH = "   ", 9
@@ -56,6 +58,7 @@ QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
 INFERRED = " (inferred)"  # no line states that a cause led to the harm
 LEFT_OUT = "(The report has more.)"
 REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still needed."
+ALL_WELL = f"If a service failed all the same, see `pcmklog evidence`. {LEFT_OUT}"
 BLANK = re.compile(r" (?![A-Z]+\d+\]|s\b)")  # where a line may break: not within [f1 ORD101] or 14 s
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 STYLES = {
@@ -95,11 +98,28 @@ def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # 
     It has at most 39 lines, unless the heading, the first incident's title and the next step alone need more.
     """
     screen = _Screen(report, max(width, NARROWEST))
+    chosen = _choose_brief(screen) if _is_planned_work(report) else _choose_full(screen)
+    return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
+
+
+def _is_planned_work(report: Report) -> bool:
+    """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
+    told: Postmortem = report["postmortem"]
+    has_more = told["incidents"] or told["summary"] or told.get("other_stops") or facts.get_section(report, "window")
+    return told["mood"] == "healthy" and bool(told["planned"]) and not (has_more or facts.is_excerpt(report))
+
+
+def _choose_brief(screen: _Screen) -> list[LineBlock]:
+    """Return all that was interrupted or is missing, and the remarks that keep the summary brief."""
+    blocks = [*screen.write_brief_blocks()]
+    needed = sum(len(block.lines) for block in blocks if block.rank < LAST)
+    return _choose(blocks, min(max(needed, BRIEF_HEIGHT), HEIGHT))
+
+
+def _choose_full(screen: _Screen) -> list[LineBlock]:
     blocks = [*screen.write_blocks()]
     chosen = _choose(blocks, HEIGHT)
-    if len(chosen) < len(blocks):
-        chosen = _shorten(screen, blocks)
-    return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
+    return chosen if len(chosen) == len(blocks) else _shorten(screen, blocks)
 
 
 def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
@@ -166,13 +186,25 @@ class _Screen:
         if incidents:
             yield from self._write_planned(LAST)
         yield from _chain(LAST, map(self._write_note, notes[len(findings) :]), _heading("Also noted"))
-        if checks := self.postmortem["configuration"]:
-            yield LineBlock(
-                THIRD, [(), *self.wrap(f"{checks}; see `pcmklog check`.", StyledText("Configuration: ", "head"))]
-            )
+        if checks := self._write_checks():
+            yield LineBlock(THIRD, [(), *checks])
         yield from _chain(FOURTH, self._write_nodes(), [()])
         if incidents:
             yield from self._write_not_covered(FOURTH)
+
+    def write_brief_blocks(self) -> Iterator[LineBlock]:
+        """Yield what may be said of planned work that went well; what holds for every bundle is left to the report."""
+        yield LineBlock(ALWAYS, [*self._write_head()])
+        yield from self._write_planned(SECOND)
+        yield from self._write_not_covered(FIRST, without=list_usual_limits(self.report))
+        yield from self._write_needed()
+        yield from _chain(LAST, map(self._write_note, self.postmortem["notes"]), _heading("Also noted"))
+        yield from _chain(LAST, self._write_nodes(), [()])
+        yield LineBlock(ALWAYS, [(), *self._write_checks(), *self.wrap(ALL_WELL, indent="", style="quiet")])
+
+    def _write_checks(self) -> list[Line]:
+        checks = self.postmortem["configuration"]
+        return self.wrap(f"{checks}; see `pcmklog check`.", StyledText("Configuration: ", "head")) if checks else []
 
     def wrap(self, text: str, *start: StyledText, indent: str = INDENT, style: str = "") -> list[Line]:
         """Return text in lines; the first begins with `start`, the others with `indent`."""
@@ -390,10 +422,10 @@ class _Screen:
             yield (before := LineBlock(THIRD if at else SECOND, lines, before, is_step=True))
             self.first_request = self.first_request or before
 
-    def _write_not_covered(self, rank: int) -> Iterator[LineBlock]:
+    def _write_not_covered(self, rank: int, without: Sequence[str] = ()) -> Iterator[LineBlock]:
         before: LineBlock | None = None
         urgent = len(list_log_limits(self.report))  # these come first: they say why a cause may be missing
-        for number, entry in enumerate(self.postmortem["not_covered"]):
+        for number, entry in enumerate(one for one in self.postmortem["not_covered"] if one["text"] not in without):
             lines = self.wrap(entry["text"], StyledText("- "), indent="  ", style="warning" if entry["lines"] else "")
             lines += self._write_log_line(entry["lines"][0], "  ") if entry["lines"] else ()
             own_rank = min(rank, SECOND) if number < urgent else rank

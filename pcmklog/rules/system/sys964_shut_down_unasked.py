@@ -4,7 +4,7 @@
 An orderly shutdown of one machine while the rest of the cluster stayed up, without a logged command. It is an error if
 the node has not booted again when the logs end. It is a warning if a service was interrupted and the node is back,
 provided that its log records who changes the cluster. On that condition, also a stop of Pacemaker alone after which a
-service stayed down, or during which all nodes were out.
+service stayed down, or during which all nodes were out. A reboot after which the node rejoined is planned work.
 
 ## Why it matters
 A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine down without leaving a command in its log.
@@ -35,7 +35,8 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
     for one in shutdowns:
         node, absence = one.absence.node, one.absence
         is_off = absence.rejoined is None and absence.booted is None and find_node_states(store)[node].state != "member"
-        if is_off or (one.outages and records_commands(store, node)):
+        is_planned = one.is_reboot and absence.rejoined is not None
+        if is_off or (one.outages and not is_planned and records_commands(store, node)):
             outcome = ", and has not come back" if is_off else ""
             yield Finding(
                 node,

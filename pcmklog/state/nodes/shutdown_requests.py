@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 
 BEFORE_S, AFTER_S = 15.0, 2.0  # seconds around the first step of the shutdown
 MACHINE_SHUTDOWN_S = 60.0  # seconds around it in which the machine's own shutdown is logged
@@ -66,6 +66,12 @@ class ShutdownRequests:
     def is_own_decision(self, node: str, began: float) -> bool:
         """Return whether the cluster itself began a shutdown, after a failure."""
         return any(row.kind in OWN_DECISIONS and _is_about_shutdown(row, began) for row in self._by_node.get(node, ()))
+
+
+@once
+def index_shutdown_requests(store: Store) -> ShutdownRequests:
+    """Return the requests of all nodes."""
+    return ShutdownRequests(store)
 
 
 def _extract_unit(text: str) -> str:
