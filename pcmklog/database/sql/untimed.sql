@@ -16,7 +16,7 @@ group by u.id;
 insert into same_fact (fact, leader)
 select distinct timed, timed from untimed where timed not in (select fact from same_fact);
 
-insert into same_fact
+insert into same_fact (fact, leader)
 select u.fact, s.leader from untimed u join same_fact s on s.fact = u.timed;
 
 drop table untimed;
