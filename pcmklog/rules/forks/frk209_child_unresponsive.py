@@ -80,7 +80,11 @@ def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
     own = [
         event for event in _progress(store).between([node], at - STARTUP, at) if daemons.get_role(event.daemon) == role
     ]
-    return bool(own) and own[-1].kind == "daemon.started"
+    # On a slow machine the first try comes before the daemon's first line.
+    later = (
+        event.pid for event in _progress(store).between([node], at, at + STARTUP) if event.kind == "daemon.started"
+    )
+    return (bool(own) and own[-1].kind == "daemon.started") or first.fields.get("pid") in map(str, later)
 
 
 _progress = once(lambda store: TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational")))
