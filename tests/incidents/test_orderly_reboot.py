@@ -65,3 +65,10 @@ def test_a_clone_that_settles_in_the_first_start_is_no_stop(tmp_path, served, st
     start = [*startup(0, "n1"), *startup(0, "n2"), *join(2, 5), *start_shop(served, "n1")]
     report = analyze_shop(tmp_path, *(result(*step, "disk") for step in steps), start=start)
     assert len(report["postmortem"]["other_stops"]) == stops
+
+
+@pytest.mark.parametrize(("state", "is_routine"), [("TearDown", True), ("NetworkFailure", False)])
+def test_drbd_may_see_the_socket_close_before_its_peer_says_why(tmp_path, state, is_routine):
+    closed = (104, "n2", "kernel: error: drbd r0: meta connection shut down by peer.")
+    left = (104.1, "n2", f"kernel: drbd r0: peer( Secondary -> Unknown ) conn( Connected -> {state} )")
+    assert (analyze_shop(tmp_path, closed, left)["postmortem"]["result"] == "No faults found") == is_routine
