@@ -98,6 +98,13 @@ class ChunkLines:
         """Return the line with this index."""
         return next(iterate_rows(self.select(np.array([index])), IN_UTC))
 
+    def quote(self, store: Store, indices: np.ndarray) -> LineColumns:
+        """Return the lines with these indices as they are shown to a reader."""
+        some = self.select(indices)
+        if store.is_binary_journal(self.chunk.source):
+            some.text[:] = store.quote_texts(self.chunk.source, some.text.tolist())
+        return some
+
     def select(self, indices: np.ndarray) -> LineColumns:
         """Return the lines with these indices."""
         chunk, names = self.chunk, np.array([*self.nodes, self.chunk.node], object)  # the last for lines of nobody else
@@ -137,7 +144,7 @@ def read_line_batches(store: Store, since: float, until: float, nodes: Sequence[
         inside = [chunk for chunk in chunks if chunk.since < end and chunk.until >= begin]
         store.frames.expect([(chunk.place, chunk.size) for chunk in inside if chunk.place not in at_hand])
         at_hand = {c.place: at_hand.get(c.place) or unpack_chunk(store, c) for c in inside}
-        if some := _merge_range([*at_hand.values()], begin, end, nodes):
+        if some := _merge_range(store, [*at_hand.values()], begin, end, nodes):
             yield some
 
 
@@ -225,13 +232,15 @@ def _find_matches(
     ]
 
 
-def _merge_range(parts: Sequence[ChunkLines], begin: float, end: float, nodes: Sequence[str]) -> LineColumns | None:
+def _merge_range(
+    store: Store, parts: Sequence[ChunkLines], begin: float, end: float, nodes: Sequence[str]
+) -> LineColumns | None:
     """Return the lines of a time range in its order, if there are any."""
     inside = (
         (part, np.flatnonzero((part.ts >= begin) & (part.ts < end) & (part.match_nodes(nodes) if nodes else True)))
         for part in parts
     )
-    chosen = [part.select(indices) for part, indices in inside if len(indices)]
+    chosen = [part.quote(store, indices) for part, indices in inside if len(indices)]
     return merge_columns(chosen) if chosen else None
 
 

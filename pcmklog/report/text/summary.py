@@ -30,7 +30,7 @@ from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
 """A terminal of 40 lines keeps one for the prompt."""
-BRIEF_HEIGHT = 12
+BRIEF_HEIGHT = 11
 """Up to so many lines, the summary of planned work that went well is filled with remarks."""
 
 NARROWEST, WIDTH = 20, 80

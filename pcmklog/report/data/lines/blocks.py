@@ -130,9 +130,8 @@ class ChunkBlock:
     def read(self, indices: np.ndarray, ts: np.ndarray) -> LineTexts:
         """Return the lines at these positions."""
         lines = self._held or unpack_chunk(self._store, self._chunk)
-        some = lines.select(indices)
-        texts = self._store.quote_texts(self._chunk.source, some.text.tolist())
-        return LineTexts(texts, some.node, ts, SplitChunk(lines).get_line)
+        some = lines.quote(self._store, indices)
+        return LineTexts(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
         """Return for each line at these positions whether an application wrote it."""
