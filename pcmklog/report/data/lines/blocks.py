@@ -130,7 +130,7 @@ class ChunkBlock:
     def read(self, indices: np.ndarray, ts: np.ndarray) -> LineTexts:
         """Return the lines at these positions."""
         lines = self._held or unpack_chunk(self._store, self._chunk)
-        some = lines.select(indices)
+        some = lines.quote(self._store, indices)
         return LineTexts(some.text.tolist(), some.node, ts, SplitChunk(lines).get_line)
 
     def find_applications(self, indices: np.ndarray) -> np.ndarray:
