@@ -4,7 +4,8 @@ import ctypes.util
 import shutil
 from functools import cache
 
-PROGRAM_NAMES = {"chromium": ("chromium", "chromium-browser", "google-chrome")}
+# The headless shell has no window to draw around a page, which is most of the work of the whole browser.
+PROGRAM_NAMES = {"chromium": ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")}
 
 
 @cache
