@@ -6,6 +6,7 @@ imports and the compilation of the catalogue, which are most of a small analysis
 
 from __future__ import annotations
 
+import atexit
 import gc
 import json
 import os
@@ -121,6 +122,8 @@ def _read(number):
 
 # ---------------------------------------------------------------------- the server
 
+_exit_statuses = []  # that of the command, once a fork has run it
+
 
 def _preload_typer():
     """Run a command that does nothing: typer loads its validators when it parses the first option."""
@@ -185,10 +188,24 @@ def _become_command(streams, arguments, environment, cwd):
     os.environ.update(environment)
     os.chdir(cwd)
     sys.argv[1:] = arguments
-    runpy.run_module("pcmklog", run_name="__main__", alter_sys=True)
+    try:
+        runpy.run_module("pcmklog", run_name="__main__", alter_sys=True)
+    except SystemExit as end:
+        _exit_statuses.append(end.code or 0)
+        raise
+
+
+def _skip_teardown():
+    """End a command after its other exit handlers: to free the server's objects, a fork has to copy their pages."""
+    if _exit_statuses and isinstance(_exit_statuses[0], int):
+        with suppress(OSError, ValueError):  # a stream that is broken or closed is left to the interpreter
+            sys.stdout.flush()
+            sys.stderr.flush()
+            os._exit(_exit_statuses[0])
 
 
 if __name__ == "__main__":
+    atexit.register(_skip_teardown)  # the first to be registered is the last to run
     _preload()
     if forked := _serve(socket.socket(fileno=int(sys.argv[1]))):
         _become_command(*forked)
