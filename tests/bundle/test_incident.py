@@ -6,11 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.bundle import open_bundle
 from tests.support.bundles import tar
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 from tests.support.selection import name_stack, pick_distinct
 
 pytestmark = pytest.mark.slow
@@ -58,7 +57,7 @@ def incident(request, tmp_path_factory):
 
 @pytest.mark.parametrize("which", [2, 3], ids=["named", "alike"])
 def test_an_archive_a_node_gives_the_findings_of_the_whole(incident, which):
-    whole, parts = incident[1], analyze(incident[which][::-1])
+    whole, parts = incident[1], analyze_briefly(incident[which][::-1])
     assert told(parts) == told(whole)
     assert [node["name"] for node in parts["nodes"]] == [node["name"] for node in whole["nodes"]]
     assert parts["verdict"]["summary"] == whole["verdict"]["summary"]
@@ -66,7 +65,7 @@ def test_an_archive_a_node_gives_the_findings_of_the_whole(incident, which):
 
 def test_what_two_bundles_hold_alike_counts_once(incident):
     bundle, whole, named, _ = incident
-    both = analyze([bundle, *named])
+    both = analyze_briefly([bundle, *named])
     assert told(both) == told(whole)
     assert [(s["node"], s["kind"], s["began"], s["outcome"]) for s in both["sequences"]] == [
         (s["node"], s["kind"], s["began"], s["outcome"]) for s in whole["sequences"]
@@ -75,7 +74,7 @@ def test_what_two_bundles_hold_alike_counts_once(incident):
 
 def test_a_line_is_found_again_in_the_archive_that_holds_it(incident):
     _, _, named, _ = incident
-    report = analyze(named)
+    report = analyze_briefly(named)
     (proof, *_) = next(f["evidence"] for f in report["findings"] if f["node"])
     found = {m.path: m.stream.read() for m in open_bundle(named) if m.path == proof["file"]}
     line = io.BytesIO(found[proof["file"]]).readlines()[proof["line"] - 1]

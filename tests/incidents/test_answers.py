@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
 from pcmklog.parsers.status import answers
 from tests.support.answers import ANSWERS, NOT_RUNNING
+from tests.support.reports import analyze_briefly
 
 
 def findings(path):
-    return {(finding["code"], finding["node"]): finding["title"] for finding in analyze([path])["findings"]}
+    return {(finding["code"], finding["node"]): finding["title"] for finding in analyze_briefly([path])["findings"]}
 
 
 def said(*lines: str) -> list[tuple[str, str, str]]:

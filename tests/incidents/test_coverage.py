@@ -6,11 +6,12 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
+from tests.support.reports import analyze_briefly
 from tests.support.stories import story, write
 
 
 def missed(folder):
-    return {(row["code"], row["node"]): row["reason"] for row in analyze([folder])["not_checked"]}
+    return {(row["code"], row["node"]): row["reason"] for row in analyze_briefly([folder])["not_checked"]}
 
 
 def test_a_node_without_lines_of_pacemaker_is_named(tmp_path):

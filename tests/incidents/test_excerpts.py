@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 FAILED = "[TOTEM ] A processor failed, forming new configuration."
 GAVE_UP = "crmd could not connect to the CIB manager and gave up"
@@ -16,7 +16,7 @@ def found(folder, code, nodes):
         (folder / node).mkdir()
         log = "".join(f"Nov 22 10:{at // 60:02}:{at % 60:02} {node} corosync[31]:   {text}\n" for at, text in lines)
         (folder / node / "syslog").write_text(log)
-    return [finding for finding in analyze([folder])["findings"] if finding["code"] == code]
+    return [finding for finding in analyze_briefly([folder])["findings"] if finding["code"] == code]
 
 
 def test_what_comes_behind_the_end_of_a_log_is_not_stated(tmp_path):
@@ -37,7 +37,7 @@ Nov 22 10:00:05 node1 stonith-ng[31]:   notice: Couldn't find anyone to fence (r
 Nov 22 10:00:05 node1 stonith-ng[31]:   notice: Waiting 10s for node2 to self-fence (reboot) for crmd.37.1f77c0ab
 Nov 22 10:00:15 node1 stonith-ng[31]:   notice: Self-fencing (reboot) by node2 for crmd.37.1f77c0ab assumed complete
 """)
-    assert [finding["code"] for finding in analyze([tmp_path])["findings"]] == ["FEN601", "FEN604"]
+    assert [finding["code"] for finding in analyze_briefly([tmp_path])["findings"]] == ["FEN601", "FEN604"]
 
 
 @pytest.mark.slow
@@ -45,7 +45,7 @@ Nov 22 10:00:15 node1 stonith-ng[31]:   notice: Self-fencing (reboot) by node2 f
 def test_a_request_of_cman_is_none_by_hand(client, asked, tmp_path):
     said = f"Operation reboot of node2 by node1 for {client}@node3.1c7f09be: OK"
     (tmp_path / "messages").write_text(f"Nov 22 10:00:05 node1 stonith-ng[31]:   notice: remote_op_done: {said}\n")
-    (fenced,) = analyze([tmp_path])["findings"]
+    (fenced,) = analyze_briefly([tmp_path])["findings"]
     assert ("requested by hand" in fenced["title"]) is asked
 
 
@@ -104,14 +104,14 @@ def test_the_node_with_another_key_is_named(odd, tmp_path):
         (tmp_path / node / "corosync.conf").write_text(f"totem {{\n version: 2\n}}\nnodelist {{\n{entries}}}\n")
         log = "".join(f"Nov 22 10:00:0{at} {node} corosync[31]:   {text}\n" for at, text in logs[node])
         (tmp_path / node / "syslog").write_text(log)
-    (key,) = (finding for finding in analyze([tmp_path])["findings"] if finding["code"] == "CFG705")
+    (key,) = (finding for finding in analyze_briefly([tmp_path])["findings"] if finding["code"] == "CFG705")
     assert key["node"] == odd
 
 
 def test_a_node_that_was_to_be_fenced_is_missing_though_the_log_ends_there(tmp_path):
     said = "warning: Cluster node node2 will be fenced: peer is no longer part of the cluster"
     (tmp_path / "log").write_text(f"Nov 22 10:00:05 node1 pacemaker-schedulerd[31]:  {said}\n")
-    (lost,) = analyze([tmp_path])["findings"]
+    (lost,) = analyze_briefly([tmp_path])["findings"]
     assert (lost["code"], lost["node"]) == ("MEM407", "node2")
     assert lost["title"].endswith("the result is not in this log.")
 
@@ -127,7 +127,7 @@ Mar 04 11:02:31 node1 pacemakerd[9911]:   error: Could not connect to Corosync C
 Mar 04 11:02:31 node1 systemd[1]: pacemaker.service: main process exited, code=exited, status=76/n/a
 Mar 04 11:02:31 node1 systemd[1]: Unit pacemaker.service entered failed state.
 """)
-    assert [finding["code"] for finding in analyze([tmp_path])["findings"]] == ["FRK204"]
+    assert [finding["code"] for finding in analyze_briefly([tmp_path])["findings"]] == ["FRK204"]
 
 
 def test_a_member_without_logs_stands_on_the_side_that_did_not_lose_it(tmp_path):
@@ -138,7 +138,7 @@ Nov 22 10:00:05 node1 crmd[37]:   notice: Node node2[2] - state is now lost (was
 Nov 22 10:00:05 node2 corosync[31]:   [TOTEM ] Failed to receive the leave message. failed: 1
 Nov 22 10:00:05 node2 corosync[31]:   [QUORUM] Members[2]: 2 3
 """)
-    (split,) = (one for one in analyze([tmp_path])["findings"] if one["code"] == "MEM402")
+    (split,) = (one for one in analyze_briefly([tmp_path])["findings"] if one["code"] == "MEM402")
     assert split["title"] == "Network partition at 10:00:05: {node 3, node2} and node1 carried on separately."
 
 
@@ -150,7 +150,7 @@ def test_a_log_without_hosts_has_the_name_that_its_controller_uses(when, tmp_pat
 {when}IPaddr2(vip)[6779]: ERROR: [findif] failed
 {when}pacemaker-controld[2079]: notice: Result of start operation for vip on web1: error
 """)
-    (failure,) = analyze([log])["findings"]
+    (failure,) = analyze_briefly([log])["findings"]
     assert failure["node"] == "web1"
     assert failure["title"].endswith(": [findif] failed.")
 
@@ -166,7 +166,7 @@ def test_a_daemon_that_pacemaker_misses_is_no_lost_member(tmp_path):
             "Nov 22 10:05:00 node1 pacemaker-controld[57]: warning: Stonith/shutdown of node node2 was not expected\n"
         )
     assert log == []
-    assert "MEM407" not in {finding["code"] for finding in analyze([tmp_path])["findings"]}
+    assert "MEM407" not in {finding["code"] for finding in analyze_briefly([tmp_path])["findings"]}
 
 
 @pytest.mark.slow
@@ -182,20 +182,20 @@ def test_a_daemon_that_pacemaker_misses_is_no_lost_member(tmp_path):
 @pytest.mark.parametrize("before", ["", "17:15:49 ", "12:00:03  ", "Nov 22 10:00:05 ", "Look at this:\n\n    "])
 def test_a_line_without_its_program_or_process_tells_the_fault(before, line, code, tmp_path):
     (tmp_path / "paste.txt").write_text(f"{before}{line}\n")
-    assert [finding["code"] for finding in analyze([tmp_path / "paste.txt"])["findings"]] == [code]
+    assert [finding["code"] for finding in analyze_briefly([tmp_path / "paste.txt"])["findings"]] == [code]
 
 
 def test_lines_without_a_time_tell_that_a_node_was_being_fenced(tmp_path):
     said = "Requesting that node2 perform 'reboot' action targeting node1"
     (tmp_path / "paste.txt").write_text(f"node2 pacemaker-fenced[58]: notice: {said}\n")
-    (fenced,) = analyze([tmp_path])["findings"]
+    (fenced,) = analyze_briefly([tmp_path])["findings"]
     assert fenced["title"] == "node1 was being fenced; the result is not in this log."
 
 
 def test_a_token_timeout_that_a_person_shortened(tmp_path):
     shortened = "corosync: [TOTEM] A processor failed, forming new configuration: token timed out (3125ms)\n"
     (tmp_path / "paste.txt").write_text(shortened)
-    assert [finding["code"] for finding in analyze([tmp_path])["findings"]] == ["MEM401"]
+    assert [finding["code"] for finding in analyze_briefly([tmp_path])["findings"]] == ["MEM401"]
 
 
 @pytest.mark.slow
@@ -243,21 +243,21 @@ def test_a_token_timeout_that_a_person_shortened(tmp_path):
 )
 def test_a_few_lines_tell_what_became_of_a_node_or_resource(lines, titles, tmp_path):
     (tmp_path / "log").write_text("".join(f"Nov 22 10:00:05 a {line}\n" for line in lines))
-    assert [finding["title"] for finding in analyze([tmp_path / "log"])["findings"]] == titles
+    assert [finding["title"] for finding in analyze_briefly([tmp_path / "log"])["findings"]] == titles
 
 
 def test_a_name_in_quotes_at_the_end_of_a_string_stays_whole(tmp_path):
     lines = [f"2026-11-22T10:00:0{n} a pve-ha-crm[1]: recover service 'vm:{n}' from fenced node 'b'" for n in range(4)]
     text = "".join(f"  \"{line} to node 'a'\",\n" for line in lines)
     (tmp_path / "log").write_text(text)
-    (fenced,) = analyze([tmp_path / "log"])["findings"]
+    (fenced,) = analyze_briefly([tmp_path / "log"])["findings"]
     assert fenced["title"].startswith("b was fenced")
 
 
 def test_the_log_of_a_quorum_device_server_names_the_node_that_fell_silent(tmp_path):
     said = "Client ::ffff:192.0.2.7:55488 doesn't sent any message during 10000ms. Disconnecting"
     (tmp_path / "paste.txt").write_text(f"Nov 22 10:00:05 witness corosync-qnetd[247]: {said}\n")
-    (lost,) = analyze([tmp_path])["findings"]
+    (lost,) = analyze_briefly([tmp_path])["findings"]
     assert (lost["code"], "witness lost its connection to 192.0.2.7" in lost["title"]) == ("QRM506", True)
 
 
@@ -302,7 +302,7 @@ def test_the_log_of_a_quorum_device_server_names_the_node_that_fell_silent(tmp_p
 )
 def test_one_line_is_enough_for(lines, code, title, tmp_path):
     (tmp_path / "paste.txt").write_text("".join(f"Nov  2 10:00:05 {line}\n" for line in lines))
-    assert title in [finding["title"] for finding in analyze([tmp_path])["findings"] if finding["code"] == code]
+    assert title in [finding["title"] for finding in analyze_briefly([tmp_path])["findings"] if finding["code"] == code]
 
 
 ALONE = """[root@{0} ~]# pcs status
@@ -319,7 +319,7 @@ Full List of Resources:
 
 def test_two_nodes_that_each_show_the_other_one_as_offline_are_apart(tmp_path):
     (tmp_path / "paste.txt").write_text(ALONE.format("a", "b", "Started a") + ALONE.format("b", "a", "Stopped"))
-    codes = [finding["code"] for finding in analyze([tmp_path])["findings"]]
+    codes = [finding["code"] for finding in analyze_briefly([tmp_path])["findings"]]
     assert "MEM402" in codes
     assert "RSC810" not in codes  # it runs on the other side
 
@@ -328,7 +328,7 @@ def test_nodes_that_were_stopped_one_after_the_other_are_not_apart(tmp_path):
     both = "[root@a ~]# pcs status\nCluster name: shop\nNode List:\n  * Online: [ a b ]\n\n"
     text = ALONE.format("a", "b", "Started a") + both + ALONE.format("b", "a", "Started b")
     (tmp_path / "paste.txt").write_text(text)
-    assert "MEM402" not in [finding["code"] for finding in analyze([tmp_path])["findings"]]
+    assert "MEM402" not in [finding["code"] for finding in analyze_briefly([tmp_path])["findings"]]
 
 
 def test_the_failed_units_that_systemctl_counts_are_no_words_of_a_fence_agent(tmp_path):
@@ -336,4 +336,4 @@ def test_the_failed_units_that_systemctl_counts_are_no_words_of_a_fence_agent(tm
     (tmp_path / "node1").mkdir()
     (tmp_path / "node1/messages").write_text(line)
     (tmp_path / "node1/status.txt").write_text(f"* node1\n    State: running\n   Failed: 0 units\n\n{line}")
-    assert analyze([tmp_path])["findings"] == []
+    assert analyze_briefly([tmp_path])["findings"] == []

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.few_lines import cases, titles, told
+from tests.support.reports import analyze_briefly
 
 # By case: code and node of the finding (`me` wrote the lines), then the lines.
 FAULTS = """
@@ -136,7 +136,7 @@ def test_a_single_wrapped_message_is_joined(tmp_path):
 def test_a_line_without_time_is_read_in_a_comment_and_without_its_blank(line, tmp_path):
     log = tmp_path / "copied.txt"
     log.write_text(f"{line}\n")
-    assert [one["code"] for one in analyze([log], jobs=1, page=False)["findings"]] == ["QRM501"]
+    assert [one["code"] for one in analyze_briefly([log], jobs=1)["findings"]] == ["QRM501"]
 
 
 def test_what_no_startup_or_shutdown_explains_is_told_without_times(tmp_path):
@@ -145,4 +145,4 @@ def test_what_no_startup_or_shutdown_explains_is_told_without_times(tmp_path):
 elm corosync[7]: [SERV  ] Unloading all Corosync service engines.
 elm corosync[7]: [pcmk  ] notice: Preventing Corosync shutdown.  Please ensure Pacemaker is stopped first.
 """)
-    assert [one["code"] for one in analyze([log], jobs=1, page=False)["findings"]] == ["ORD102"]
+    assert [one["code"] for one in analyze_briefly([log], jobs=1)["findings"]] == ["ORD102"]

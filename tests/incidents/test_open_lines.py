@@ -7,6 +7,7 @@ from pcmklog.report.text import summary
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
 from tests.support.catalog import CATALOG
+from tests.support.reports import analyze_briefly
 
 HEALTHY = (
     "Nov 22 07:00:0{} node1 corosync[40]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up\n"
@@ -85,7 +86,7 @@ def test_fencing_that_the_fencer_could_not_take_is_told(report):
 def test_errors_of_other_programs_on_a_terminal_are_none_of_pacemaker(report, tmp_path):
     (tmp_path / "build.log").write_text("error: mod_ssl: certificate not found: /etc/x.pem\ninfo: my_app: started\n")
     report()
-    assert analyze([tmp_path], ignore=["ORD104"])["open_lines"] == []
+    assert analyze_briefly([tmp_path], ignore=["ORD104"])["open_lines"] == []
 
 
 def test_an_error_of_the_lock_manager_in_the_kernel_is_told(report):

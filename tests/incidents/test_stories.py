@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 WRITTEN = 1_798_000_000  # late in 2026, the year that some lines name
 STORIES = [part.splitlines() for part in Path(__file__).with_name("stories.txt").read_text().split("\n\n")]
@@ -33,6 +33,6 @@ def test_story(tmp_path, story):
     log = "\n".join(story[1 + len(claims) :])
     (tmp_path / "log").write_text(re.sub(r"(?m)^(?=\d\d:\d\d:)", "Mar 12 ", log) + "\n")
     os.utime(tmp_path / "log", (WRITTEN, WRITTEN))
-    said = told(analyze([tmp_path / "log"], jobs=1, page=False))
+    said = told(analyze_briefly([tmp_path / "log"], jobs=1))
     assert claims
     assert [claim for claim in claims if (claim[2:] in said) != (claim[0] == "+")] == [], said

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
+from tests.support.reports import analyze_briefly
 
 AT = "Wed Jan  7 09:00:00 2026"
 HEAD = "Cluster Summary:\n  * Current DC: db2 (version 2.1.2) - partition with quorum\n\n"
@@ -86,7 +86,7 @@ def test_an_unknown_entry_is_kept_from_the_line_of_its_heading_and_from_xml():
 def test_unknown_entries_are_quoted_and_block_the_all_clear(tmp_path):
     text = f"{HEAD}Failed Resource Actions:\n  * web went wrong\n\nFailed Fencing Actions:\n  * db1 stayed on\n"
     (tmp_path / "status.txt").write_text(text)
-    report = analyze([tmp_path], jobs=1, page=False)
+    report = analyze_briefly([tmp_path], jobs=1)
     found = {
         one["code"]: (one["severity"], one["node"], one["title"].rpartition(": ")[2]) for one in report["findings"]
     }

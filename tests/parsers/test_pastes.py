@@ -9,13 +9,13 @@ from itertools import zip_longest
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.streams import Stream
 from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
 from tests.support.paths import ROOT
+from tests.support.reports import analyze_briefly
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows
 
 BORDER = "\u2502"
@@ -330,7 +330,7 @@ def test_a_table_of_an_incident_names_the_node_of_messages_without_a_program(tmp
 """
     assert [(host, text[:5]) for host, _, text in read(table)[0]] == [("db2", "Token"), ("db3", "clien")]
     (tmp_path / "incident.md").write_text(table)
-    assert {finding["node"] for finding in analyze([tmp_path / "incident.md"])["findings"]} == {"db2", "db3"}
+    assert {finding["node"] for finding in analyze_briefly([tmp_path / "incident.md"])["findings"]} == {"db2", "db3"}
 
 
 def test_pieces_of_code_side_by_side_are_one_text():

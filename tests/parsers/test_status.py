@@ -5,12 +5,11 @@ import quopri
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
 from pcmklog.parsers.status._snapshot import find_time
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 SAMPLES = ROOT / "sample_logs/status"
 NINE = 1767776400.0  # 2026-01-07 09:00:00
@@ -108,7 +107,7 @@ def snapshots(name):
 
 
 def findings(path):
-    return {(f["code"], f["node"]): f for f in analyze([path])["findings"]}
+    return {(f["code"], f["node"]): f for f in analyze_briefly([path])["findings"]}
 
 
 def test_every_sample_is_named_here():
@@ -158,7 +157,7 @@ def test_copies_that_drbd_cannot_use_or_replicate_are_told(tmp_path):
     (tmp_path / "drbd.txt").write_text(
         "r1 role:Secondary\n  disk:UpToDate\n  db1 role:Primary\n    peer-disk:UpToDate\n"
     )
-    assert analyze([tmp_path / "drbd.txt"])["findings"] == []
+    assert analyze_briefly([tmp_path / "drbd.txt"])["findings"] == []
 
 
 def test_a_unit_failed_with_the_status_of_the_process_that_failed(tmp_path):
@@ -208,7 +207,7 @@ def test_a_fencing_device_that_failed_is_tested_with_its_agent(tmp_path):
         "last-rc-change = '2026-01-07 09:04:58Z', queued = 0ms, exec = 20004ms\n"
         "  * st-azure_stop_0 on birch 'error' (1): call=4, status='Timed Out', exitreason=''\n"
     )
-    found = {finding["code"]: finding for finding in analyze([tmp_path / "status.txt"])["findings"]}
+    found = {finding["code"]: finding for finding in analyze_briefly([tmp_path / "status.txt"])["findings"]}
     assert found["RSC804"]["title"] == "The start of st-azure timed out on birch at 09:04:58."
     assert found["RSC801"]["title"] == "st-azure could not be stopped on birch: timed out."
     assert "--force-" not in found["RSC804"]["advice"]
@@ -251,7 +250,7 @@ def test_prompts_quotes_and_log_lines_stand_between(tmp_path):
     quoted = "".join(f"> {line}\n" for line in output.splitlines())
     paste = f"Hello,\nthis is it:\n> [root@birch ~]# pcs status\n{quoted}\n{text(corosync(0, COROSYNC_START, 'birch'))}"
     (tmp_path / "ticket.txt").write_text(paste)
-    report = analyze([tmp_path / "ticket.txt"])
+    report = analyze_briefly([tmp_path / "ticket.txt"])
     assert [(one["tool"], one["node"]) for one in report["snapshots"]] == [("pcs status", "birch")]
     assert ("RSC802", "birch") in {(f["code"], f["node"]) for f in report["findings"]}
 
@@ -262,7 +261,7 @@ def test_what_the_logs_say_is_not_said_again(tmp_path):
         "cib-update=41, confirmed=true)\n"
     )
     files = {"birch/messages": log, "birch/pcs_status.txt": (SAMPLES / "pcs_status-1.1.txt").read_text("utf-8")}
-    report = analyze([bundle(tmp_path / "b", files)])
+    report = analyze_briefly([bundle(tmp_path / "b", files)])
     assert [f["code"] for f in report["findings"]].count("RSC802") == 1
 
 
@@ -292,7 +291,7 @@ def test_nodes_with_their_numbers():
 
 def said(folder, *lines):
     (folder / "paste.txt").write_text("".join(f"{line}\n" for line in lines))
-    return {(finding["code"], finding["node"]) for finding in analyze([folder])["findings"]}
+    return {(finding["code"], finding["node"]) for finding in analyze_briefly([folder])["findings"]}
 
 
 @pytest.mark.slow
@@ -344,7 +343,7 @@ def test_a_node_whose_logs_say_why_it_is_unclean_was_not_lost(tmp_path):
         "pacemaker-based[52] terminated with signal 11 (Segmentation fault)\n"
     )
     files = {"cedar/messages": log, "birch/pcs_status.txt": (SAMPLES / "pcs_status-2.1.txt").read_text("utf-8")}
-    codes = {finding["code"] for finding in analyze([bundle(tmp_path / "b", files)])["findings"]}
+    codes = {finding["code"] for finding in analyze_briefly([bundle(tmp_path / "b", files)])["findings"]}
     assert "FRK203" in codes
     assert "MEM407" not in codes
 

@@ -4,13 +4,13 @@ import textwrap
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
 from pcmklog.parsers.status._snapshot import find_time
+from tests.support.reports import analyze_briefly
 
 
 def findings(path):
-    return {(finding["code"], finding["node"]): finding for finding in analyze([path])["findings"]}
+    return {(finding["code"], finding["node"]): finding for finding in analyze_briefly([path])["findings"]}
 
 
 def test_an_entry_whose_lines_end_behind_its_time_is_read(tmp_path):
@@ -38,7 +38,7 @@ def test_an_operation_that_was_tried_by_hand(task, returned, why, tmp_path):
         f"Operation {task} for data (ocf:heartbeat:Filesystem) {returned}\n"
         " >  stderr: ERROR: no such device\n"
     )
-    titles = [finding["title"] for finding in analyze([tmp_path / "paste.txt"])["findings"]]
+    titles = [finding["title"] for finding in analyze_briefly([tmp_path / "paste.txt"])["findings"]]
     assert titles == ([f"data could not be started on birch: {why}."] if why else [])
 
 
@@ -48,7 +48,7 @@ def test_a_node_that_could_not_be_fenced_by_hand(tmp_path):
         "[root@birch ~]# pcs stonith fence elder\nError: unable to fence 'elder'\n"
         "stonith_admin: Couldn't fence elder: No such device\n"
     )
-    (finding,) = analyze([tmp_path / "paste.txt"])["findings"]
+    (finding,) = analyze_briefly([tmp_path / "paste.txt"])["findings"]
     assert (finding["code"], finding["node"]) == ("FEN602", "elder")
     assert "No such device" in finding["title"]
 
@@ -116,7 +116,7 @@ def test_a_monitor_tried_by_hand_failed_where_the_agent_says_why(tmp_path):
         "[root@birch ~]# pcs resource debug-monitor vip\n"
         "Operation force-check for vip (ocf:heartbeat:IPaddr2) returned 7 (not running: Two routes (of 3) fit)\n"
     )
-    (finding,) = analyze([tmp_path / "paste.txt"])["findings"]
+    (finding,) = analyze_briefly([tmp_path / "paste.txt"])["findings"]
     assert finding["title"] == "The monitor of vip failed on birch: Two routes (of 3) fit."
 
 

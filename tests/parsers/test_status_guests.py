@@ -2,13 +2,13 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
+from tests.support.reports import analyze_briefly
 
 
 def titles(path, text):
     (path / "paste.txt").write_text(text)
-    return [finding["title"] for finding in analyze([path / "paste.txt"])["findings"]]
+    return [finding["title"] for finding in analyze_briefly([path / "paste.txt"])["findings"]]
 
 
 def test_a_task_of_proxmox_ha_says_why_a_guest_is_in_the_error_state(tmp_path):

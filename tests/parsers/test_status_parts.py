@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
+from tests.support.reports import analyze_briefly
 
 PARTS = {
     "pcsd": ("PCSD Status:\n  birch: Online\n  cedar (192.0.2.3): Offline", ("pcsd", "cedar", "offline")),
@@ -85,7 +85,7 @@ def test_a_part_says_what_it_says_in_the_whole(part):
 @pytest.mark.parametrize("part", HEALTHY)
 def test_a_healthy_part_is_no_fault(part, tmp_path):
     (tmp_path / "paste.txt").write_text(HEALTHY[part])
-    assert analyze([tmp_path / "paste.txt"])["findings"] == []
+    assert analyze_briefly([tmp_path / "paste.txt"])["findings"] == []
 
 
 def test_what_is_listed_below_a_node_was_so_there():
@@ -119,7 +119,9 @@ def test_outputs_of_two_nodes_are_told_of_each(tmp_path):
         "[root@cedar ~]# pcs status\nOnline: [ cedar ]\nOFFLINE: [ birch ]\n"
         "[root@cedar ~]# drbdadm cstate data\nStandAlone\n"
     )
-    found = {(one["code"], one["node"]): one["severity"] for one in analyze([tmp_path / "paste.txt"])["findings"]}
+    found = {
+        (one["code"], one["node"]): one["severity"] for one in analyze_briefly([tmp_path / "paste.txt"])["findings"]
+    }
     assert found == {("MEM414", "birch"): "error", ("RSC812", "cedar"): "error"}
 
 
@@ -129,7 +131,7 @@ def test_a_configuration_is_invalid_for_another_reason_than_the_missing_fencing_
     invalid = "# crm_verify -L\n{}Errors found during check: config not valid\n"
     for reason, codes in (("", ["CFG710"]), (missing, ["FEN603"])):
         (tmp_path / "paste.txt").write_text(invalid.format(reason))
-        assert [one["code"] for one in analyze([tmp_path / "paste.txt"])["findings"]] == codes
+        assert [one["code"] for one in analyze_briefly([tmp_path / "paste.txt"])["findings"]] == codes
 
 
 @pytest.mark.slow
@@ -138,4 +140,4 @@ def test_a_configuration_with_only_warnings_is_not_invalid(tmp_path):
     cases = {" (with warnings)": [], f" (with warnings){hint}": [], f" (with errors){hint}": ["CFG710"]}
     for end, codes in (cases | {"": ["CFG710"], hint: ["CFG710"]}).items():
         (tmp_path / "paste.txt").write_text(f"# crm_verify -L\nConfiguration invalid{end}\n")
-        assert [one["code"] for one in analyze([tmp_path / "paste.txt"])["findings"]] == codes, end
+        assert [one["code"] for one in analyze_briefly([tmp_path / "paste.txt"])["findings"]] == codes, end

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.parsers import status
+from tests.support.reports import analyze_briefly
 
 LINSTOR = "\u250a ResourceName \u250a Node \u250a Port \u250a Usage \u250a Conns \u250a State \u250a CreatedOn \u250a\n"
 ROWS = "| ResourceName | Node | Usage | Conns | State |\n| r0 | birch | InUse | Ok | UpToDate |\n"
@@ -148,7 +148,7 @@ def test_output_of_a_healthy_cluster_is_read_and_has_no_faults(tmp_path):
     for number, (tool, text) in enumerate(HEALTHY.items()):
         assert status.is_status(text.encode()), tool
         (tmp_path / f"{number}.txt").write_text(text)
-    assert analyze([tmp_path])["findings"] == []
+    assert analyze_briefly([tmp_path])["findings"] == []
 
 
 def test_a_resource_that_runs_nowhere_is_told_with_what_keeps_it_from_running(tmp_path):
@@ -156,14 +156,14 @@ def test_a_resource_that_runs_nowhere_is_told_with_what_keeps_it_from_running(tm
         "n1:~ # crm status\nCurrent DC: n1 (version 2.1.5) - partition WITHOUT quorum\nOnline: [ n1 ]\n"
         " vip\t(ocf::heartbeat:IPaddr2):\tStopped\n"
     )
-    found = {finding["code"]: finding for finding in analyze([tmp_path / "paste.txt"])["findings"]}
+    found = {finding["code"]: finding for finding in analyze_briefly([tmp_path / "paste.txt"])["findings"]}
     assert "vip was not running on any node because the partition had no quorum" in found["RSC810"]["title"]
     assert "crm_resource --why -r vip" in found["RSC810"]["advice"]
 
 
 def test_advice_for_output_of_crmsh_names_its_commands(tmp_path):
     (tmp_path / "paste.txt").write_text("n1:~ # crm status\nNode n2: standby\nOnline: [ n1 ]\n")
-    advice = analyze([tmp_path / "paste.txt"])["findings"][0]["advice"]
+    advice = analyze_briefly([tmp_path / "paste.txt"])["findings"][0]["advice"]
     assert "`crm node online n2`" in advice
     assert "pcs " not in advice
 
@@ -178,8 +178,8 @@ def test_a_host_that_the_cluster_calls_otherwise_is_no_further_node():
 @pytest.mark.slow
 def test_what_the_scheduler_thinks_of_a_node_is_left_to_the_logs_where_there_are_any(tmp_path):
     (tmp_path / "crm_verify.txt").write_text("warning: Node cedar is unclean!\n")
-    assert [one["code"] for one in analyze([tmp_path])["findings"]] == ["MEM407"]
+    assert [one["code"] for one in analyze_briefly([tmp_path])["findings"]] == ["MEM407"]
     (tmp_path / "messages").write_text(
         "Jan  7 09:00:00 birch corosync[7]:   [MAIN  ] Corosync Cluster Engine 3.1.8 starting up\n"
     )
-    assert "MEM407" not in [one["code"] for one in analyze([tmp_path])["findings"]]
+    assert "MEM407" not in [one["code"] for one in analyze_briefly([tmp_path])["findings"]]

@@ -2,7 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import build_report, examine
+from pcmklog.analyze import build_report
+from pcmklog.pipeline import examine
 from tests.properties.present import list_differences
 from tests.properties.state import TARGET, compare, count, measure_agreement
 from tests.support.paths import SAMPLES, corpus_folder

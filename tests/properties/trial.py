@@ -11,7 +11,7 @@ from tests.properties.reductions import REDUCTIONS, list_gains, list_paths, redu
 from tests.properties.variations import CUTS, MOMENTS, VARIATIONS, read_files, write_files
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 COLLECTED_AFTER_S = 3600
 VAGUER = {"MEM402": "MEM407"}
@@ -20,7 +20,7 @@ VAGUER = {"MEM402": "MEM407"}
 
 def analyze_files(files, last_time):
     with TemporaryDirectory() as folder:
-        return analyze([write_files(files, Path(folder, "bundle"), last_time + COLLECTED_AFTER_S)], jobs=1, page=False)
+        return analyze_briefly([write_files(files, Path(folder, "bundle"), last_time + COLLECTED_AFTER_S)], jobs=1)
 
 
 @lru_cache(16)

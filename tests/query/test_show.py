@@ -11,6 +11,7 @@ import pytest
 from pcmklog import analyze
 from pcmklog.ingest.files import read
 from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
 from pcmklog.query.show.alignment import list_changes
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.output import render_json, render_text
@@ -67,7 +68,7 @@ def folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def examined(folder):
-    return analyze.examine([folder], jobs=1)
+    return examine([folder], jobs=1)
 
 
 def show(done, place, context=1, *, diff=False, secrets=False, redact=None):
@@ -184,7 +185,7 @@ def test_a_text_beyond_the_limit_says_where_it_ends(tmp_path, monkeypatch):
     (tmp_path / "messages").write_text(write_log("alpha1"))
     (tmp_path / "notes.txt").write_text("a line\n" * 9)
     with pytest.raises(PcmklogError, match="was not stored"):
-        show(analyze.examine([tmp_path], jobs=1), "notes.txt:3")
+        show(examine([tmp_path], jobs=1), "notes.txt:3")
 
 
 def test_the_changes_turn_one_text_into_the_other():

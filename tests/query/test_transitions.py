@@ -6,8 +6,9 @@ import json
 import duckdb
 import pytest
 
-from pcmklog.analyze import build_report, examine, scheduler_input, transitions
+from pcmklog.analyze import build_report, scheduler_input, transitions
 from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
 from pcmklog.query.transitions import differences
 from pcmklog.query.transitions import text as transitions_text
 from pcmklog.query.transitions.scores import Score, parse_scores

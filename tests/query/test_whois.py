@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.analyze import examine
 from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
 from pcmklog.query import profiles
 from pcmklog.query.whois import find_profiles
 from tests.support.paths import ROOT

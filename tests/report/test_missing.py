@@ -12,6 +12,7 @@ from pcmklog.report.data.missing_files import list_missing_inputs
 from pcmklog.state.questions.answers import LogRequest, request_logs
 from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
+from tests.support.reports import analyze_briefly
 
 AT = 1793613600.0  # 2026-11-02 10:00:00 UTC
 
@@ -71,7 +72,7 @@ def collected(tmp_path, **logs):
             f"{stamp} {name} corosync[100]:   [TOTEM ] Failed to receive the leave message. failed: 3\n"
             f"{stamp} {name} pacemaker-controld[200]:  notice: Node node3 state is now lost\n"
         )
-    return analyze([tmp_path])["collect"]
+    return analyze_briefly([tmp_path])["collect"]
 
 
 def test_crm_report_is_given_the_times_that_the_clocks_of_the_nodes_show(tmp_path):
@@ -139,7 +140,9 @@ def test_a_node_without_a_name_is_not_asked_for(tmp_path):
 
 def test_without_a_time_crm_report_is_given_the_beginning_that_it_needs(tmp_path):
     (tmp_path / "status").write_text("Node node2 (2): UNCLEAN (offline)\n")
-    assert analyze([tmp_path])["collect"].startswith("""crm_report --from "$(date -d '7 days ago' '+%F %T')" --to""")
+    assert analyze_briefly([tmp_path])["collect"].startswith(
+        """crm_report --from "$(date -d '7 days ago' '+%F %T')" --to"""
+    )
 
 
 @pytest.mark.slow

@@ -7,12 +7,13 @@ from html import unescape
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.analyze import build_report, examine
+from pcmklog.analyze import build_report
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
+from pcmklog.pipeline import examine
 from pcmklog.report import facts
 from pcmklog.report.html.layout import lay_out_picture
 from pcmklog.report.postmortem.types import LABELS, select_entries

@@ -6,7 +6,8 @@ import string
 
 import pytest
 
-from pcmklog.analyze import analyze, build_report, examine
+from pcmklog.analyze import analyze, build_report
+from pcmklog.pipeline import examine
 from pcmklog.report import render
 from pcmklog.report.data.lines import selection
 from pcmklog.report.html import embedded_lines

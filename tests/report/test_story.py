@@ -8,12 +8,13 @@ from typing import get_args
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.analyze import analyze, build_report, examine
+from pcmklog.analyze import analyze, build_report
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NothingStandsOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
 from pcmklog.incidents.story.wording import summarize_cause
+from pcmklog.pipeline import examine
 from pcmklog.report import render
 from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.postmortem.tables import KINDS, describe_overview, format_overview, format_timeline

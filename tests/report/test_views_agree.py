@@ -7,6 +7,7 @@ import pytest
 from pcmklog.analyze import analyze, why
 from pcmklog.report.html import page
 from tests.support.diagnosis import BOUND, line, report_of, start
+from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
 
@@ -37,7 +38,7 @@ def test_localhost_in_a_reason_stays(tmp_path, reason):
 )
 def test_in_a_log_without_hosts_only_our_own_words_lose_the_stand_in(tmp_path, said, reason):
     (tmp_path / "paste.txt").write_text(f"Nov  2 10:00:00 {said.format(f'Could not connect to the CIB: {reason}')}\n")
-    (finding,) = analyze([tmp_path / "paste.txt"])["findings"]
+    (finding,) = analyze_briefly([tmp_path / "paste.txt"])["findings"]
     assert reason in finding["title"]
     assert "localhost" not in finding["title"].replace(reason, "")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 from tests.support.stories import Line, story, write
 
 BUSY = """
@@ -75,7 +75,9 @@ MEMBER, OUTSIDER = 1, 7
 
 
 def graves(folder):
-    return {f["title"] for f in analyze([folder])["findings"] if f["severity"] in ("critical", "error", "warning")}
+    return {
+        f["title"] for f in analyze_briefly([folder])["findings"] if f["severity"] in ("critical", "error", "warning")
+    }
 
 
 @pytest.mark.slow

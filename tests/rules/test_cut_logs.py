@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.few_lines import cases, titles
+from tests.support.reports import analyze_briefly
 
 HEALTHY = """
 corosync[7]: [pcmk  ] info: pcmk_peer_update: MEMB: web-1 1
@@ -38,7 +38,7 @@ def test_the_transition_engine_of_heartbeat_2_is_a_daemon_of_pacemaker(tmp_path)
 def found(folder, *lines):
     """The codes for lines that begin with their second."""
     (folder / "log").write_text("".join(f"Nov  2 10:00:{line[:2]} elm{line[2:]}\n" for line in lines))
-    return [finding["code"] for finding in analyze([folder / "log"])["findings"]]
+    return [finding["code"] for finding in analyze_briefly([folder / "log"])["findings"]]
 
 
 @pytest.mark.slow

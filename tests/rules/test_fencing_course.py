@@ -2,9 +2,9 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.cluster_logs import PRIMARY, daemon, files, healthy, ring, started
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start
+from tests.support.reports import analyze_briefly
 
 SET = "/cib/configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']"
 CIB = """<cib epoch="{epoch}" admin_epoch="0"><configuration><crm_config>
@@ -14,7 +14,7 @@ DISABLED = '<nvpair id="p1" name="stonith-enabled" value="false"/>'
 
 
 def report(folder, logs, more=None):
-    return analyze([bundle(folder, files(logs) | (more or {}))], jobs=1, page=False)
+    return analyze_briefly([bundle(folder, files(logs) | (more or {}))], jobs=1)
 
 
 def of(found, code):

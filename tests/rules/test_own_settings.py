@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 LOG = """\
 Nov 22 10:00:00 {node} corosync[35]:   [MAIN  ] Corosync Cluster Engine ('2.4.5'): started and ready to provide service.
@@ -31,6 +31,8 @@ def test_the_file_is_copied_only_without_a_setting_of_one_node(tmp_path, setting
         (tmp_path / node / "messages").write_text(LOG.format(node=node) + ending)
         totem = f"totem {{\nversion: 2\nconfig_version: N\n{setting}\n}}\n"
         (tmp_path / node / "corosync.conf").write_text(totem.replace("N", number))
-    advice = next(finding["advice"] for finding in analyze([tmp_path])["findings"] if finding["code"] == "CFG704")
+    advice = next(
+        finding["advice"] for finding in analyze_briefly([tmp_path])["findings"] if finding["code"] == "CFG704"
+    )
     assert ("scp " in advice) == (kept is None)
     assert (f"with its own {kept}." in advice) == (kept is not None)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 RESULT = "pacemaker-controld[117]: notice: Result of {} operation for web on node1: ok"
 TYPED = "sudo:      ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/{}"
@@ -32,5 +32,5 @@ def test_a_service_that_stays_down_is_a_finding_unless_it_may_have_been_typed(tm
     }
     log = tmp_path / "messages"
     log.write_text("".join(f"Nov 22 10:{at} node1 {text}\n" for at, text in lines.items()))
-    findings = analyze([log], jobs=1, page=False)["findings"]
+    findings = analyze_briefly([log], jobs=1)["findings"]
     assert [one["title"] for one in findings if one["code"].startswith("SYS")] == titles

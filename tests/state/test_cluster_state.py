@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.analyze import examine
+from pcmklog.pipeline import examine
 from pcmklog.query.why.bundle import ask_bundle
 from pcmklog.state.cluster_state import find_state
 from tests.state.placement.cibs import DOWN, LOST, QUORATE, ban, cib, history, node, primitive, wrap

@@ -20,12 +20,12 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
-from pcmklog import analyze
 from pcmklog.analyze import Examined
 from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips
 from pcmklog.ingest.time.sync.causal_order import select_unambiguous
 from pcmklog.ingest.time.sync.sync_points import find_sync_points
 from pcmklog.model import Finding
+from pcmklog.pipeline import examine
 from pcmklog.report.data import assemble
 from pcmklog.store import Row, Store
 from tests.support.restamp import Clock, rewritten
@@ -67,12 +67,12 @@ class Bundle:
 
     def __init__(self, path: Path, folder: Path) -> None:
         self.path = path
-        first = analyze.examine([path])
+        first = examine([path])
         self.nodes = [row.node for row in first.store.rows("select node from clock order by node")]
         self.begin = _only(first.store, "select min(ts) as at from event").at
         zones = first.store.rows("select node, utc_offset from node_zone")
         self.was: dict[str, tzinfo] = {row.node: timezone(timedelta(seconds=row.utc_offset)) for row in zones}
-        self.before = analyze.examine([rewritten(path, folder / "b", self._true(), was=self.was)])
+        self.before = examine([rewritten(path, folder / "b", self._true(), was=self.was)])
 
     def _true(self) -> dict[str, Clock]:
         return {node: Clock() for node in self.nodes}
@@ -81,7 +81,7 @@ class Bundle:
         """What comes out when all clocks but the first are wrong."""
         rng = random.Random(seed)
         wrong = self._true() | {node: clock(kind, rng, self.begin) for node in self.nodes[1:]}
-        after = analyze.examine([rewritten(self.path, folder / "b", wrong, was=self.was)])
+        after = examine([rewritten(self.path, folder / "b", wrong, was=self.was)])
         rows = after.store.rows("select * from clock")
         adrift = {row.node for row in rows if not row.anchors and row.node != row.reference}
         old, new = told(self.before.findings), told(after.findings)

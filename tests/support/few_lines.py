@@ -1,6 +1,6 @@
 """Analyse a few pasted lines and list what is found."""
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 
 def cases(table):
@@ -14,7 +14,7 @@ def told(folder, pastes):
         text = "".join(f"Nov  2 {at:02}:00:05 node{at} {line}\n" for line in lines)
         (folder / f"node{at}" / "messages").write_text(text.replace("{me}", f"node{at}"))
     found = [set() for _ in pastes]
-    for one in analyze([folder], jobs=1, page=False)["findings"]:
+    for one in analyze_briefly([folder], jobs=1)["findings"]:
         for proof in one["evidence"] if one["severity"] != "info" and not one["code"].startswith("LOG") else ():
             me = proof["file"].split("/")[-2]
             found[int(me.removeprefix("node"))].add(f"{one['code']} {'me' if one['node'] == me else one['node']}")
@@ -24,5 +24,5 @@ def told(folder, pastes):
 def titles(folder, *lines):
     log = folder / "copied.txt"
     log.write_text("".join(f"Nov  2 10:00:05 web-1 {line}\n" for line in lines))
-    found = analyze([log], jobs=1, page=False)["findings"]
+    found = analyze_briefly([log], jobs=1)["findings"]
     return {one["code"]: one["title"] for one in found if not one["code"].startswith("LOG")}

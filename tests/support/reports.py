@@ -8,6 +8,7 @@ import zlib
 from pcmklog.analyze import analyze
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
+from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
 
 WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", RULE_SAMPLES)
@@ -26,6 +27,11 @@ def sample_report(*paths):
 @shared
 def _analyze_once(*paths):
     return analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE)))
+
+
+def analyze_briefly(paths, **options):
+    """Return a report without the page's keys and the incidents' timelines and leads, for tests that read none."""
+    return analyze(paths, page=WANTS_ALL, stories=WANTS_ALL, **options)
 
 
 def unpack_lines(page):

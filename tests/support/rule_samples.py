@@ -2,10 +2,11 @@
 
 from typing import NamedTuple
 
-from pcmklog import analyze
+from pcmklog import analyze, pipeline
 from pcmklog.rule import rules
 from pcmklog.store import Store
 from tests.support.paths import RULE_SAMPLES
+from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
 
 RULES = {rule.code: rule for rule in rules()}
@@ -41,7 +42,7 @@ def examine_sample(code, sample):
     """Apply all rules to a sample of one of them."""
     report = None
     if sample.startswith("bad"):
-        done = analyze.examine([RULE_SAMPLES / code / sample], jobs=1)
+        done = pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL)
         store, findings, report = done.store, done.findings, analyze.build_report(done, page=False)
     else:
         store = load_sample(code, sample)

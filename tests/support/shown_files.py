@@ -1,6 +1,7 @@
 """All that `pcmklog show` prints of some lines, in each kind of file."""
 
-from pcmklog.analyze import examine, make_redactor
+from pcmklog.analyze import make_redactor
+from pcmklog.pipeline import examine
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.output import render_text
 from pcmklog.query.show.reader import FileReader

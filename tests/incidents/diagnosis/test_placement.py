@@ -6,7 +6,7 @@ from pcmklog.analyze import analyze
 from tests.rules.checks.cibs import ban, cib, online, pairs, primitive
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 FENCE = primitive("pdu", "stonith:fence_apc")
 BEGIN = 1793613600  # second 0 of `line`
@@ -92,14 +92,14 @@ def test_what_stays_down_after_a_stop_of_the_whole_cluster_is_dated_after_the_re
         top = f'execution-date="{BEGIN + second}"'
         text = cib(FENCE + primitive("shop"), ban("shop", "n1"), nodes="n1 n2", status=status, top=top)
         (tmp_path / f"pe-input-{number}").write_text(text)
-    findings = analyze([tmp_path], page=False)["findings"]
+    findings = analyze_briefly([tmp_path])["findings"]
     assert [one["at"][11:19] for one in findings if one["code"] == "RSC810"] == ["10:18:20"]
 
 
 def test_a_missing_quorum_that_is_ignored_is_not_given_as_the_reason(tmp_path):
     text = cib(FENCE + primitive("shop"), properties={"no-quorum-policy": "ignore"}, status=online("a") + online("b"))
     (tmp_path / "cib.xml").write_text(text.replace('have-quorum="1"', 'have-quorum="0"'))
-    (title,) = [one["title"] for one in analyze([tmp_path], page=False)["findings"] if one["code"] == "RSC810"]
+    (title,) = [one["title"] for one in analyze_briefly([tmp_path])["findings"] if one["code"] == "RSC810"]
     assert "quorum" not in title
 
 

@@ -4,10 +4,9 @@ import shutil
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.diagnosis import said
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 SAMPLES = ROOT / "sample_logs/rules"
 BOOT, STOP = "RSC806/bad-enabled-at-boot", "RSC803/bad-stopped-outside"
@@ -24,7 +23,7 @@ def altered(tmp_path, sample, old, new):
     shutil.copytree(SAMPLES / sample, tmp_path / "logs")
     (file,) = (path for path in tmp_path.glob("logs/*/messages") if old in path.read_text())
     file.write_text(file.read_text().replace(old, new))
-    return analyze([tmp_path / "logs"], page=False)
+    return analyze_briefly([tmp_path / "logs"])
 
 
 @pytest.mark.slow

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.incidents.failures import ranking
 from pcmklog.incidents.failures.line_ties import Tie, Ties
 from pcmklog.incidents.failures.subjects import Subject, describe_subject
@@ -12,6 +11,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.state.host.logs.lines import LogLine
 from tests.support.diagnosis import BOUND, CIB, line, report_of, said, start
 from tests.support.logs import loaded
+from tests.support.reports import analyze_briefly
 
 AT = 1_793_615_605.0  # when the start of second 2000 fails
 FAILED = Finding("n2", "", code="RSC802", at=AT, resources=("shop",), operation="start")
@@ -33,7 +33,7 @@ def report_on(tmp_path, *lines, **bundle):
     for path, text in list_files(*lines, **bundle).items():
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / path).write_text(text)
-    return analyze([tmp_path], jobs=1, page=False)
+    return analyze_briefly([tmp_path], jobs=1)
 
 
 def logged(program, message=DENIED, file="n2/messages", pid=7):

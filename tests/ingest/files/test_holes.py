@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze, load
+from pcmklog.analyze import load
 from pcmklog.store import Store
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
+from tests.support.reports import analyze_briefly
 
 BEFORE = text(
     [*corosync(0, COROSYNC_START), *pacemaker_start(2), *corosync(60, [(0, "[TOTEM ] Retransmit List: 1 2")])]
@@ -43,7 +44,7 @@ def test_another_log_of_the_node_closes_the_hole(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize(("logs", "told"), [(HOLE, 1), (files((3, BEFORE), (2, AFTER)), 0)])
 def test_the_missing_file_is_told(tmp_path, logs, told):
-    found = [f for f in analyze([bundle(tmp_path, logs)])["findings"] if f["code"] == "LOG002"]
+    found = [f for f in analyze_briefly([bundle(tmp_path, logs)])["findings"] if f["code"] == "LOG002"]
     assert len(found) == told
     for finding in found:
         assert finding["title"] == "A rotated file is missing between node1/corosync.log.4 and node1/corosync.log.2."
@@ -54,7 +55,7 @@ def test_the_missing_file_is_told(tmp_path, logs, told):
 @pytest.mark.slow
 def test_a_node_is_not_said_to_have_died_in_a_hole(tmp_path):
     def codes(name, logs):
-        return {finding["code"] for finding in analyze([bundle(tmp_path / name, logs)])["findings"]}
+        return {finding["code"] for finding in analyze_briefly([bundle(tmp_path / name, logs)])["findings"]}
 
     assert codes("whole", files((3, BEFORE), (2, AFTER))) == {"ORD109"}
     assert codes("hole", HOLE) == {"LOG002"}

@@ -12,6 +12,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers import status
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
+from tests.support.reports import analyze_briefly
 from tests.support.shapes import hosts, rows
 
 STATUS = """\
@@ -119,7 +120,7 @@ def test_a_text_shorter_than_a_timestamp_is_read():
 def test_a_message_that_somebody_counted_is_no_single_one(text, tmp_path):
     counted = tmp_path / "counted.txt"
     counted.write_text(text + "\n")
-    (finding,) = analyze([counted])["findings"]
+    (finding,) = analyze_briefly([counted])["findings"]
     assert (finding["code"], finding["severity"], "(1234 times)" in finding["title"]) == ("MEM406", "warning", True)
 
 
@@ -127,7 +128,7 @@ def test_a_message_that_somebody_counted_is_no_single_one(text, tmp_path):
 def test_a_quoted_message_counts_only_where_nothing_else_is_there_to_be_read(tmp_path):
     letter = tmp_path / "letter.txt"
     letter.write_text('It says "We were allegedly just fenced by a for b!" and stops.\n')
-    assert [finding["code"] for finding in analyze([letter])["findings"]] == ["FEN604"]
+    assert [finding["code"] for finding in analyze_briefly([letter])["findings"]] == ["FEN604"]
     with pytest.raises(PcmklogError, match="no cluster log"):  # a note that somebody packed is no report of a fault
         analyze([tmp_path])
 
@@ -240,7 +241,7 @@ def test_the_count_of_failed_units_is_no_complaint_of_a_fence_agent(state, told,
     log = "Nov 22 07:00:01 db1 corosync[1388]:   [QUORUM] Members[1]: 1\n"
     paste = tmp_path / "status.txt"
     paste.write_text(text + log, encoding="utf-8")
-    assert ("FEN608" in {finding["code"] for finding in analyze([paste])["findings"]}) is told
+    assert ("FEN608" in {finding["code"] for finding in analyze_briefly([paste])["findings"]}) is told
 
 
 def test_what_mount_says_below_the_record_of_an_agent_is_told(tmp_path):
@@ -251,7 +252,7 @@ mount: wrong fs type, bad option, bad superblock on /dev/drbd0,
 """
     paste = tmp_path / "ha-log"
     paste.write_text(text, encoding="utf-8")
-    (finding,) = analyze([paste])["findings"]
+    (finding,) = analyze_briefly([paste])["findings"]
     assert (finding["code"], "07:00:01" in finding["title"]) == ("RSC802", True)
 
 

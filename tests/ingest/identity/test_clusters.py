@@ -7,6 +7,7 @@ from pcmklog.report.html import page
 from pcmklog.report.markdown import ticket
 from pcmklog.report.text import summary
 from tests.support.logs import bundle
+from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
 
@@ -99,4 +100,4 @@ def test_every_view_names_the_clusters(tmp_path):
 def test_one_cluster_is_not_split(tmp_path):
     files = {path: data for path, data in two_clusters().items() if path.startswith("wood")}
     files["other/messages"] = log("cedar", "07")  # nothing names it together with the others
-    assert analyze([bundle(tmp_path / "b", files)])["clusters"] == []
+    assert analyze_briefly([bundle(tmp_path / "b", files)])["clusters"] == []

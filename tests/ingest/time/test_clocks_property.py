@@ -12,7 +12,7 @@ import random
 
 import pytest
 
-from pcmklog import analyze
+from pcmklog.pipeline import examine
 from tests.support.clocks import COVERED, KINDS, Bundle, bundles, recovered
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.restamp import Clock, rewritten
@@ -79,7 +79,7 @@ def test_a_clock_that_drifts_and_is_set_is_fitted_in_pieces(tmp_path, known):
     wrong = {name: Clock() for name in bundle.nodes} | {
         node: Clock(lambda t: t + 0.01 * (t - bundle.begin) - (30 if t < step else 0))
     }
-    after = analyze.examine([rewritten(path, tmp_path / "b", wrong, was=bundle.was)])
+    after = examine([rewritten(path, tmp_path / "b", wrong, was=bundle.was)])
     assert [f.node for f in after.findings if f.code == "CLK902"] == [node]
     clocks = {clock.node: clock for clock in recovered(bundle.before.store, after.store, wrong)}
     assert clocks[node].well

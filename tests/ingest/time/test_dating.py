@@ -9,9 +9,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from pcmklog import analyze
 from pcmklog.ingest.time.dates import describe_year_proof, describe_zone_proof, parse_clock_options
 from pcmklog.model import Given, PcmklogError
+from pcmklog.pipeline import examine
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import COROSYNC_START, bundle, corosync, loaded, text
 from tests.support.restamp import Clock, rewritten
@@ -19,7 +19,7 @@ from tests.support.restamp import Clock, rewritten
 
 @pytest.fixture(scope="module")
 def before(root):
-    return analyze.examine([root / SAMPLE])
+    return examine([root / SAMPLE])
 
 
 # ---------------------------------------------------------------------- stories at bad times
@@ -49,7 +49,7 @@ def test_a_story_is_the_same_at_a_bad_time(tmp_path, root, before, when, zone):
     by = when - middle(before)
     clocks = dict.fromkeys(NODES, Clock(lambda t: t + by, zone))
     said = Given(zones={"": str(zone)}) if zone is not UTC else Given()
-    after = analyze.examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
+    after = examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
     old, new = moments(before), moments(after)
     wrong = {key: new[key] - old[key] - by for key in old.keys() & new.keys() if abs(new[key] - old[key] - by) > 1.001}
     assert len(old.keys() & new.keys()) > 0.9 * len(old)
@@ -61,7 +61,7 @@ def test_a_story_is_the_same_at_a_bad_time(tmp_path, root, before, when, zone):
 def test_a_clock_that_is_set_in_the_middle_is_found_and_its_log_laid_right(tmp_path, root, before):
     step = middle(before)
     clocks = dict.fromkeys(NODES, Clock()) | {"pcmk-2": Clock(lambda t: t - 90 if t < step else t)}
-    after = analyze.examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)])
+    after = examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)])
     assert [f.node for f in after.findings if f.code == "CLK902"] == ["pcmk-2"]
     old, new = moments(before), moments(after)
     off = [abs(new[key] - old[key]) for key in old.keys() & new.keys()]
@@ -94,7 +94,7 @@ def test_an_input_of_the_scheduler_tells_when_it_ran(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log": START, "node1/pacemaker.log": line + "\n"})
     (folder / "node1/pengine").mkdir()
     (folder / "node1/pengine/pe-input-9.bz2").write_bytes(bz2.compress(root.encode()))
-    store = analyze.examine([folder]).store
+    store = examine([folder]).store
     assert store.one("select utc_offset from node_zone where node = 'node1'").utc_offset == 8 * 3600
     assert describe_year_proof(store, "node1") == "proved by 1 line with seconds since 1970"
 
@@ -139,10 +139,10 @@ def test_whole_hours_are_an_offset_where_both_zones_are_proved(tmp_path):
         for n in (1, 2)
     }
     folder = bundle(tmp_path, logs)
-    codes = {f.code for f in analyze.examine([folder]).findings}
+    codes = {f.code for f in examine([folder]).findings}
     assert codes & {"CLK901", "CLK903"} == {"CLK903"}
     said = parse_clock_options(None, ["UTC"], [])
-    codes = {f.code for f in analyze.examine([folder], given=said).findings}
+    codes = {f.code for f in examine([folder], given=said).findings}
     assert codes & {"CLK901", "CLK903"} == {"CLK901"}
 
 
@@ -163,7 +163,7 @@ def test_files_of_one_node_are_of_one_time(tmp_path):
 
 def test_a_date_in_the_name_tells_the_year(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log-20130105": text(corosync(0, COROSYNC_START)).replace("Nov", "Dec")})
-    done = analyze.examine([folder])
+    done = examine([folder])
     assert datetime.fromtimestamp(done.store.one("select min(ts) as ts from event").ts, UTC).year == 2012
     assert describe_year_proof(done.store, "node1") == "assumed from the times of the files"
 
@@ -172,7 +172,7 @@ def test_a_leap_day_is_in_a_leap_year(tmp_path):
     log = tmp_path / "node1" / "corosync.log"
     bundle(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START)).replace("Nov 02", "Feb 29")})
     os.utime(log, (at(2015, 7, 1), at(2015, 7, 1)))
-    done = analyze.examine([tmp_path])
+    done = examine([tmp_path])
     assert (
         datetime.fromtimestamp(done.store.one("select min(ts) as ts from event").ts, UTC).date().isoformat()
         == "2012-02-29"
@@ -198,7 +198,7 @@ def test_the_user_knows_year_zone_and_offset_better(tmp_path):
     rings = [(n * 60.0, f"[TOTEM ] A new membership (1.{n + 5:x}) was formed. Members joined: 2") for n in range(3)]
     logs = {f"{node}/corosync.log": text(corosync(0, [*COROSYNC_START, *rings], node)) for node in ("node1", "node2")}
     said = parse_clock_options(2011, ["+02:00", "node2=Asia/Tokyo"], ["node1=0", "node2=-5"])
-    done = analyze.examine([bundle(tmp_path, logs)], given=said)
+    done = examine([bundle(tmp_path, logs)], given=said)
     first = {row.node: row.ts for row in done.store.rows("select node, min(ts) as ts from event group by node")}
     assert first == {"node1": at(2011, 11, 2, 8), "node2": at(2011, 11, 2, 1) + 5}
     assert describe_zone_proof(done.store, "node2") == describe_year_proof(done.store, "node2") == "as given"
@@ -217,7 +217,7 @@ def test_a_zone_or_offset_that_is_none_is_told(zones, offsets, word):
 def test_a_node_that_there_is_not_is_told(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
     with pytest.raises(PcmklogError, match="node1"):
-        analyze.examine([folder], given=Given(offsets={"node9": 3.0}))
+        examine([folder], given=Given(offsets={"node9": 3.0}))
 
 
 @pytest.mark.slow
@@ -231,12 +231,12 @@ def test_the_command_line_takes_year_zone_and_offset(run, tmp_path):
 @pytest.mark.slow
 def test_what_the_user_says_holds_for_a_kept_database_too(tmp_path):
     folder = bundle(tmp_path / "b", {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
-    analyze.examine([folder], database=tmp_path / "kept.duckdb")
+    examine([folder], database=tmp_path / "kept.duckdb")
     said = parse_clock_options(2011, ["+02:00"], [])
     for path in (folder, tmp_path / "kept.duckdb"):
-        done = analyze.examine([path], given=said)
+        done = examine([path], given=said)
         assert done.store.one("select min(ts) as ts from event").ts == at(2011, 11, 2, 8)
-    untold = analyze.examine([tmp_path / "kept.duckdb"])
+    untold = examine([tmp_path / "kept.duckdb"])
     assert untold.store.one("select min(ts) as ts from event").ts != at(2011, 11, 2, 8)
 
 
@@ -252,4 +252,4 @@ def test_a_node_without_a_proof_is_in_the_zone_of_those_it_logs_with(tmp_path):
     store = loaded(tmp_path, {"history.log": log})
     assert [row.ts for row in store.rows("select ts from event order by line")] == [1429122614.0, 1429122615.0]
     assert describe_zone_proof(store, "node2") == "assumed to be that of the other nodes"
-    assert "CLK903" not in {finding.code for finding in analyze.examine([tmp_path]).findings}
+    assert "CLK903" not in {finding.code for finding in examine([tmp_path]).findings}

@@ -11,10 +11,10 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from pcmklog import analyze
 from pcmklog.ingest.time.dates import describe_year_proof, describe_zone_proof, parse_clock_options
 from pcmklog.ingest.time.zones import parse_zone
 from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import bundle, loaded
 from tests.support.restamp import Clock, rewritten
@@ -46,7 +46,7 @@ def test_the_link_of_localtime_names_the_zone(tmp_path, target):
         link = tarfile.TarInfo("b/node1/etc/localtime")
         link.type, link.linkname = tarfile.SYMTYPE, target
         tar.addfile(link)
-    store = analyze.examine([tmp_path / "b.tar"]).store
+    store = examine([tmp_path / "b.tar"]).store
     assert zones(store) == {"node1": (7200, "file")}
     assert store.one("select min(ts) as ts from event").ts == at(2019, 4, 3, 8)
     assert describe_zone_proof(store, "node1") == "from the configuration of the node"
@@ -57,7 +57,7 @@ def test_the_link_of_localtime_in_a_folder_is_not_followed_but_read(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log": START})
     (folder / "node1/etc").mkdir()
     (folder / "node1/etc/localtime").symlink_to("/usr/share/zoneinfo/Asia/Tokyo")
-    assert zones(analyze.examine([folder]).store) == {"node1": (32400, "file")}
+    assert zones(examine([folder]).store) == {"node1": (32400, "file")}
 
 
 def test_the_content_of_localtime_tells_the_rules_of_the_zone(tmp_path):
@@ -66,7 +66,7 @@ def test_the_content_of_localtime_tells_the_rules_of_the_zone(tmp_path):
     (folder / "node1/etc").mkdir()
     (folder / "node1/etc/localtime").write_bytes(CONTENT)
     os.utime(folder / "node1/corosync.log", (at(2026, 4, 3, 12), at(2026, 4, 3, 12)))
-    store = analyze.examine([folder]).store
+    store = examine([folder]).store
     ends = store.one("select min(ts) as first, max(ts) as last from event where kind = 'corosync.started'")
     assert (ends.first, ends.last) == (at(2026, 3, 28, 9), at(2026, 4, 3, 8))
 
@@ -76,7 +76,7 @@ def test_the_content_of_localtime_tells_the_rules_of_the_zone(tmp_path):
 def test_a_localtime_that_is_damaged_proves_nothing(tmp_path, content):
     folder = bundle(tmp_path, {"node1/corosync.log": START})
     (folder / "node1/localtime").write_bytes(content)
-    assert zones(analyze.examine([folder]).store) == {}
+    assert zones(examine([folder]).store) == {}
 
 
 def test_a_zone_may_be_given_as_rules():
@@ -137,7 +137,7 @@ def written(tmp_path, ends, hours):
         hour, minute, second = map(int, end.split(":"))
         when = at(2019, 4, 3, hour, minute, second) - hours * 3600 + 1.5
         os.utime(folder / name, (when, when))
-    return analyze.examine([folder]).store
+    return examine([folder]).store
 
 
 def test_logs_that_were_written_last_at_their_ends_tell_the_zone(tmp_path):
@@ -166,7 +166,7 @@ def test_the_better_of_two_proofs_counts_and_the_other_is_told(tmp_path):
 
 def test_what_the_user_says_is_contradicted_by_nothing(tmp_path):
     folder = bundle(tmp_path, {"node1/corosync.log": START, "node1/timezone": "Europe/Berlin\n"})
-    done = analyze.examine([folder], given=parse_clock_options(None, ["node1=Asia/Tokyo"], []))
+    done = examine([folder], given=parse_clock_options(None, ["node1=Asia/Tokyo"], []))
     assert notes(done.store) == []
 
 
@@ -186,12 +186,12 @@ def test_of_zones_that_equally_many_lines_tell_it_is_always_the_same(tmp_path):
 @pytest.mark.slow
 def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path, root):
     """Berlin leaves summer time while the story goes on; New York does a week later."""
-    before = analyze.examine([root / SAMPLE])
+    before = examine([root / SAMPLE])
     by = at(2026, 10, 25, 1) - middle(before)
     shown = dict(zip(NODES, (BERLIN, NEW_YORK, UTC), strict=True))
     clocks = {node: Clock(lambda t: t + by, zone) for node, zone in shown.items()}
     said = parse_clock_options(None, [f"{node}={zone}" for node, zone in shown.items() if zone is not UTC], [])
-    after = analyze.examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
+    after = examine([without_inputs(rewritten(root / SAMPLE, tmp_path / "b", clocks))], given=said)
     _same(before, after, by)
     assert [code for code, _ in faults(after) if code != "CLK903"] == [code for code, _ in faults(before)]
 
@@ -200,10 +200,10 @@ def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path,
 @pytest.mark.parametrize("when", [at(2026, 3, 29, 1), at(2026, 10, 25, 1)], ids=["into-summer", "out-of-summer"])
 def test_summer_time_is_followed_where_no_file_names_the_zone(tmp_path, root, when):
     """Lines that tell the seconds since 1970 prove two offsets, and so the rules."""
-    before = analyze.examine([root / SAMPLE])
+    before = examine([root / SAMPLE])
     by = when - middle(before)
     clocks = dict.fromkeys(NODES, Clock(lambda t: t + by, BERLIN))
-    after = analyze.examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)])
+    after = examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)])
     proofs = after.store.rows("select node, zone, proof from node_zone order by node")
     assert {(row.zone, row.proof) for row in proofs} <= {("Europe/Berlin", "epoch"), ("Europe/Berlin", "others")}
     _same(before, after, by)

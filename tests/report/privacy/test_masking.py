@@ -7,7 +7,7 @@ import tarfile
 
 import pytest
 
-from pcmklog.analyze import examine
+from pcmklog.pipeline import examine
 from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor

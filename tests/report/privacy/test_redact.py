@@ -13,8 +13,9 @@ from string import digits
 
 import pytest
 
-from pcmklog.analyze import answers, examine, shown, whois
+from pcmklog.analyze import answers, shown, whois
 from pcmklog.bundle import open_bundle
+from pcmklog.pipeline import examine
 from pcmklog.report.privacy import archive, standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT, corpus_folder

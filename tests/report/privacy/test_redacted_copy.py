@@ -13,8 +13,8 @@ import tarfile
 
 import pytest
 
-from pcmklog.analyze import examine
 from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
 from pcmklog.report.privacy import archive, standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT

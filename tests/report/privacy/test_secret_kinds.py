@@ -11,7 +11,8 @@ from contextlib import closing
 
 import pytest
 
-from pcmklog.analyze import analyze, examine, make_redactor
+from pcmklog.analyze import analyze, make_redactor
+from pcmklog.pipeline import examine
 from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.diagnosis import BOUND, CIB, line, start

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pcmklog.analyze import examine
+from pcmklog.pipeline import examine
 from pcmklog.report.text.summary import render
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report

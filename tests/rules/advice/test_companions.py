@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.analyze import examine
+from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.render import render_advice
 

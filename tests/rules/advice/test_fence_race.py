@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.state.placement.cibs import cib, pairs, primitive
 from tests.support.paths import SAMPLES
+from tests.support.reports import analyze_briefly
 
 
 def device(name, hosts):
@@ -33,6 +33,6 @@ def test_the_delay_fits_the_devices(tmp_path, devices, setting):
     if devices:
         text = cib("", status="", fence=devices).replace('uname="a"', 'uname="node1"')
         (bundle / "node1/cib.xml").write_text(text.replace('uname="b"', 'uname="node2"'))
-    (advice,) = (one["advice"] for one in analyze([bundle], select=["FEN605"])["findings"])
+    (advice,) = (one["advice"] for one in analyze_briefly([bundle], select=["FEN605"])["findings"])
     assert f"`crm_resource --resource {setting} " in advice
     assert advice.count("--set-parameter pcmk_delay") == 1

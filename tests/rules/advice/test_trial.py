@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from pcmklog.analyze import examine
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.cib.edits import apply_edits
+from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.render import PLACEHOLDER, render_steps
 from pcmklog.rules.advice.table import load_commands

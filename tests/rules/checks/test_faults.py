@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.analyze import check, examine
+from pcmklog.analyze import check
+from pcmklog.pipeline import examine
 from pcmklog.rules.checks.setup import Setup
 from tests.rules.checks.bundles import by_status, corosync, list_outcomes, list_traps, write
 from tests.rules.checks.cibs import cib, history, online, primitive

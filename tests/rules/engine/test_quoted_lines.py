@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rules.engine.causes import link_findings
 from pcmklog.state.fencing.agents import GIVING_UP
+from tests.support.reports import analyze_briefly
 
 START = "pacemaker-execd[22]: notice: db_start_0[12] error output [ {} ]".format
 
@@ -17,7 +17,7 @@ def analyze_lines(tmp_path, *lines):
     log = tmp_path / "paste.txt"
     groups = (line if isinstance(line, tuple) else (line,) for line in lines)
     log.write_text("".join(f"Feb 03 1{n}:14:07 n{n} {line}\n" for n, group in enumerate(groups) for line in group))
-    return analyze([log], jobs=1)
+    return analyze_briefly([log], jobs=1)
 
 
 def map_claims(report):
@@ -86,7 +86,7 @@ def test_a_failure_in_status_output_is_not_hidden_by_the_output_of_its_agent(tmp
         "* db_start_0 on n1 'unknown error' (1): call=12, status=complete, exitreason='none',\n"
         "    last-rc-change='Tue Feb  3 10:14:07 2026', queued=0ms, exec=20ms\n"
     )
-    assert map_claims(analyze([tmp_path], jobs=1)) == {"n1": [("RSC802", True)]}
+    assert map_claims(analyze_briefly([tmp_path], jobs=1)) == {"n1": [("RSC802", True)]}
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
+from tests.support.reports import analyze_briefly
 
 LINK = "corosync[3]:   [KNET  ] link: host: 2 link: 1 is down"
 FAULTY = "corosync[3]:   [TOTEM ] Marking ringid 1 interface 192.0.2.5 FAULTY"
@@ -37,6 +37,6 @@ def link_up(link):
 def test_a_title_ends_with_the_recovery_that_the_log_shows(tmp_path, lines, ending):
     log = tmp_path / "messages"
     log.write_text("".join(f"Nov  2 10:{at // 60:02}:{at % 60:02} n1 {line}\n" for at, line in lines.items()))
-    report = analyze([log], jobs=1, page=False)
+    report = analyze_briefly([log], jobs=1)
     assert report["incidents"][0]["title"].endswith(ending)
     assert report["present"]["nodes"] == []

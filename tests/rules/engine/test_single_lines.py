@@ -15,6 +15,7 @@ from pcmklog.rules.engine.patterns import load_named_contexts
 from pcmklog.rules.engine.tables import packaged_tables
 from pcmklog.rules.known.matching import NoSetup, Record, is_harmless, match_problems
 from tests.support.catalog import CATALOG
+from tests.support.reports import analyze_briefly
 
 AT_ONCE = 50  # lines in a log that still counts as an excerpt
 GIVEN = {"node", "time", "text", "by", "about", "level"}
@@ -239,7 +240,7 @@ def test_daemons_that_miss_each_other_while_their_node_starts_or_stops_are_no_fa
 {when}node1 crmd[37]:    error: Connection to the CIB terminated
 {when}node1 crmd[37]:  warning: Lost connection to the scheduler
 """)
-    assert analyze([log])["findings"] == []
+    assert analyze_briefly([log])["findings"] == []
 
 
 def test_what_a_rule_told_is_not_told_again(tmp_path):
@@ -248,14 +249,14 @@ def test_what_a_rule_told_is_not_told_again(tmp_path):
 Nov 22 10:00:05 node1 pacemakerd[31]:    error: pacemaker-based[33] terminated with signal 9 (Killed)
 Nov 22 10:00:05 node1 pacemaker-controld[37]:    error: Lost connection to the CIB manager
 """)
-    assert [finding["code"] for finding in analyze([log])["findings"]] == ["FRK203"]
+    assert [finding["code"] for finding in analyze_briefly([log])["findings"]] == ["FRK203"]
 
 
 def found(tmp_path, text):
     """Code, severity and title of what a few copied lines show."""
     log = tmp_path / "copied.txt"
     log.write_text(text)
-    return [(one["code"], one["severity"], one["title"]) for one in analyze([log], jobs=1)["findings"]]
+    return [(one["code"], one["severity"], one["title"]) for one in analyze_briefly([log], jobs=1)["findings"]]
 
 
 LOST = "node1 corosync[31]:   [TOTEM ] Retransmit List:"
@@ -304,11 +305,11 @@ def test_the_advice_names_the_node_of_the_line(tmp_path):
     log.write_text(f"""{stopped}
 error: unpack_rsc_op: Preventing db-clone from re-starting on node7: operation stop failed 'ko' (2)
 """)
-    (finding,) = analyze([log], jobs=1)["findings"]
+    (finding,) = analyze_briefly([log], jobs=1)["findings"]
     assert finding["node"] == "node7"
     assert "on node7" in finding["advice"]
     log.write_text(f"{stopped}\n")
-    (finding,) = analyze([log], jobs=1)["findings"]
+    (finding,) = analyze_briefly([log], jobs=1)["findings"]
     assert "localhost" not in finding["advice"]
 
 
@@ -317,9 +318,9 @@ def test_a_peer_that_was_being_stopped_is_not_lost(tmp_path):
     log = tmp_path / "messages"
     lost = "Nov 22 10:00:07 node1 corosync[31]: [pcmk  ] info: pcmk_peer_update: lost: node2 33\n"
     log.write_text(lost)
-    assert [finding["code"] for finding in analyze([log])["findings"]] == ["MEM407"]
+    assert [finding["code"] for finding in analyze_briefly([log])["findings"]] == ["MEM407"]
     log.write_text(f"Nov 22 10:00:05 node2 pacemakerd[31]:   notice: Shutting down Pacemaker\n{lost}")
-    assert analyze([log])["findings"] == []
+    assert analyze_briefly([log])["findings"] == []
 
 
 def test_what_a_daemon_only_remarks_is_no_fault(tmp_path):
@@ -333,4 +334,4 @@ performing 'off' action instead
 Nov 22 10:00:05 node1 pacemaker-schedulerd[34]:  warning: Support for x is deprecated and will be removed in a future \
 release
 """)
-    assert analyze([log])["findings"] == []
+    assert analyze_briefly([log])["findings"] == []

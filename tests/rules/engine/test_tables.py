@@ -5,13 +5,13 @@ import re
 import pytest
 from typer.testing import CliRunner
 
-from pcmklog.analyze import analyze
 from pcmklog.cli.commands.rules import rules_app
 from pcmklog.model import PcmklogError
 from pcmklog.rule import rules
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.logs import bundle
 from tests.support.paths import ROOT, list_rule_files
+from tests.support.reports import analyze_briefly
 
 LINE = 'code = "RSC803"\n[[line]]\nkinds = ["log.unexplained"]\ntitle = "The frobnicator of {node} broke"\n'
 EXAMPLE_FILE = re.compile(r"^`([\w/.]+)`[^\n]*:\n\n```\w*\n(.*?)^```", re.MULTILINE | re.DOTALL)
@@ -77,15 +77,15 @@ def test_a_wrong_table_is_refused_in_one_sentence(tmp_path, table, problem):
 def test_a_table_of_the_user_adds_to_a_rule_of_the_package_for_one_analysis(tmp_path):
     site = bundle(tmp_path / "site", {"more.toml": f"{LINE}text = 'frobnicator'"})
     log = bundle(tmp_path / "log", {"messages": "Nov  2 10:00:05 birch crmd[7]: error: The frobnicator is sad\n"})
-    found = analyze([log], rules=[site], page=False)["findings"]
+    found = analyze_briefly([log], rules=[site])["findings"]
     assert [(one["code"], one["title"]) for one in found] == [("RSC803", "The frobnicator of birch broke.")]
-    assert "RSC803" not in {one["code"] for one in analyze([log], page=False)["findings"]}
+    assert "RSC803" not in {one["code"] for one in analyze_briefly([log])["findings"]}
 
 
 def test_the_example_of_the_manual_gives_what_the_manual_says(tmp_path):
     files = dict(EXAMPLE_FILE.findall((ROOT / "docs/contribute/writing-rules.md").read_text("utf-8")))
     bundle(tmp_path, files)
-    found = analyze([tmp_path / "messages"], rules=[tmp_path / "site"], page=False)
+    found = analyze_briefly([tmp_path / "messages"], rules=[tmp_path / "site"])
     assert found["unread"] == []
     assert [f"{one['severity']} {one['code']} {one['title']}" for one in found["findings"]] == files[
         "findings"
@@ -122,13 +122,13 @@ def test_a_table_alone_is_a_rule_for_one_analysis(tmp_path):
     lines = [f"Nov  2 10:{minute:02}:00 birch cron[{minute}]: job ran\n" * 3 for minute in range(60)]
     lines.insert(30, "Nov  2 10:29:05 birch crmd[7]: error: The frobnicator is sad\n")
     log = bundle(tmp_path / "log", {"messages": "".join(lines)})
-    (found,) = analyze([log], rules=[site], page=False)["findings"]
+    (found,) = analyze_briefly([log], rules=[site])["findings"]
     assert (found["code"], found["severity"], found["title"]) == ("ZZZ001", "error", "The frobnicator of birch broke.")
     assert (found["explanation"], found["advice"]) == (
         "Nothing is frobnicated.",
         "1. Replace the frobnicator of birch.",
     )
-    assert analyze([log], rules=[site], ignore=["ZZZ"], page=False)["findings"] == []
+    assert analyze_briefly([log], rules=[site], ignore=["ZZZ"])["findings"] == []
     assert "ZZZ001" not in {known.code for known in rules()}
 
 

@@ -5,13 +5,15 @@ import json
 
 import pytest
 
-from pcmklog.analyze import analyze, examine, why
+from pcmklog.analyze import why
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib import document as cib_module
+from pcmklog.pipeline import examine
 from pcmklog.query.why.bundle import ask_bundle
 from pcmklog.query.why.text import render_json, render_text
 from tests.state.placement.cibs import DOWN, LOST, NOW, QUORATE, ban, cib, history, node, pairs, primitive, wrap
 from tests.support.paths import ROOT
+from tests.support.reports import analyze_briefly
 
 WEB = wrap("group", "web", primitive("ip"), primitive("httpd"))
 RUNNING = history("ip", "start"), history("httpd", "start")
@@ -141,5 +143,5 @@ def test_logs_alone_tell_moves_and_fencing():
 )
 def test_the_status_of_a_lone_cib_is_a_snapshot(tmp_path, name, status, codes):
     file = write(tmp_path, cib(WEB, "", status, root=f'{QUORATE} execution-date="{NOW}"'), name)
-    findings = analyze([file], page=False)["findings"]
+    findings = analyze_briefly([file])["findings"]
     assert {each["code"] for each in findings if each["severity"] in ("error", "critical")} == codes

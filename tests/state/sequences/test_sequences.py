@@ -4,7 +4,8 @@ from itertools import count
 
 import pytest
 
-from pcmklog.analyze import examine, load
+from pcmklog.analyze import load
+from pcmklog.pipeline import examine
 from pcmklog.state.sequences import get_child_order, is_version_in, version_key
 from pcmklog.state.sequences.relevant_events import select_relevant_events
 from pcmklog.state.sequences.run_tracker import RunTracker

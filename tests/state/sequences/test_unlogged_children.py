@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, bundle, loaded, text
+from tests.support.reports import analyze_briefly
 
 
 def log(at, program, said):
@@ -65,7 +65,7 @@ def test_a_daemon_of_a_pacemakerd_that_ran_before_the_log_has_no_begin(tmp_path)
 def test_corosync_that_is_stopped_under_a_restarted_pacemaker_is_still_found(tmp_path):
     lost = log(300.5, "pacemaker-controld[156]", "error: Connection to the CPG API failed: Library error (2)")
     lines = [*corosync(0, COROSYNC_START), *start(10, 50), *stop(100, 50), *start(200, 150), lost]
-    report = analyze([bundle(tmp_path, {"node1/messages": text([*lines, *corosync(300, COROSYNC_STOP)])})], page=False)
+    report = analyze_briefly([bundle(tmp_path, {"node1/messages": text([*lines, *corosync(300, COROSYNC_STOP)])})])
     assert "ORD101" in {finding["code"] for finding in report["findings"]}
 
 

@@ -65,7 +65,7 @@ def _find_harm(truth, bundles):
     outages = [outage["from"] for outage in truth.get("outages") or () if isinstance(outage.get("from"), int | float)]
     if outages:
         return min(outages), min(outages)
-    report = analyze(bundles, jobs=1, page=False)
+    report = analyze(bundles, jobs=1, page=False, stories=False)
     harm = min((parse_time(incident["began"]) for incident in report["incidents"] if incident["began"]), default=None)
     return harm, harm or parse_time(report["bundle"]["span"][1])
 

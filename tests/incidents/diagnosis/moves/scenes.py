@@ -3,7 +3,6 @@
 import re
 from typing import NamedTuple
 
-from pcmklog.analyze import analyze
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.cib.document import parse_cib
@@ -13,6 +12,7 @@ from pcmklog.state.resources.tables import Run
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.diagnosis import line
 from tests.support.logs import bundle
+from tests.support.reports import analyze_briefly
 
 BEGIN = 1793613600  # second 0 of `line`
 PROOF = Line(1, 1)
@@ -40,7 +40,7 @@ def tell(folder, *lines, resources=SHOP, constraints="", files=None, unfilled=()
     ordered = sorted((*filler, *lines), key=lambda text: text[:19])
     logs = {f"{node}/messages": "".join(one for one in ordered if one.split()[1] == node) for node in ("n1", "n2")}
     configured = {"n1/cib.xml": cib(resources, constraints, nodes="n1 n2")} if resources else {}
-    report = analyze([bundle(folder, logs | configured | (files or {}))], jobs=1)
+    report = analyze_briefly([bundle(folder, logs | configured | (files or {}))], jobs=1)
     diagnoses = [one["diagnosis"] for one in report["incidents"] if one["diagnosis"]]
     written = report["postmortem"]["incidents"]
     steps = "\n".join(

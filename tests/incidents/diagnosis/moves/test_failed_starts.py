@@ -2,10 +2,10 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from tests.incidents.diagnosis.moves.scenes import start_corosync
 from tests.support.diagnosis import line
 from tests.support.logs import bundle
+from tests.support.reports import analyze_briefly
 
 ERROR = "corosync[87]:   [CMAP  ] Received config version (5) is different than my config version (4)! Exiting"
 SIGNAL = "corosync[87]:   [MAIN  ] Node was shut down by a signal"
@@ -20,7 +20,7 @@ END = (
 @pytest.mark.parametrize(("before", "ending"), [([ERROR], "ended itself"), ([ERROR, SIGNAL], "was stopped")])
 def test_only_without_an_order_it_ended_itself(tmp_path, before, ending):
     log = "".join([*start_corosync(10, "n2"), *(line(14, text) for text in (*before, *END))])
-    findings = analyze([bundle(tmp_path, {"n2/messages": log})], jobs=1)["findings"]
+    findings = analyze_briefly([bundle(tmp_path, {"n2/messages": log})], jobs=1)["findings"]
     assert [ending in one["title"] for one in findings if one["code"] == "ORD101"] == [True]
 
 
@@ -29,5 +29,5 @@ def test_the_first_line_of_a_new_pacemakerd_with_the_old_pid_is_not_of_the_old_o
     boots = (
         [*start_corosync(at, "n2"), *(line(at + 2, f"pacemakerd[89]: {text}") for text in said)] for at in (10, 200)
     )
-    findings = analyze([bundle(tmp_path, {"n2/messages": "".join(map("".join, boots))})], jobs=1)["findings"]
+    findings = analyze_briefly([bundle(tmp_path, {"n2/messages": "".join(map("".join, boots))})], jobs=1)["findings"]
     assert [one["title"][:7] for one in findings if one["code"] == "ORD109"] == ["Node n2"]
