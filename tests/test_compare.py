@@ -4,12 +4,13 @@ import json
 
 import pytest
 
-from pcmklog.analyze import analyze, compare
+from pcmklog.analyze import compare
 from pcmklog.compare import Side, render
 from pcmklog.compare import compare as compare_sides
 from pcmklog.model import PcmklogError
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 BUNDLES = ROOT / "sample_logs" / "bundles"
 HEALTHY, FAILED = BUNDLES / "corosync3-healthy.tar.gz", BUNDLES / "corosync3-exec-failed.tar.bz2"
@@ -68,7 +69,7 @@ def test_releases_settings_and_slow_steps_are_told(tmp_path):
 
 @pytest.mark.slow
 def test_two_starts_of_one_bundle_stand_beside_each_other():
-    report = analyze([HEALTHY])
+    report = sample_report(HEALTHY)
     first, second = [row for row in report["sequences"] if row["kind"] == "startup"][:2]
     found = compare([HEALTHY], (first["id"], second["id"]))
     (pair,) = found["sequences"]

@@ -2,6 +2,7 @@
 
 import io
 import tarfile
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -25,6 +26,11 @@ SAMPLES = [
 def told(report):
     """What a report says, but for where it stands."""
     return [(f["code"], f["node"], f["nodes"], f["at"], f["title"], f["caused_by"]) for f in report["findings"]]
+
+
+@cache
+def analyze_backwards(*archives):
+    return analyze_briefly(archives[::-1])
 
 
 def by_node(bundle: Path, nodes):
@@ -57,7 +63,7 @@ def incident(request, tmp_path_factory):
 
 @pytest.mark.parametrize("which", [2, 3], ids=["named", "alike"])
 def test_an_archive_a_node_gives_the_findings_of_the_whole(incident, which):
-    whole, parts = incident[1], analyze_briefly(incident[which][::-1])
+    whole, parts = incident[1], analyze_backwards(*incident[which])
     assert told(parts) == told(whole)
     assert [node["name"] for node in parts["nodes"]] == [node["name"] for node in whole["nodes"]]
     assert parts["verdict"]["summary"] == whole["verdict"]["summary"]
@@ -74,8 +80,8 @@ def test_what_two_bundles_hold_alike_counts_once(incident):
 
 def test_a_line_is_found_again_in_the_archive_that_holds_it(incident):
     _, _, named, _ = incident
-    report = analyze_briefly(named)
+    report = analyze_backwards(*named)
     (proof, *_) = next(f["evidence"] for f in report["findings"] if f["node"])
-    found = {m.path: m.stream.read() for m in open_bundle(named) if m.path == proof["file"]}
+    found = {m.path: m.stream.read() for m in open_bundle(named[::-1]) if m.path == proof["file"]}
     line = io.BytesIO(found[proof["file"]]).readlines()[proof["line"] - 1]
     assert line.decode().rstrip("\r\n") == proof["text"]

@@ -22,6 +22,7 @@ from pcmklog.database.store import Store
 from pcmklog.model import PcmklogError
 from pcmklog.report import write_reports
 from tests.support.paths import ROOT
+from tests.support.selection import thin_out
 
 pytestmark = pytest.mark.slow
 
@@ -60,7 +61,7 @@ def killed(script, place, seconds):
 def test_a_report_is_whole_after_a_kill_at_any_moment(tmp_path):
     path, moments = tmp_path / "report.html", random.Random(19)
     path.write_bytes(OLD)
-    for _ in range(20):
+    for _ in thin_out(range(20), 3):
         killed(WRITER, path, moments.uniform(0, 0.05))
         assert path.read_bytes() in (OLD, NEW)
     atomic_write.write_file(path, OLD)
@@ -70,7 +71,7 @@ def test_a_report_is_whole_after_a_kill_at_any_moment(tmp_path):
 
 def test_databases_are_whole_after_a_kill_at_any_moment(tmp_path):
     moments = random.Random(20)
-    for _ in range(20):
+    for _ in thin_out(range(20), 3):
         killed(PUBLISHER, tmp_path, moments.uniform(0, 0.2))
         for file in tmp_path.glob("kept*"):
             assert saved.is_saved_database(file)
@@ -109,7 +110,7 @@ def test_a_full_disk_leaves_the_older_report(tmp_path):
 def test_a_full_disk_leaves_no_part_of_a_database(tmp_path):
     store, sizes = Store(), random.Random(22)
     store.execute("create table filler as select range as number, random() as value from range(100000)")
-    for _ in range(20):
+    for _ in thin_out(range(20), 4):
         with room(sizes.randrange(500_000)), pytest.raises(PcmklogError, match=f"kept cannot be written: .*{tmp_path}"):
             saved.save_database(store, Bundle("x"), tmp_path / "kept")
         assert not [*tmp_path.iterdir()]

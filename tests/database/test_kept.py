@@ -14,7 +14,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.model import Given, PcmklogError
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 from tests.support.selection import name_stack, pick_distinct
 
 pytestmark = pytest.mark.slow
@@ -72,18 +72,18 @@ def when(report):
 def with_clocks(tmp_path_factory):
     """The report on a bundle whose clocks were given, its database, and the report with another offset."""
     path, zones = tmp_path_factory.mktemp("clocks") / "first", {"": "+02:00"}
-    report = analyze([BUNDLES[3]], database=path, given=Given(zones=zones, offsets={"alpha": 3600.0}))
-    return report, path, analyze([BUNDLES[3]], given=Given(zones=zones, offsets={"alpha": 1800.0}))
+    report = analyze_briefly([BUNDLES[1]], database=path, given=Given(zones=zones, offsets={"rh7-a": 3600.0}))
+    return report, path, analyze_briefly([BUNDLES[1]], given=Given(zones=zones, offsets={"rh7-a": 1800.0}))
 
 
 @pytest.mark.parametrize("mark", ["deriving", "reading", None])
 def test_what_was_said_of_the_clocks_is_kept_and_used_again(with_clocks, tmp_path, mark):
     report, _, with_other_offset = with_clocks
-    assert when(report) != when(sample_report(BUNDLES[3]))
+    assert when(report) != when(sample_report(BUNDLES[1]))
     copy = remark(with_clocks, tmp_path, **({mark: "other"} if mark else {}))
-    assert when(analyze([copy], database=tmp_path / "again")) == when(report)
-    assert when(analyze([tmp_path / "again"])) == when(report)
-    other = analyze([copy], given=Given(offsets={"alpha": 1800.0}))
+    assert when(analyze_briefly([copy], database=tmp_path / "again")) == when(report)
+    assert when(analyze_briefly([tmp_path / "again"])) == when(report)
+    other = analyze_briefly([copy], given=Given(offsets={"rh7-a": 1800.0}))
     assert when(other) == when(with_other_offset)
 
 

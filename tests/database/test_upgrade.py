@@ -14,6 +14,7 @@ from pcmklog.notebook import Analysis
 from tests.support.databases import unpack_database
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
+from tests.support.selection import pair_in_turns
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 pytestmark = pytest.mark.slow
@@ -66,8 +67,7 @@ def test_an_old_database_is_only_read_and_one_line_says_how_to_upgrade_it(run, f
     assert [*tmp_path.iterdir()] == [path]
 
 
-@pytest.mark.parametrize("name", RELEASED)
-@pytest.mark.parametrize("target", ["case.db", "new.db"])
+@pytest.mark.parametrize(("name", "target"), pair_in_turns(RELEASED, ["new.db", "case.db"]))
 def test_an_upgrade_keeps_what_the_user_added(fresh, tmp_path, name, target):
     path, new, said = unpack_database(name, tmp_path, ADDITIONS), tmp_path / target, []
     before, added = path.read_bytes(), ask(path, *ADDED)

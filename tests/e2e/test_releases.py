@@ -22,7 +22,7 @@ from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from tests.support.databases import unpack_database
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
-from tests.support.selection import pair_in_turns
+from tests.support.selection import WANTS_ALL, pair_in_turns
 
 pytestmark = pytest.mark.slow
 BUNDLE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
@@ -91,7 +91,7 @@ CALLS = {
 USE_SCHEDULER_INPUTS = {"analyze", "why", "check", "scheduler_input", "answers"}
 # All functions open an outdated database in the same way, so most of them take turns with the releases.
 TRIALS = {
-    *pair_in_turns(CALLS, RELEASES),
+    *pair_in_turns([name for name in CALLS if WANTS_ALL or name not in USE_SCHEDULER_INPUTS], RELEASES),
     *product(("analyze", "answers"), RELEASES),
     *product(USE_SCHEDULER_INPUTS, ("76fba81", "0.3.0")),
 }

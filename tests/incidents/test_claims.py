@@ -8,12 +8,11 @@ from dataclasses import replace
 import pytest
 
 from pcmklog import report as reports
-from pcmklog.analyze import build_report
+from pcmklog.analyze import build_report, examine
 from pcmklog.incidents.claims.base import LogSpan
 from pcmklog.incidents.claims.observed import CleanedUp
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import Line
-from pcmklog.pipeline import examine
 from pcmklog.query import timeline
 from pcmklog.report.postmortem.types import LABELS
 from pcmklog.state.config import changes

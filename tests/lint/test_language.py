@@ -61,7 +61,7 @@ BANNED = {
     r"spells?": "periods",
     r"for ever|kin|slip of the pen|in vain|anew|again and again": "the word of today",
 }
-WORDS = re.compile("|".join(rf"(?P<w{n}>\b(?:{word})\b)" for n, word in enumerate(BANNED)), re.IGNORECASE)
+WORDS = re.compile(r"\b(?:{})\b".format("|".join(f"(?P<w{n}>{word})" for n, word in enumerate(BANNED))), re.IGNORECASE)
 CODE = re.compile(r"(?ms)^```.*?^```|^(?: {4}|\t).*?$|``.+?``|`[^`]*`")
 FOREIGN = re.compile(r"(?i)\bselect\b.+\bfrom\b|\bpartition by\b|\\[sdwbS(.\[]|\(\?|[%$]\{|^<|</")
 """SQL, regular expressions and markup among the texts of the program."""
@@ -77,7 +77,7 @@ class Said(NamedTuple):
 def misplaced(said: Iterable[Said], foreign: str = "") -> list[str]:
     """Where a banned word stands, and the word to use; what is in `foreign`, with a word beside it, is a quotation."""
     found = {}
-    for where, whole in said:
+    for where, whole in dict.fromkeys(said):
         plain = " ".join(CODE.sub(" ` ", whole).split())
         for hit in WORDS.finditer(plain):
             before, after = plain[: hit.start()].split()[-1:], plain[hit.end() :].split()[:1]

@@ -1,6 +1,7 @@
 """A case that is made three weeks old still tells the same story."""
 
 import json
+from functools import cache
 
 import pytest
 
@@ -11,10 +12,16 @@ from tests.support.aging.stamps import AGE_S, shift_text
 from tests.support.dating import at
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
+from tests.support.selection import list_optional
 from tools.score.cases import list_bundles, load_truth, parse_time
 
 LAB = SAMPLES / "lab"
 CRASH_OF_ROUTINE = ("SYS952", "info")
+
+
+@pytest.fixture(scope="module")
+def make_old_once(tmp_path_factory):
+    return cache(lambda name: make_old(LAB / name, tmp_path_factory.mktemp("old"), 1))
 
 
 def list_contents(bundle):
@@ -57,8 +64,8 @@ def test_the_seed_decides_the_bytes(tmp_path):
 
 
 @pytest.mark.slow
-def test_the_cause_is_old_and_the_trigger_is_not(tmp_path):
-    bundle = make_old(LAB / "r2_09_volume_left_read_only", tmp_path, 1)
+def test_the_cause_is_old_and_the_trigger_is_not(make_old_once):
+    bundle = make_old_once("r2_09_volume_left_read_only")
     routine = Routine(bundle)
     commands = [
         (name, number, row)
@@ -91,10 +98,10 @@ def test_a_supportconfig_is_filled_log_by_log(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name", ["r2_09_volume_left_read_only", "r3_09_unit_left_masked", "x01_one_node_after_blackout"]
+    "name", ["r2_09_volume_left_read_only", *list_optional("r3_09_unit_left_masked"), "x01_one_node_after_blackout"]
 )
-def test_an_old_case_spans_three_weeks_and_has_the_same_findings(name, tmp_path):
-    report = analyze([make_old(LAB / name, tmp_path, 1)], jobs=1, page=False)
+def test_an_old_case_spans_three_weeks_and_has_the_same_findings(name, make_old_once):
+    report = analyze([make_old_once(name)], jobs=1, page=False)
     first, last = map(parse_time, report["bundle"]["span"])
     assert AGE_S < last - first < AGE_S + 3600
     assert list_codes(report) == list_codes(sample_report(*list_bundles(LAB / name, load_truth(LAB / name))))

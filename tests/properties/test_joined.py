@@ -13,6 +13,7 @@ from pcmklog.pipeline import examine
 from tests.properties.stamps import read_stamp, shift_stamps
 from tests.properties.variations import read_files, write_files
 from tests.support.paths import SAMPLES
+from tests.support.selection import list_optional
 
 pytestmark = pytest.mark.slow
 
@@ -77,7 +78,7 @@ def describe_alone(name):
     return describe_incidents([(name, BEGIN)])
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", [0, 1, *list_optional(2, 3)])
 def test_joined_samples_keep_their_incidents(seed):
     random, at, starts = Random(seed), BEGIN, []
     for name in (*random.sample(ENDS_STOPPED, len(ENDS_STOPPED)), ENDS_BROKEN[seed % len(ENDS_BROKEN)]):

@@ -3,10 +3,10 @@
 import pytest
 
 from pcmklog.analyze import build_report
-from pcmklog.pipeline import examine
 from tests.properties.present import list_differences
 from tests.properties.state import TARGET, compare, count, measure_agreement
 from tests.support.paths import SAMPLES, corpus_folder
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 WITH_INPUTS = ("bundles/corosync3-partition.tar.bz2", "stopped/three-silent-outages.tar.xz")
@@ -39,5 +39,5 @@ def test_the_logs_of_a_campaign_agree_with_its_record():
 
 @pytest.mark.parametrize("name", [*WITH_INPUTS, "bundles/corosync3-killed-and-fenced.tar.gz"])
 def test_why_and_the_summary_have_the_same_present_state(name):
-    done = examine([SAMPLES / name], jobs=1)
+    done = examine_once(SAMPLES / name)
     assert list_differences(done, build_report(done, page=False)) == []

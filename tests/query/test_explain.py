@@ -8,8 +8,10 @@ from pcmklog.cli import normalize_arguments
 from pcmklog.ingest.catalog.meanings import describe_kind
 from pcmklog.packaged import table
 from pcmklog.query.explain import explain_lines, format_explanation
+from pcmklog.report.html import page as html
 from tests.support.catalog import CATALOG
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 
@@ -59,8 +61,8 @@ def test_lines_say_on_request_where_they_come_from(run):
 
 
 @pytest.mark.slow
-def test_the_page_says_of_each_proof_where_it_comes_from(run):
-    page = run("analyze", BUNDLE, "--output", "-", "--format", "html").stdout
+def test_the_page_says_of_each_proof_where_it_comes_from():
+    page = html.render(sample_report(BUNDLE))
     assert 'title="Logged by pacemaker 2.1.3 daemons/fenced/fenced_remote.c, finalize_op()"' in page
 
 

@@ -189,10 +189,11 @@ def test_a_table_fits_the_terminal(known):
 def test_times_are_in_the_zone_that_was_asked_for(kept):
     question = "select time, time::varchar from findings where time > '2026-11-22 12:30' order by time limit 1"
     for zone in ("+05:30", "Asia/Kolkata"):
-        (row,) = rows(answers([kept[0]], display_tz=zone), question)
+        session = answers([kept[0]], display_tz=zone)
+        (row,) = rows(session, question)
         assert row[1].startswith("2026-11-22 12:30")
         assert row[0].isoformat().endswith("+05:30")
-        ((title,),) = rows(answers([kept[0]], display_tz=zone), "select title from findings where code = 'FEN601'")
+        ((title,),) = rows(session, "select title from findings where code = 'FEN601'")
         assert title.endswith(" at 12:30:11.")
 
 

@@ -14,6 +14,7 @@ from pcmklog.query.transitions import text as transitions_text
 from pcmklog.query.transitions.scores import Score, parse_scores
 from pcmklog.report import render
 from tests.support.paths import ROOT, unpack_sample
+from tests.support.reports import examine_once
 
 SIMULATED = """Using the original execution date of: 2026-11-22 07:05:37Z
 
@@ -30,12 +31,12 @@ Move       p2      ( pcmk-2 -> pcmk-1 )
 
 @pytest.fixture(scope="module")
 def case():
-    return examine([ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"])
+    return examine_once(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
 
 
 @pytest.fixture(scope="module")
 def split():
-    return examine([ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2"])
+    return examine_once(ROOT / "sample_logs/bundles/corosync3-partition.tar.bz2")
 
 
 def asked(case, wanted):
@@ -128,7 +129,7 @@ def test_a_plan_that_is_made_again_has_the_same_reasons(split):
 
 @pytest.mark.slow
 def test_old_releases_say_why_in_other_words():
-    old = examine([ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2"])
+    old = examine_once(ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2")
     why = {step.text for plan in asked(old, "") for step in plan.why}
     assert "Peer Cancelled" in why
     assert not any("Triggered transition abort" in text for text in why)

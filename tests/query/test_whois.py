@@ -11,11 +11,12 @@ from pcmklog.pipeline import examine
 from pcmklog.query import profiles
 from pcmklog.query.whois import find_profiles
 from tests.support.paths import ROOT
+from tests.support.reports import examine_once
 
 
 @pytest.fixture(scope="module")
 def case():
-    return examine([ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"])
+    return examine_once(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
 
 
 def asked(case, name):
@@ -56,7 +57,7 @@ def test_a_resource_has_its_outages_operations_and_lines(case):
 
 @pytest.mark.slow
 def test_operations_that_one_word_names_are_found_too():
-    old = examine([ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2"])
+    old = examine_once(ROOT / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2")
     (found,) = asked(old, "fs-data")
     assert [moment.text for moment in found.chapters["Operations"]] == ["start on node1: ok", "stop on node1: ok"]
 

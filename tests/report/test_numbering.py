@@ -11,6 +11,7 @@ from pcmklog import analyze
 from pcmklog.query.timeline import Wanted, build_timeline
 from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
+from tests.support.reports import examine_once
 
 ARTICLE = re.compile(r'<article [^>]*data-finding="(f\d+)".*?Finding </span>(f\d+)<.*?<h3>(.*?)</h3>', re.DOTALL)
 
@@ -19,7 +20,7 @@ NAMED = re.compile(r"\b(f\d+) (?:[\d:-]+ )*(?:(?:critical|error|warning|info) )?
 
 @pytest.fixture(scope="module")
 def done(root):
-    return analyze.examine([root / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"])
+    return examine_once(root / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
 
 
 @pytest.mark.slow

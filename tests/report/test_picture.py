@@ -117,11 +117,11 @@ def test_commands_write_pictures(run, tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("wish", [("--where", "level = error"), ("--daemon", "corosync"), ("--min-severity", "error")])
-def test_pictures_refuse_in_one_sentence_to_choose_lines(wish) -> None:
-    done = pcmklog("timeline", BUNDLE, "-f", "svg", *wish)
+def test_pictures_refuse_in_one_sentence_to_choose_lines(run, wish) -> None:
+    done = run("timeline", BUNDLE, "-f", "svg", *wish)
     assert done.returncode == 2
-    assert done.stderr.decode().count("\n") == 1
-    assert "cannot be used with a picture" in done.stderr.decode()
+    assert done.stderr.count("\n") == 1
+    assert "cannot be used with a picture" in done.stderr
 
 
 def test_gallery_of_the_readme_is_small_and_shown() -> None:

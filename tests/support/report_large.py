@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from tests.support.report_samples import NODES, Report, at, finding, healthy, incident, node, rich, sequence
 from tests.support.report_shape import finish
+from tests.support.shared import shared
 
 
+@shared
 def vast() -> Report:
     """More of everything than a page can hold."""
     report = rich()

@@ -4,8 +4,11 @@ import base64
 import json
 import re
 import zlib
+from functools import cache
 
-from pcmklog.analyze import analyze
+from pcmklog.analyze import analyze, build_report
+from pcmklog.pipeline import examine
+from pcmklog.report import SUFFIXES
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
@@ -26,12 +29,28 @@ def sample_report(*paths):
 
 @shared
 def _analyze_once(*paths):
+    if len(paths) == 1 and paths[0].parent == SAMPLES / "bundles":
+        return build_report(examine_once(*paths))
     return analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE)))
+
+
+@cache
+def examine_once(path):
+    """Return the tables and findings of a shipped sample.  A worker's tests share them: none may write or patch."""
+    return examine([path], jobs=1)
 
 
 def analyze_briefly(paths, **options):
     """Return a report without the page's keys and the incidents' timelines and leads, for tests that read none."""
     return analyze(paths, page=WANTS_ALL, stories=WANTS_ALL, **options)
+
+
+def write_views(run, bundle, folder, formats):
+    """Return what one run of `analyze` writes in these formats, by format."""
+    done = run("analyze", bundle, "--output", folder, *(f"--format={name}" for name in formats))
+    assert done.returncode < 2, done.stderr
+    by_suffix = {file.name.partition(".")[2]: file for file in folder.iterdir()}
+    return {name: by_suffix[SUFFIXES.get(name, name)].read_text("utf-8") for name in formats}
 
 
 def unpack_lines(page):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import signal
 import subprocess
 import sys
@@ -16,6 +15,7 @@ from pcmklog.cli.fleet.sources import list_bundles
 from pcmklog.cli.fleet.work import add_bundles
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
 
@@ -54,8 +54,8 @@ def test_a_bundle_is_added_once_wherever_it_is(archive, run, tmp_path):
     assert told(archive, "select count(*) as n from bundles") == [{"n": 4}]
 
 
-def test_the_archive_has_what_an_analysis_finds(archive, run):
-    report = json.loads(run("analyze", SAMPLES / FENCED, "--format", "json", "--output", "-").stdout)
+def test_the_archive_has_what_an_analysis_finds(archive):
+    report = sample_report(SAMPLES / FENCED)
     question = "select id, code, node from findings join bundles b using (bundle) where b.name = $name"
     had = told(archive, question, name=FENCED)
     assert {(row["id"], row["code"], row["node"]) for row in had} == {

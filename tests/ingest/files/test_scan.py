@@ -16,6 +16,7 @@ from pcmklog.ingest.scanner.matcher import MIN_TUNING_BYTES, build_matcher
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from pcmklog.store import Store
 from tests.support.paths import ROOT
+from tests.support.selection import name_stack, pick_distinct
 
 
 @pytest.fixture(scope="module", params=["hyperscan", "ahocorasick"])
@@ -148,7 +149,11 @@ def test_colours_of_a_terminal_and_hard_blanks_of_a_web_page_hide_nothing(scanne
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("bundle", sorted((ROOT / "sample_logs" / "bundles").iterdir()), ids=lambda path: path.name)
+@pytest.mark.parametrize(
+    "bundle",
+    pick_distinct(sorted((ROOT / "sample_logs" / "bundles").iterdir()), name_stack),
+    ids=lambda path: path.name,
+)
 def test_the_second_engine_gives_the_same_rows(bundle):
     found = []
     for engine in ("hyperscan", "ahocorasick"):

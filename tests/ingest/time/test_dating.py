@@ -14,12 +14,13 @@ from pcmklog.model import Given, PcmklogError
 from pcmklog.pipeline import examine
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import COROSYNC_START, bundle, corosync, loaded, text
+from tests.support.reports import examine_once
 from tests.support.restamp import Clock, rewritten
 
 
 @pytest.fixture(scope="module")
 def before(root):
-    return examine([root / SAMPLE])
+    return examine_once(root / SAMPLE)
 
 
 # ---------------------------------------------------------------------- stories at bad times

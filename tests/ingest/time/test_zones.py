@@ -17,6 +17,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
 from tests.support.dating import BERLIN, NODES, SAMPLE, START, at, faults, graph, middle, moments, without_inputs
 from tests.support.logs import bundle, loaded
+from tests.support.reports import examine_once
 from tests.support.restamp import Clock, rewritten
 
 NEW_YORK = ZoneInfo("America/New_York")
@@ -186,7 +187,7 @@ def test_of_zones_that_equally_many_lines_tell_it_is_always_the_same(tmp_path):
 @pytest.mark.slow
 def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path, root):
     """Berlin leaves summer time while the story goes on; New York does a week later."""
-    before = examine([root / SAMPLE])
+    before = examine_once(root / SAMPLE)
     by = at(2026, 10, 25, 1) - middle(before)
     shown = dict(zip(NODES, (BERLIN, NEW_YORK, UTC), strict=True))
     clocks = {node: Clock(lambda t: t + by, zone) for node, zone in shown.items()}
@@ -200,7 +201,7 @@ def test_nodes_of_several_zones_with_summer_time_are_laid_side_by_side(tmp_path,
 @pytest.mark.parametrize("when", [at(2026, 3, 29, 1), at(2026, 10, 25, 1)], ids=["into-summer", "out-of-summer"])
 def test_summer_time_is_followed_where_no_file_names_the_zone(tmp_path, root, when):
     """Lines that tell the seconds since 1970 prove two offsets, and so the rules."""
-    before = examine([root / SAMPLE])
+    before = examine_once(root / SAMPLE)
     by = when - middle(before)
     clocks = dict.fromkeys(NODES, Clock(lambda t: t + by, BERLIN))
     after = examine([rewritten(root / SAMPLE, tmp_path / "b", clocks)])

@@ -12,6 +12,7 @@ from pcmklog.query.timeline.counts import render_histogram
 from pcmklog.store import Store
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
+from tests.support.reports import examine_once
 
 BUNDLES = sorted((ROOT / "sample_logs" / "bundles").iterdir())
 EVER = (0.0, 1e11)
@@ -26,8 +27,7 @@ where e.ts is not null and s.same_as is null
 @pytest.mark.slow
 @pytest.mark.parametrize("sample", BUNDLES, ids=lambda path: path.name)
 def test_each_line_is_there_once_and_has_the_time_of_its_event(sample):
-    store = Store()
-    load([sample], store)
+    store = examine_once(sample).store
     lines = list(rawlines.read_raw_lines(store, *EVER))
     assert [line.ts for line in lines] == sorted(line.ts for line in lines)
     where = {(line.file, line.line): line.ts for line in lines}

@@ -20,6 +20,7 @@ from pcmklog.query.timeline.topics import load_topics
 from pcmklog.report.text.cells import measure_width
 from pcmklog.words import Zone, shown_in
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
+from tests.support.reports import examine_once
 
 FENCED = "corosync3-killed-and-fenced"
 NOON = 1_795_348_800.0  # 2026-11-22 12:00 UTC
@@ -29,7 +30,7 @@ ANSI = re.compile(r"\x1b\[[\d;]*m")
 
 @pytest.fixture(scope="module")
 def fenced(root):
-    return analyze.examine([root / f"sample_logs/bundles/{FENCED}.tar.gz"])
+    return examine_once(root / f"sample_logs/bundles/{FENCED}.tar.gz")
 
 
 @pytest.fixture(scope="module")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from importlib.resources import files
+from itertools import product
 
 import pytest
 from markupsafe import escape
@@ -23,6 +24,7 @@ from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
 from tests.support.report_shape import finish
 from tests.support.reports import sample_report
+from tests.support.selection import list_optional
 
 pytestmark = pytest.mark.slow
 
@@ -146,8 +148,11 @@ def test_hostile_lines_change_nothing(browser, tmp_path):
     assert not set(seen["rows"]) & set("\x1b\u202e")
 
 
-@pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
-@pytest.mark.parametrize("make", ["sample", "rich", "evil"])
+@pytest.mark.parametrize(
+    ("make", "dark"),
+    # `evil` is `rich` with other texts, in the same colours.
+    [*product(["sample", "rich"], [False, True]), ("evil", False), *list_optional(("evil", True))],
+)
 def test_axe_finds_no_serious_fault(browser, sample, make, dark):
     """The rules of axe-core for WCAG 2 at the levels A and AA, and its best practices, for all that can be opened.
 

@@ -13,7 +13,7 @@ from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.paths import ROOT
-from tests.support.reports import unpack_lines, with_embedded_lines
+from tests.support.reports import unpack_lines, with_embedded_lines, write_views
 from tests.support.shown_files import find_shown_secrets
 
 SECRET = "S3cr+t!x"  # noqa: S105 - nobody's
@@ -124,8 +124,9 @@ Nov 22 07:00:03 node1 pacemakerd[70]:    error: pcmk_child_exit: Child process c
     return path
 
 
+FILE_FORMATS = ("html", "json", "md", "svg")
 COMMANDS = (
-    *((["analyze"], ["--format", fmt, "--output", "-"]) for fmt in ("html", "json", "md", "text", "svg")),
+    (["analyze"], ["--format", "text", "--output", "-"]),
     *((["timeline"], ["--format", fmt]) for fmt in ("text", "csv", "json", "md", "svg")),
     (["lines"], []),
     *((["evidence"], ["--format", fmt]) for fmt in ("text", "json")),
@@ -138,8 +139,13 @@ def test_no_output_shows_a_password(run, telling, command, options):
     done = run(*command, telling, *options)
     assert done.returncode < 2, done.stderr
     assert SECRET not in with_embedded_lines(done.stdout)
-    if "html" in options:
-        assert any(HIDDEN in line for line in unpack_lines(done.stdout)["texts"])
+
+
+@pytest.mark.slow
+def test_no_report_shows_a_password(run, telling, tmp_path):
+    views = write_views(run, telling, tmp_path, FILE_FORMATS)
+    assert [name for name, view in views.items() if SECRET in with_embedded_lines(view)] == []
+    assert any(HIDDEN in line for line in unpack_lines(views["html"])["texts"])
 
 
 @pytest.fixture(scope="module")
@@ -166,6 +172,13 @@ def test_a_value_once_known_as_secret_is_hidden_wherever_it_stands(run, repeatin
     shown = with_embedded_lines(done.stdout)
     assert SECRET not in shown
     assert "calvin" not in shown
+
+
+@pytest.mark.slow
+def test_a_value_once_known_as_secret_is_in_no_report(run, repeating, tmp_path):
+    for shown in map(with_embedded_lines, write_views(run, repeating, tmp_path, FILE_FORMATS).values()):
+        assert SECRET not in shown
+        assert "calvin" not in shown
 
 
 @pytest.mark.slow

@@ -16,7 +16,7 @@ from pcmklog.pipeline import examine
 from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.standins import StandIns
 from tests.support.diagnosis import BOUND, CIB, line, start
-from tests.support.reports import with_embedded_lines
+from tests.support.reports import with_embedded_lines, write_views
 from tests.support.shown_files import find_shown_secrets, make_show, read_each_line
 
 FAULT = 1200  # the second in which the start of `shop` begins
@@ -116,7 +116,7 @@ def find_leaks(output):
 @pytest.mark.parametrize(
     "words",
     [
-        *(("analyze", "--format", name, "--output", "-") for name in ("html", "json", "md", "postmortem", "text")),
+        ("analyze", "--format", "text", "--output", "-"),
         ("lines",),
         ("sql", "select text from log", "--format", "csv"),
     ],
@@ -127,6 +127,14 @@ def test_no_output_has_one_of_the_secrets(run, planted, words):
     shown = with_embedded_lines(done.stdout)
     assert HIDDEN in " ".join(shown.split()), done.stderr
     assert not find_leaks(shown)
+
+
+@pytest.mark.slow
+def test_no_report_has_one_of_them(run, planted, tmp_path):
+    for name, view in write_views(run, planted, tmp_path, ("html", "json", "md", "postmortem")).items():
+        shown = with_embedded_lines(view)
+        assert HIDDEN in " ".join(shown.split()), name
+        assert not find_leaks(shown), name
 
 
 @pytest.mark.slow

@@ -13,7 +13,7 @@ from pcmklog.query.why.bundle import ask_bundle
 from pcmklog.query.why.text import render_json, render_text
 from tests.state.placement.cibs import DOWN, LOST, NOW, QUORATE, ban, cib, history, node, pairs, primitive, wrap
 from tests.support.paths import ROOT
-from tests.support.reports import analyze_briefly
+from tests.support.reports import analyze_briefly, examine_once
 
 WEB = wrap("group", "web", primitive("ip"), primitive("httpd"))
 RUNNING = history("ip", "start"), history("httpd", "start")
@@ -122,7 +122,7 @@ def test_a_database_answers_the_same_and_parses_only_the_inputs_that_it_needs(in
 
 @pytest.mark.slow
 def test_logs_alone_tell_moves_and_fencing():
-    done = examine([ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"])
+    done = examine_once(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
     moved = as_text(ask_bundle(done.store, done.findings, "vip", None))
     assert "Planned: move vip from pcmk-3 to pcmk-1" in moved
     assert "The bundle has no CIB" in moved
