@@ -63,10 +63,11 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Start with the files that have the most tests, so that the workers end together, with small ones."""
+    """Start with the files that have the most slow tests, so that the workers end together, with fast ones."""
     if is_worker(config):
         tests = Counter(item.path for item in items)
-        items.sort(key=lambda item: (not item.get_closest_marker("corpus"), -tests[item.path]))
+        slow = Counter(item.path for item in items if item.get_closest_marker("slow"))
+        items.sort(key=lambda item: (not item.get_closest_marker("corpus"), -slow[item.path], -tests[item.path]))
 
 
 def pytest_collection_finish() -> None:
