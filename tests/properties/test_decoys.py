@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 FOLDERS = (one for one in SAMPLES.glob("rules/*/bad*") if any(SYSLOG.search(str(path)) for path in one.rglob("*")))
 LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 40)  # these have decoys of their own
 GROUPS = {
-    **{family: [*folders] for family, folders in groupby(sorted(FOLDERS), lambda folder: folder.parent.name[:3])},
+    **{code: [*folders] for code, folders in groupby(sorted(FOLDERS), lambda folder: folder.parent.name)},
     **{bundle.parent.name: [bundle] for bundle in LAB},
     **{name: sorted(SAMPLES.glob(f"{name}/*.tar.*")) for name in ("bundles", "stopped")},
 }
