@@ -7,6 +7,7 @@ from typing import Literal
 
 from tools.lab import collectors, network, workstation
 from tools.lab.client import Client, Outage
+from tools.lab.container import Container
 from tools.lab.journal import Journal
 from tools.lab.machine import LabError, call
 from tools.lab.node import Node, wait_until
@@ -27,8 +28,8 @@ class Cluster:
         self.bundles: list[Path] = []
         self.outages: list[Outage] = []  # up to the collection of the bundle
         self.status = ""  # crm_mon's, at that time
-        machines = [
-            Node(name, number, setup.get_suite(name), work, cgroup, self.journal)
+        machines: list[Node] = [
+            Container(name, number, setup.get_suite(name), work, cgroup, self.journal)
             for number, name in enumerate((*setup.nodes, *setup.hosts), FIRST_NODE_NUMBER)
         ]
         self.nodes, self.hosts = machines[: len(setup.nodes)], machines[len(setup.nodes) :]
@@ -39,7 +40,7 @@ class Cluster:
         call("mount", "-t", "tmpfs", "-o", f"size={setup.disk_mb}m,mode=755", "san", work / "san")
         network.create_bridges()
         newest = setup.list_suites()[-1]  # an old Ansible does not run on a newer Python
-        machine = Node(workstation.NAME, workstation.ADMIN_NUMBER, newest, work, cgroup, self.journal)
+        machine = Container(workstation.NAME, workstation.ADMIN_NUMBER, newest, work, cgroup, self.journal)
         install_files(setup, self.nodes, self.hosts, machine, work)
         self._workstation = workstation.Workstation(machine, self.journal)
         seed = setup.site_seed

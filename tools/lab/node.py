@@ -2,24 +2,21 @@
 
 import os
 import shlex
-import signal
 import stat
 import subprocess
 import threading
 import time
-from collections.abc import Callable
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from tools.lab import network
 from tools.lab.journal import Journal
-from tools.lab.machine import FILES, PATH, LabError, list_children, read_if_there
-from tools.lab.trees import get_tree
+from tools.lab.machine import LabError
 
-# The clock, the modules and the hardware are the machine's.
-CONFINE = ("setpriv", "--bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-wake_alarm")
-ENVIRONMENT = (f"PATH={PATH}", "HOME=/root", "LANG=C.UTF-8", "TERM=dumb", "USER=root", "LOGNAME=root")
-NEW_NAMESPACES = ("--mount", "--uts", "--ipc", "--pid", "--cgroup")
 COMMAND_TIMEOUT_S = 300
+SWITCHED_OFF = "has switched itself off"
+REBOOTED = "has ended, to reboot"
 
 
 def wait_until(condition: Callable[[], object], longest_s: float, every_s: float = 0.2) -> bool:
@@ -32,20 +29,10 @@ def wait_until(condition: Callable[[], object], longest_s: float, every_s: float
     return True
 
 
-def is_ready(pid: int) -> bool:
-    """Tell whether the first process of a node has become a systemd that takes commands."""
-    process = Path(f"/proc/{pid}")
-    return read_if_there(process / "comm") == "systemd\n" and (process / "root/run/systemd/private").exists()
+class Node(ABC):
+    """What containers and guests have in common."""
 
-
-def build_entry(pid: int | str, command: str) -> list[str]:
-    """Return the command line that runs a shell command in the node whose systemd has that pid."""
-    inside = [*CONFINE, "env", "-i", *ENVIRONMENT, "bash", "-c", command]
-    return ["nsenter", "--target", str(pid), "--all", "--root", "--wd", *inside]
-
-
-class Node:
-    """Namespaces with systemd, over an overlay of the tree of a suite."""
+    links: Sequence[int] = network.LINKS
 
     def __init__(self, name: str, number: int, suite: str, work: Path, cgroup: Path, journal: Journal) -> None:
         self.name = name
@@ -54,18 +41,46 @@ class Node:
         self.address = network.get_address(number)
         self.boot_s: float | None = 20  # from a reset to the next boot; None: it stays off
         self.boots = 0
-        self.pid: int | None = None  # of its systemd
+        self.pid: int | None = None  # of its systemd, or of its kernel
         self.folder = work / "nodes" / name
-        self.upper = self.folder / "upper"  # all files that differ from the tree
+        self.upper = self.folder / "upper"  # the files that lie over the tree
         self.cgroup = cgroup / name
         self._journal = journal
         self._unplugged: set[int] = set()
         self._process: subprocess.Popen[bytes] | None = None
         self._power = threading.RLock()
         self._next_boot: threading.Timer | None = None
-        for part in ("upper", "work", "root"):
-            (self.folder / part).mkdir(parents=True)
-        (self.folder / "base").symlink_to(get_tree(suite))
+        self.upper.mkdir(parents=True)
+        (self.folder / "base").symlink_to(self.tree)
+
+    @property
+    @abstractmethod
+    def tree(self) -> Path:
+        """The Debian tree that the node begins with."""
+
+    @abstractmethod
+    def _boot(self, wrapper: Sequence[str]) -> tuple[subprocess.Popen[bytes], int]:
+        """Start the machine through a wrapping command, and return that process and the machine's pid."""
+
+    @abstractmethod
+    def _kill(self, process: subprocess.Popen[bytes], pid: int) -> None:
+        """End what `_boot` has started."""
+
+    @abstractmethod
+    def _find_end(self, process: subprocess.Popen[bytes]) -> str | None:
+        """Return how the machine has ended by itself, if it has."""
+
+    @abstractmethod
+    def _execute(self, pid: int, command: str) -> subprocess.CompletedProcess[str]:
+        """Run a shell command in the running machine."""
+
+    @abstractmethod
+    def _switch_port(self, link: int, *, plugged: bool) -> None:
+        """Let the traffic of an interface pass, or stop it."""
+
+    @abstractmethod
+    def is_joined(self) -> bool:
+        """Tell whether the node's controller has joined a cluster."""
 
     def install(self, path: str, text: str, mode: int = 0o644) -> None:
         """Put a file on the disk before the first boot. It belongs to the owner of its folder."""
@@ -99,18 +114,7 @@ class Node:
         """Run a shell command as root, which leaves no trace in the logs, and return its result."""
         if self.pid is None:
             raise LabError(f"{self.name} is off, so it cannot run `{command}`.")
-        try:
-            return subprocess.run(
-                build_entry(self.pid, command),
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                errors="replace",
-                timeout=COMMAND_TIMEOUT_S,
-                check=False,
-            )
-        except subprocess.TimeoutExpired:
-            raise LabError(f"{self.name}: `{command}` did not end within {COMMAND_TIMEOUT_S} s.") from None
+        return self._execute(self.pid, command)
 
     def run(self, command: str) -> str:
         """Run a step of the set-up, which must succeed, and return its output."""
@@ -134,23 +138,14 @@ class Node:
         return done
 
     def power_on(self) -> None:
-        """Boot, unless the node is on. Return when commands can be run."""
+        """Boot, unless the node is on. Return when commands can be given."""
         with self._power:
             self._cancel_boot()
             if self.pid is not None:
                 return
-            network.connect_node(self.name, self.number, self._unplugged)
             self.cgroup.mkdir(parents=True, exist_ok=True)
             join_cgroup = ["sh", "-c", 'echo $$ > "$0"/cgroup.procs && exec "$@"', str(self.cgroup)]
-            isolate = ["nsenter", f"--net=/run/netns/{self.name}", "unshare", "--fork", *NEW_NAMESPACES]
-            boot = [str(FILES / "boot.sh"), self.name, *CONFINE, "env", "-i", "container=lxc", f"PATH={PATH}"]
-            log = self.folder / "boot.log"
-            with log.open("w") as errors:
-                command = [*join_cgroup, *isolate, *boot]
-                process = subprocess.Popen(command, cwd=self.folder, env={"PATH": PATH}, stderr=errors)
-            if not wait_until(lambda: any(map(is_ready, list_children(process.pid))), 60):
-                raise LabError(f"{self.name} does not boot: {log.read_text().strip()}")
-            self._process, (self.pid,) = process, list_children(process.pid)
+            self._process, self.pid = self._boot(join_cgroup)
             (self.folder / "pid").write_text(str(self.pid))
             self.boots += 1
             self._journal.add(self.name, "boots")
@@ -163,11 +158,8 @@ class Node:
                 return
             pid, self.pid = self.pid, None
             self._journal.add(self.name, why)
-            if pid in list_children(self._process.pid):
-                os.kill(pid, signal.SIGKILL)
-            self._process.wait()
+            self._kill(self._process, pid)
             (self.folder / "pid").unlink()
-            network.disconnect_node(self.name, self.number)
 
     def reset(self, why: str = "is reset") -> None:
         """End the node at once. It boots after `boot_s`."""
@@ -178,21 +170,31 @@ class Node:
                 self._next_boot.daemon = True
                 self._next_boot.start()
 
+    def pause(self, seconds: float) -> None:
+        """Stop the whole machine for a time, as a hypervisor does. Its clock goes on."""
+        freezer = self.cgroup / "cgroup.freeze"
+        self._journal.add(self.name, "is paused")
+        freezer.write_text("1")
+        wait_until(lambda: self.pid is None, seconds)
+        freezer.write_text("0")
+        self._journal.add(self.name, "is no longer paused")
+
     def _cancel_boot(self) -> None:
         if self._next_boot:
             self._next_boot.cancel()
 
     def follow_shutdown(self) -> None:
-        """If systemd has ended, do what it asked for: in a pid namespace, a reboot is SIGHUP and a power-off SIGINT."""
+        """If the node has ended by itself, switch it off or boot it anew."""
         if not self._power.acquire(blocking=False):
             return
         try:
-            if self.pid is None or self._process is None or self._process.poll() is None:
+            if self.pid is None or self._process is None:
                 return
-            if self._process.returncode == -signal.SIGINT:
-                self.cut_power("has switched itself off")
-            else:
-                self.reset("has ended, to reboot")
+            end = self._find_end(self._process)
+            if end == SWITCHED_OFF:
+                self.cut_power(end)
+            elif end:
+                self.reset(end)
         finally:
             self._power.release()
 
@@ -208,19 +210,11 @@ class Node:
         self.sudo("systemctl poweroff")
         wait_until(lambda: self.pid is None, 240)
 
-    def is_joined(self) -> bool:
-        """Tell whether the node's controller has joined a cluster."""
-        try:
-            state = self.try_run(f"timeout 8 crmadmin --status {self.name}").stdout
-        except LabError:
-            return False
-        return "S_IDLE" in state or "S_NOT_DC" in state
-
     def wait_until_joined(self, longest_s: float = 120) -> bool:
         return wait_until(self.is_joined, longest_s, every_s=3)
 
     def unplug(self, link: int = 0) -> None:
-        """Pull the cable of eth0 or eth1. It stays out across boots."""
+        """Pull the cable of an interface. It stays out across boots."""
         self._unplugged.add(link)
         self._set_cable(link)
 
@@ -232,5 +226,5 @@ class Node:
         plugged = link not in self._unplugged
         with self._power:
             if self.pid is not None:
-                network.set_cable(self.number, link, plugged=plugged)
+                self._switch_port(link, plugged=plugged)
         self._journal.add(self.name, f"the cable of eth{link} is {'in' if plugged else 'out'}")

@@ -10,10 +10,10 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from tools.lab import network
 from tools.lab.cluster import Cluster
+from tools.lab.container import build_entry
 from tools.lab.machine import HOME, LabError, call, find_cgroup, list_children, read_if_there, remove_cgroup
-from tools.lab.node import build_entry, wait_until
+from tools.lab.node import wait_until
 from tools.lab.setup import Setup
 from tools.lab.trees import build_tree
 
@@ -89,7 +89,7 @@ def answer_request(cluster: Cluster, action: str, names: Sequence[str]) -> str:
         elif action == "reset":
             node.reset()
         elif action == "plug":
-            for link in network.LINKS:
+            for link in node.links:
                 node.plug(link)
     if action == "restore-gateway":
         cluster.set_gateway(answers=True)

@@ -54,7 +54,7 @@ def play_scenario(scenario: Scenario, cluster: Cluster, out: Path) -> None:
     expected = {"bundle": names[0] if len(names) == 1 else names, **scenario.truth.to_json(), "outages": outages}
     record = {
         "title": scenario.title,
-        "versions": {node.name: list_versions(node.suite) for node in cluster.nodes},
+        "versions": {node.name: list_versions(node.tree) for node in cluster.nodes},
         "actions": [f"{one.at:.1f} {one.node or '-'} {one.text}" for one in cluster.journal.actions],
         "status": cluster.status.splitlines(),
     }

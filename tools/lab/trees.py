@@ -6,12 +6,14 @@ import re
 import shutil
 import subprocess
 import tomllib
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from tools.lab.machine import FILES, HOME, LabError, call
 
 SUITES = tomllib.loads((FILES / "suites.toml").read_text())
 OPERATOR = "ops"
+RECORDED_PACKAGES = ("corosync", "crmsh", "pacemaker", "pcs", "systemd", "user-mode-linux")
 # As a package, pacemaker-remote conflicts with pacemaker; so it is only unpacked.
 UNPACK_REMOTE = (
     'cd "$1"/tmp && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get download pacemaker-remote'
@@ -28,19 +30,27 @@ def get_tree(suite: str) -> Path:
 
 
 def build_tree(suite: str) -> None:
-    """Build the tree of a suite, unless it is there. A second run that needs it meanwhile waits."""
-    tree = get_tree(suite)
-    tree.parent.mkdir(parents=True, exist_ok=True)
-    with tree.with_suffix(".lock").open("w") as lock:
+    """Build the tree of a suite, unless it is there."""
+
+    def build(tree: Path) -> None:
+        install_packages(suite, [*SUITES["packages"], *SUITES["suite"][suite]["packages"]], tree)
+        adapt_to_lab(tree)
+
+    build_once(get_tree(suite), build)
+
+
+def build_once(folder: Path, build: Callable[[Path], None]) -> None:
+    """Have a folder built, unless it is there. A second run that needs it meanwhile waits."""
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with folder.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if tree.exists():
+        if folder.exists():
             return
-        print(f"Building the tree of Debian {suite} in {tree}, which takes some minutes ...", flush=True)
-        partial = tree.with_suffix(".partial")
+        print(f"Building {folder}, which takes some minutes ...", flush=True)
+        partial = folder.with_suffix(".partial")
         shutil.rmtree(partial, ignore_errors=True)
-        install_packages(suite, partial)
-        adapt_to_lab(partial)
-        partial.rename(tree)
+        build(partial)
+        partial.rename(folder)
 
 
 def find_mirror() -> str:
@@ -53,13 +63,13 @@ def find_mirror() -> str:
     return known[0]
 
 
-def install_packages(suite: str, tree: Path) -> None:
-    """Install Debian with the cluster and the services into a new folder."""
+def install_packages(suite: str, packages: Sequence[str], tree: Path) -> None:
+    """Install Debian with these packages into a new folder."""
     command = [
         "mmdebstrap",
         "--variant=apt",
         "--mode=root",
-        "--include=" + ",".join([*SUITES["packages"], *SUITES["suite"][suite]["packages"]]),
+        "--include=" + ",".join(packages),
         '--aptopt=APT::Install-Recommends "false"',
         '--aptopt=Acquire::Check-Valid-Until "false"',
         *(f"--dpkgopt=path-exclude=/usr/share/{folder}/*" for folder in ("doc", "locale", "man")),
@@ -98,12 +108,18 @@ def adapt_to_lab(tree: Path) -> None:
     (tree / "usr/sbin/modprobe").unlink(missing_ok=True)
     (tree / "usr/sbin/modprobe").write_text("#!/bin/sh\n")  # the Filesystem agent insists on one
     (tree / "usr/sbin/modprobe").chmod(0o755)
+    add_operator(tree)
+
+
+def add_operator(tree: Path) -> None:
+    """Make the user who works through sudo."""
     call("chroot", tree, "useradd", "--create-home", "--gid", "users", "--shell", "/bin/bash", OPERATOR)
     (tree / "etc/sudoers.d/ops").write_text("Defaults !use_pty\nops ALL=(ALL) NOPASSWD: ALL\n")
     (tree / "etc/sudoers.d/ops").chmod(0o440)
 
 
-def list_versions(suite: str) -> dict[str, str]:
+def list_versions(tree: Path) -> dict[str, str]:
     """Return the versions of the packages that make the cluster."""
-    listed = call("chroot", get_tree(suite), "dpkg-query", "--show", "corosync", "pacemaker", "crmsh", "pcs", "systemd")
-    return dict(line.split("\t") for line in listed.splitlines())
+    listed = call("chroot", tree, "dpkg-query", "--show")
+    versions = dict(line.split("\t") for line in listed.splitlines())
+    return {name: version for name, version in versions.items() if name in RECORDED_PACKAGES}

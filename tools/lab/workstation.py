@@ -7,9 +7,10 @@ import threading
 from collections.abc import Sequence
 
 from tools.lab import network
+from tools.lab.container import build_entry
 from tools.lab.journal import Journal
 from tools.lab.machine import LabError
-from tools.lab.node import COMMAND_TIMEOUT_S, Node, build_entry
+from tools.lab.node import COMMAND_TIMEOUT_S, Node
 from tools.lab.playbooks import Task, format_inventory, format_playbook
 from tools.lab.terminal import type_commands
 from tools.lab.trees import get_tree
@@ -25,6 +26,14 @@ timeout = 40
 pipelining = true
 ssh_args = -o ControlMaster=auto -o ControlPersist=10s -o ServerAliveInterval=10
 """
+
+
+def record_session(node: Node, login: Sequence[str], commands: Sequence[str], journal: Journal, mark: str = "") -> None:
+    """Start root's login, type commands, and put them into the journal with their output."""
+    journal.add(node.name, f"{mark}root logs in")
+    for command, output in type_commands(login, commands, COMMAND_TIMEOUT_S):
+        printed = f" -> {' '.join(output.split())[:200]}" if output else ""
+        journal.add(node.name, f"{mark}root's shell: {command}{printed}")
 
 
 class Workstation:
@@ -56,10 +65,7 @@ class Workstation:
     def type_as_root(self, node: Node, commands: Sequence[str], mark: str = "") -> None:
         """Log in as root with a terminal, and type commands. `mark` begins their entries in the journal."""
         login = build_entry(self.boot(), "exec " + shlex.join([*SSH, "-tt", f"root@{node.address}"]))
-        self._journal.add(node.name, f"{mark}root logs in")
-        for command, output in type_commands(login, commands, COMMAND_TIMEOUT_S):
-            printed = f" -> {' '.join(output.split())[:200]}" if output else ""
-            self._journal.add(node.name, f"{mark}root's shell: {command}{printed}")
+        record_session(node, login, commands, self._journal, mark)
 
     def run_playbook(self, nodes: Sequence[Node], tasks: Sequence[Task], user: str, mark: str = "") -> None:
         """Run tasks that must succeed with ansible-playbook. `mark` begins their entries in the journal."""
