@@ -53,7 +53,9 @@ def run_scenario(options: argparse.Namespace) -> int:
     out = options.out.resolve() / scenario.name
     if not options.inside:
         status = runs.launch(scenario.name, scenario.setup, [*sys.argv[1:], "--inside"])
-        return analyze_case(out) if options.analyze and status == 0 else status
+        if status or not options.analyze:
+            return status
+        return max((analyze_case(truth.parent) for truth in sorted(out.rglob("expect.json"))), default=0)
     cluster = runs.create_cluster(scenario.name, scenario.setup, out)
     status = 0
     try:

@@ -22,26 +22,35 @@ FIRST_NODE_NUMBER = 11
 class Cluster:
     """What a scenario drives. It is made inside the namespaces of a run, and ends with them."""
 
+    node_class: type[Node] = Container
+    join_s = 120  # the longest wait for the new cluster, and for its services
+
     def __init__(self, setup: Setup, work: Path, cgroup: Path, out: Path) -> None:
         self.setup = setup
         self.journal = Journal()
         self.bundles: list[Path] = []
         self.outages: list[Outage] = []  # up to the collection of the bundle
         self.status = ""  # crm_mon's, at that time
-        machines: list[Node] = [
-            Container(name, number, setup.get_suite(name), work, cgroup, self.journal)
+        machines = [
+            self.node_class(name, number, setup.get_suite(name), work, cgroup, self.journal)
             for number, name in enumerate((*setup.nodes, *setup.hosts), FIRST_NODE_NUMBER)
         ]
         self.nodes, self.hosts = machines[: len(setup.nodes)], machines[len(setup.nodes) :]
         self.power_switch = PowerSwitch(work / "pdu", machines, self.journal)
         self.clients: dict[str, Client] = {}
         self._work, self._out, self._began = work, out, time.time()
+        self._site: SiteLife | None = None
+        self._equip(cgroup)
+
+    def _equip(self, cgroup: Path) -> None:
+        """Make what surrounds the nodes, and give them their files."""
+        setup, work = self.setup, self._work
         (work / "san").mkdir()
         call("mount", "-t", "tmpfs", "-o", f"size={setup.disk_mb}m,mode=755", "san", work / "san")
         network.create_bridges()
         newest = setup.list_suites()[-1]  # an old Ansible does not run on a newer Python
         machine = Container(workstation.NAME, workstation.ADMIN_NUMBER, newest, work, cgroup, self.journal)
-        install_files(setup, self.nodes, self.hosts, machine, work)
+        install_files(setup, self.nodes, [*self.hosts, machine], work)
         self._workstation = workstation.Workstation(machine, self.journal)
         seed = setup.site_seed
         self._site = None if seed is None else SiteLife(seed, self.nodes, self._workstation, self.journal)
@@ -51,7 +60,7 @@ class Cluster:
         for node in (*self.hosts, *self.nodes):
             node.power_on()
         for node in self.nodes:
-            if not node.wait_until_joined():
+            if not node.wait_until_joined(self.join_s):
                 raise LabError(f"{node.name} has not joined the new cluster.")
         if self._site:
             self._site.start()
@@ -88,7 +97,7 @@ class Cluster:
     def watch(self, service: str, number: int, port: int) -> None:
         """Have a client use the resource `service` at 10.20.0.NUMBER, and wait until it answers."""
         self.clients[service] = Client(service, network.get_address(number), port, self.journal)
-        if not self.wait_until_up(service):
+        if not self.wait_until_up(service, self.join_s):
             raise LabError(f"{service} never answered.")
 
     def wait_until_up(self, service: str, longest_s: float = 120) -> bool:
@@ -110,7 +119,7 @@ class Cluster:
         self.outages = [outage for client in self.clients.values() for outage in client.outages]
         self.journal.add(node.name, f"the bundle is collected with {tool}")
         if tool == "tar":
-            self.bundles = collectors.pack_folders(self.nodes, f"{name}-logs", also, self._work, self._out)
+            self.bundles = self._pack_logs(f"{name}-logs", also)
         elif tool == "sos":
             self.bundles = collectors.run_sos(self.nodes, self._out)
         else:
@@ -120,4 +129,7 @@ class Cluster:
     def collect_before(self) -> None:
         """Keep the logs so far as NAME-before.tar.xz, to see what `pcmklog check` foresees."""
         self.journal.add(None, "a bundle is collected before the fault")
-        collectors.pack_folders(self.nodes, f"{self.setup.name}-before", (), self._work, self._out)
+        self._pack_logs(f"{self.setup.name}-before", ())
+
+    def _pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
+        return collectors.pack_folders(self.nodes, name, also, self._work, self._out)

@@ -13,6 +13,7 @@ FILES = Path(__file__).parent / "files"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # The programs that the lab needs, with their Debian packages.
 PROGRAMS = {
+    "debugfs": "e2fsprogs",
     "ip": "iproute2",
     "mmdebstrap": "mmdebstrap",
     "nsenter": "util-linux",
@@ -62,6 +63,12 @@ def remove_cgroup(group: Path) -> None:
         if not group.exists():
             return
         time.sleep(0.1)
+
+
+def read_cpu_seconds(group: Path) -> float:
+    """Return the CPU time that the processes of a control group have used."""
+    counters = dict(line.split() for line in read_if_there(group / "cpu.stat").splitlines())
+    return int(counters.get("usage_usec", 0)) / 1e6
 
 
 def list_children(pid: int) -> Sequence[int]:

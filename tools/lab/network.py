@@ -1,4 +1,6 @@
-"""The two networks of a run: bridges in its own network namespace, where the gateway and the client are too."""
+"""The networks of a run: bridges in its own network namespace, where the gateway and the client are too."""
+
+from collections.abc import Sequence
 
 from tools.lab.machine import call
 
@@ -8,7 +10,7 @@ CLIENT_NUMBER = 200
 
 
 def get_address(number: int, link: int = 0) -> str:
-    """Return an address of the network of eth0 or eth1."""
+    """Return an address of the network of ethLINK."""
     return f"10.{20 + link}.0.{number}"
 
 
@@ -17,10 +19,10 @@ def run_ip(*commands: str, namespace: str | None = None) -> None:
     call("ip", *(("-netns", namespace) if namespace else ()), "-batch", "-", stdin="\n".join(commands) + "\n")
 
 
-def create_bridges() -> None:
-    """Make both networks."""
+def create_bridges(links: Sequence[int] = LINKS) -> None:
+    """Make the networks."""
     run_ip("link set lo up")
-    for link in LINKS:
+    for link in links:
         run_ip(
             f"link add br{link} address 02:00:00:00:0{link}:00 type bridge",
             f"link set br{link} up",

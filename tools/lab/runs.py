@@ -12,7 +12,19 @@ from pathlib import Path
 
 from tools.lab.cluster import Cluster
 from tools.lab.container import build_entry
-from tools.lab.machine import HOME, LabError, call, find_cgroup, list_children, read_if_there, remove_cgroup
+from tools.lab.guest import agent
+from tools.lab.guest.cluster import GuestCluster, check_setup
+from tools.lab.guest.image import build_image
+from tools.lab.machine import (
+    HOME,
+    LabError,
+    call,
+    find_cgroup,
+    list_children,
+    read_cpu_seconds,
+    read_if_there,
+    remove_cgroup,
+)
 from tools.lab.node import wait_until
 from tools.lab.setup import Setup
 from tools.lab.trees import build_tree
@@ -29,8 +41,12 @@ def get_folder(name: str) -> Path:
 
 def launch(name: str, setup: Setup, arguments: Sequence[str]) -> int:
     """Build the missing trees, run `python -m tools.lab ARGUMENTS` in new namespaces, and return its exit status."""
-    for suite in setup.list_suites():
-        build_tree(suite)
+    if setup.kind == "guest":
+        check_setup(setup)
+        build_image()
+    else:
+        for suite in setup.list_suites():
+            build_tree(suite)
     folder = get_folder(name)
     (folder / "work").mkdir(parents=True, exist_ok=True)
     with (folder / "lock").open("w") as lock:
@@ -46,6 +62,7 @@ def launch(name: str, setup: Setup, arguments: Sequence[str]) -> int:
         finally:
             process.kill()
             process.wait()
+            print(f"The nodes took {read_cpu_seconds(find_cgroup(name)):.0f} s of CPU.", flush=True)
             remove_cgroup(find_cgroup(name))
             shutil.rmtree(folder)
 
@@ -59,7 +76,8 @@ def create_cluster(name: str, setup: Setup, out: Path) -> Cluster:
         folder.mkdir(exist_ok=True)
         call("mount", "-t", "tmpfs", "lab", folder)
     out.mkdir(parents=True, exist_ok=True)
-    return Cluster(setup, work, find_cgroup(name), out)
+    cluster_class = GuestCluster if setup.kind == "guest" else Cluster
+    return cluster_class(setup, work, find_cgroup(name), out)
 
 
 def hold(name: str, cluster: Cluster, seconds: float) -> None:
@@ -128,8 +146,14 @@ def send_request(name: str, words: Sequence[str]) -> str:
 def run_on_node(name: str, node: str, command: str) -> int:
     """Run a shell command as root on a node of a running cluster, and return its exit status."""
     folder, pid = find_run(name)
-    inner_pid = read_if_there(Path(f"/proc/{pid}/root{folder}", "work", "nodes", node, "pid"))
+    work = Path(f"/proc/{pid}/root{folder}", "work")
+    pid_file = work / "nodes" / node / "pid"
+    inner_pid = read_if_there(pid_file)
     if not inner_pid:
         raise LabError(f"{folder.name} has no node {node} that is on.")
+    if (mailbox := agent.get_mailbox(work, node)).exists():
+        done = agent.run_command(mailbox, command, lambda: read_if_there(pid_file) == inner_pid)
+        print(done.stdout, end="")
+        return done.returncode
     enter_run = ["nsenter", "--target", str(pid), "--mount", "--pid"]
     return subprocess.run([*enter_run, *build_entry(inner_pid, command)], check=False).returncode

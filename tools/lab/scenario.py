@@ -4,7 +4,8 @@ import json
 import runpy
 import subprocess
 import sys
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,7 +26,8 @@ class Scenario(NamedTuple):
     title: str
     setup: Setup
     truth: Truth
-    run: Callable[[Cluster], None]
+    run: Callable[[Cluster], Iterator[str] | None]  # it may yield the name of a case after each bundle
+    prepare: Callable[[Cluster], None] | None = None  # before the first boot
 
 
 def load_scenario(name_or_path: str) -> Scenario:
@@ -40,22 +42,48 @@ def load_scenario(name_or_path: str) -> Scenario:
     names = runpy.run_path(str(path))
     if lacking := [name for name in ("__doc__", "SETUP", "TRUTH", "run") if not names.get(name)]:
         raise LabError(f"{path} lacks {', '.join(lacking)}.")
-    return Scenario(path.stem, names["__doc__"].strip().splitlines()[0], names["SETUP"], names["TRUTH"], names["run"])
+    return Scenario(
+        path.stem,
+        names["__doc__"].strip().splitlines()[0],
+        names["SETUP"],
+        names["TRUTH"],
+        names["run"],
+        names.get("prepare"),
+    )
 
 
 def play_scenario(scenario: Scenario, cluster: Cluster, out: Path) -> None:
     """Run a scenario on a new cluster, and write its truth and its record beside the bundle."""
+    if scenario.prepare:
+        scenario.prepare(cluster)
     cluster.start()
-    scenario.run(cluster)
+    names = scenario.run(cluster)
+    if names is None:
+        write_case(scenario, cluster, out, since=0)
+        return
+    since = 0.0
+    for name in names:
+        (out / name).mkdir(exist_ok=True)
+        cluster.bundles = [bundle.replace(out / name / bundle.name) for bundle in cluster.bundles]
+        write_case(scenario, cluster, out / name, since)
+        cluster.bundles, since = [], time.time()
+
+
+def write_case(scenario: Scenario, cluster: Cluster, out: Path, since: float) -> None:
+    """Write the truth and the record of the last bundle, with the actions and outages from a time on."""
     if not cluster.bundles:
         raise LabError(f"{scenario.name} has not called cluster.collect().")
     names = [bundle.name for bundle in cluster.bundles]
-    outages = [{"service": one.service, "from": one.began, "until": one.ended} for one in cluster.outages]
+    outages = [
+        {"service": one.service, "from": one.began, "until": one.ended}
+        for one in cluster.outages
+        if one.ended is None or one.ended > since
+    ]
     expected = {"bundle": names[0] if len(names) == 1 else names, **scenario.truth.to_json(), "outages": outages}
     record = {
         "title": scenario.title,
         "versions": {node.name: list_versions(node.tree) for node in cluster.nodes},
-        "actions": [f"{one.at:.1f} {one.node or '-'} {one.text}" for one in cluster.journal.actions],
+        "actions": [f"{one.at:.1f} {one.node or '-'} {one.text}" for one in cluster.journal.actions if one.at >= since],
         "status": cluster.status.splitlines(),
     }
     for name, content in (("expect.json", expected), ("record.json", record)):

@@ -4,6 +4,7 @@ import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Literal
 from xml.etree import ElementTree as ET
 
 from tools.lab import network
@@ -29,6 +30,8 @@ class Setup:
     timezone: str = "Etc/UTC"
     disk_mb: int = 300  # the size of the shared disk
     site_seed: int | None = None  # with a number, the nodes have the life of a site: see site/life.toml
+    kind: Literal["container", "guest"] = "container"  # a guest has a kernel and disks of its own: see guest/
+    memory_mb: int = 512  # of a guest
 
     def get_suite(self, node: str) -> str:
         return self.suite_of.get(node, self.suite)
@@ -41,12 +44,13 @@ class Setup:
         return [suite for suite in SUITES["suite"] if suite in used]
 
 
-def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], workstation: Node, work: Path) -> None:
+def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], work: Path) -> None:
     """Give all machines their names and ssh keys, and the members one configuration."""
     call("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "root", "-f", work / "key")
-    names = "127.0.0.1 localhost\n" + "".join(f"{one.address} {one.name}\n" for one in (*members, *hosts))
+    named = [one for one in (*members, *hosts) if one.name in {*setup.nodes, *setup.hosts}]
+    names = "127.0.0.1 localhost\n" + "".join(f"{one.address} {one.name}\n" for one in named)
     public_key = (work / "key.pub").read_text()
-    for node in (*members, *hosts, workstation):
+    for node in (*members, *hosts):
         node.install("/etc/hostname", node.name + "\n")
         node.install("/etc/hosts", names)
         node.install("/etc/machine-id", os.urandom(16).hex() + "\n")
@@ -57,19 +61,24 @@ def install_files(setup: Setup, members: Sequence[Node], hosts: Sequence[Node], 
         node.install(f"/home/{OPERATOR}/.ssh/authorized_keys", public_key)
         node.install("/root/.ssh/config", SSH_CONFIG, 0o600)
     authkey = os.urandom(128).hex()
-    oldest = get_tree(setup.list_suites()[0])
-    cib = build_cib(oldest, setup.nodes)
-    digest = call("chroot", oldest, "cibadmin", "--md5-sum", "--xml-pipe", stdin=cib).strip()
+    oldest = next(node.tree for node in named if node.suite == setup.list_suites()[0])
+    install_cib(members, oldest, build_cib(oldest, setup.nodes))
     for node in members:
         node.install("/etc/corosync/corosync.conf", build_corosync_conf(setup, members))
         node.install("/etc/corosync/authkey", authkey, 0o400)
-        node.install("/var/lib/pacemaker/cib/cib.xml", cib, 0o600)
-        node.install("/var/lib/pacemaker/cib/cib.xml.sig", digest, 0o600)
         if setup.site_seed is not None:
             install_site(node, setup.site_seed, public_key)
-    for host in (*hosts, workstation):
+    for host in hosts:
         for unit in ("corosync", "pacemaker"):
             host.uninstall(f"/etc/systemd/system/multi-user.target.wants/{unit}.service")
+
+
+def install_cib(members: Sequence[Node], tree: Path, cib: str) -> None:
+    """Give the members the CIB of their first boot, signed by the Pacemaker of a tree."""
+    digest = call("chroot", tree, "cibadmin", "--md5-sum", "--xml-pipe", stdin=cib).strip()
+    for node in members:
+        node.install("/var/lib/pacemaker/cib/cib.xml", cib, 0o600)
+        node.install("/var/lib/pacemaker/cib/cib.xml.sig", digest, 0o600)
 
 
 def build_corosync_conf(setup: Setup, members: Sequence[Node]) -> str:
