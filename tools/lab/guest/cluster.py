@@ -32,7 +32,7 @@ class GuestCluster(Cluster):
     """What a scenario with kind="guest" prepares and drives. `guests` are its `nodes`, with their own type."""
 
     node_class = Guest
-    join_s = 600
+    join_s = 400
 
     def _equip(self, cgroup: Path) -> None:  # noqa: ARG002 (guests need no further machine)
         self.guests = [node for node in self.nodes if isinstance(node, Guest)]

@@ -74,7 +74,11 @@ class Guest(Node):
 
     def is_joined(self) -> bool:
         """Tell by its log whether the controller has joined and is at rest. Asking it would start processes."""
-        states = CONTROLLER_STATE.findall(read_if_there(self.syslog))
+        log = read_if_there(self.syslog)
+        states = CONTROLLER_STATE.findall(log)
+        if self.boots == 1 and not states and "Dependency failed for pacemaker" in log:
+            failures = "\n".join(re.findall(r"(?im)^.*failed.*", log)[-10:])
+            raise LabError(f"{self.name} cannot start Pacemaker at its first boot:\n{failures}")
         return bool(self.pid and states) and states[-1] in {"S_IDLE", "S_NOT_DC"}
 
     def _assemble(self) -> None:

@@ -151,7 +151,7 @@ def add_sbd(cluster: GuestCluster, device: str, **settings: str) -> ET.Element:
         "SBD_DELAY_START": "no",
         "SBD_WATCHDOG_DEV": "/dev/watchdog",
         "SBD_TIMEOUT_ACTION": "flush,reboot",
-        "SBD_SYNC_RESOURCE_STARTUP": "yes",
+        "SBD_SYNC_RESOURCE_STARTUP": settings.get("SBD_PACEMAKER", "yes"),
         "SBD_OPTS": "-I 10",
         **settings,
     }
